@@ -25,6 +25,35 @@ export interface PodRecord {
   readonly claims: readonly string[]
   readonly priority: number
   readonly priorityClass: string | null
+  /** Only `karpenter.sh/do-not-disrupt`, `cluster-autoscaler.kubernetes.io/safe-to-evict` and `noderoll.io/…`. */
+  readonly annotations: Readonly<Record<string, string>>
+  /** True if a container of the pod runs or has run. */
+  readonly hasStarted: boolean
+  /** Kubernetes' reason, such as `CrashLoopBackOff: back-off 40s …`. Null if the pod is Ready or reports no reason. */
+  readonly whyNotReady: string | null
+  readonly hostNetwork: boolean
+  readonly requests: Resources
+  readonly tolerations: readonly Toleration[]
+  /**
+   * The node selector and the required node affinity. A node must match one of these terms, unless the list is empty.
+   * The key `metadata.name` means the name of the node.
+   */
+  readonly nodeTerms: readonly LabelSelector[]
+  /** The required anti-affinity: the pod does not share a node with pods that match one of these selectors. */
+  readonly avoids: readonly LabelSelector[]
+}
+
+export interface Resources {
+  readonly cpu: number
+  readonly memoryMiB: number
+}
+
+/** An empty `key` matches all keys, and an empty `effect` matches all effects. */
+export interface Toleration {
+  readonly key: string
+  readonly operator: string
+  readonly value: string
+  readonly effect: string
 }
 
 export interface BudgetRecord {
@@ -48,6 +77,12 @@ export interface LabelSelector {
 
 export function podName(pod: Pick<PodRecord, 'namespace' | 'name'>): string {
   return `${pod.namespace}/${pod.name}`
+}
+
+/** True if the pod tolerates a taint in the form `key:effect`. Does not compare the value of the taint. */
+export function tolerates({ tolerations }: Pick<PodRecord, 'tolerations'>, taint: string): boolean {
+  const [key, effect] = taint.split(':')
+  return tolerations.some((one) => ['', key].includes(one.key) && ['', effect].includes(one.effect))
 }
 
 /** True if the label selector matches these labels, by the rules of Kubernetes. */

@@ -293,6 +293,14 @@ export function aPod(overrides: Partial<PodRecord> = {}): PodRecord {
     claims: [],
     priority: 0,
     priorityClass: null,
+    annotations: {},
+    hasStarted: true,
+    whyNotReady: null,
+    hostNetwork: false,
+    requests: { cpu: 0, memoryMiB: 0 },
+    tolerations: [],
+    nodeTerms: [],
+    avoids: [],
     ...overrides,
   }
 }

@@ -1,13 +1,9 @@
 import { z } from 'zod'
 import type { BudgetRecord } from '../../core/pods.js'
+import { labelSelector, SELECTOR } from './label-selector.js'
 import { METADATA, understood } from './objects.js'
 
 const COUNT = z.number().nullish()
-const EXPRESSION = z.object({ key: z.string(), operator: z.string(), values: z.array(z.string()).nullish() })
-const SELECTOR = z.object({
-  matchLabels: z.record(z.string(), z.string()).nullish(),
-  matchExpressions: z.array(EXPRESSION).nullish(),
-})
 const BUDGET = z.object({
   metadata: METADATA,
   spec: z.object({ selector: SELECTOR.nullish() }).nullish(),
@@ -24,15 +20,7 @@ export function readBudget(item: unknown): BudgetRecord {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,
     // A missing selector matches no pods. An empty selector matches all pods in the namespace.
-    selector: selector
-      ? {
-          matchLabels: selector.matchLabels ?? {},
-          matchExpressions: (selector.matchExpressions ?? []).map((one) => ({
-            ...one,
-            values: one.values ?? [],
-          })),
-        }
-      : null,
+    selector: selector ? labelSelector(selector) : null,
     disruptionsAllowed: status?.disruptionsAllowed ?? 0,
     currentHealthy: status?.currentHealthy ?? 0,
     desiredHealthy: status?.desiredHealthy ?? 0,

@@ -76,7 +76,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
 }
 
 /** Converts a Kubernetes quantity, such as `8Gi` or `500m`, to a number; null if it is missing or invalid. */
-function quantity(text: string | number | undefined): number | null {
+export function quantity(text: string | number | undefined): number | null {
   const parts = /^(\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)(m|k|[MGTP]|[KMGTP]i)?$/.exec(String(text ?? ''))
   if (parts === null) return null
   const [, digits, unit = ''] = parts

@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import type { PodRecord } from '../../core/pods.js'
 import { METADATA, understood } from './objects.js'
+import { NEEDS, podNeeds } from './pod-needs.js'
+import { POD_STATUS, podStatus } from './pod-status.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
@@ -27,9 +29,18 @@ const POD = z.object({
     finalizers: listOf(z.string()),
     ownerReferences: listOf(OWNER),
   }),
-  spec: z.object({ nodeName: TEXT, priority: COUNT, priorityClassName: TEXT, volumes: listOf(VOLUME) }).nullish(),
-  status: z.object({ phase: TEXT, conditions: listOf(z.object({ type: z.string(), status: z.string() })) }).nullish(),
+  spec: NEEDS.extend({
+    nodeName: TEXT,
+    hostNetwork: z.boolean().nullish(),
+    priority: COUNT,
+    priorityClassName: TEXT,
+    volumes: listOf(VOLUME),
+  }).nullish(),
+  status: POD_STATUS.nullish(),
 })
+
+const KEPT_ANNOTATION =
+  /^(karpenter\.sh\/do-not-disrupt$|cluster-autoscaler\.kubernetes\.io\/safe-to-evict$|noderoll\.io\/)/
 
 export type WirePod = z.infer<typeof POD>
 
@@ -50,8 +61,12 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     uid: metadata.uid ?? '',
     nodeName: spec?.nodeName || null,
     labels: metadata.labels ?? {},
-    phase: status?.phase ?? 'Unknown',
-    ready: status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false,
+    annotations: Object.fromEntries(
+      Object.entries(metadata.annotations ?? {}).filter(([key]) => KEPT_ANNOTATION.test(key)),
+    ),
+    ...podStatus(status ?? {}),
+    ...podNeeds(spec ?? {}),
+    hostNetwork: spec?.hostNetwork === true,
     terminating: typeof metadata.deletionTimestamp === 'string',
     ageSeconds: secondsSince(Date.parse(metadata.creationTimestamp ?? ''), nowMs),
     deletionAgeSeconds: secondsSince(deletedAtMs, nowMs),

@@ -171,6 +171,14 @@ describe('a pod with missing or unusual fields', () => {
       claims: [],
       priority: 0,
       priorityClass: null,
+      annotations: {},
+      hasStarted: false,
+      whyNotReady: null,
+      hostNetwork: false,
+      requests: { cpu: 0, memoryMiB: 0 },
+      tolerations: [],
+      nodeTerms: [],
+      avoids: [],
     })
   })
 
