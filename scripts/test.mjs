@@ -1,5 +1,5 @@
-// `npm test` runs the tests that work with the embedded (simulated) Kubernetes, except those in test/faults.
-// `npm run test:all` also runs test/faults.
+// `npm test` runs the tests that work with the embedded (simulated) Kubernetes, except those in SEPARATE.
+// `npm run test:all` also runs test/faults and test/compatibility.
 // `npm run test:real` runs the tests that need a real control plane, etcd, a browser or a client such as kubectl.
 // All other arguments go to vitest.
 import { spawn } from 'node:child_process'
@@ -19,6 +19,9 @@ const REAL = [
   'test/simulation/pods.test.ts',
 ]
 
+/** These suites run only if the command names them. */
+const SEPARATE = ['test/faults', 'test/compatibility', 'test/cluster']
+
 ensureInstalled()
 
 const folder = await mkdtemp(join(tmpdir(), 'noderoll-test-'))
@@ -28,7 +31,9 @@ try {
   const isReal = args[0] === '--real'
   if (isReal) args.shift()
   const areFilesNamed = args.some((arg) => arg.startsWith('test/'))
-  const files = areFilesNamed ? [] : isReal ? REAL : ['--exclude=test/faults/**']
+  const files = areFilesNamed ? [] : isReal ? REAL : SEPARATE.map((suite) => `--exclude=${suite}/**`)
+  // Only some machines can run a cluster with real kubelets, so `npm run test:all` leaves it out.
+  if (args.includes('test/')) files.push('--exclude=test/cluster/**')
   const code = await vitest(await fastNode(), [...files, ...args], {
     NODEROLL_KUBERNETES: isReal ? 'real' : 'embedded',
   })

@@ -33,7 +33,7 @@ export class WorkerProcess {
     const child = fork(await compiled('test/support/rollout/worker-main.ts'), {
       // A larger heap for new objects saves CPU time (see vitest.config.ts).
       execArgv: ['--max-semi-space-size=32'],
-      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: {
         ...process.env,
         ...(await compileCache()),
@@ -46,6 +46,7 @@ export class WorkerProcess {
         ...(settings.killPoint === undefined ? {} : { KILL_POINT: JSON.stringify(settings.killPoint) }),
       },
     })
+    for (const stream of [child.stdout, child.stderr]) stream?.on('data', (text) => process.stderr.write(text))
     const ended = once(child, 'exit').then(([code]) => {
       throw new Error(`the worker process ended with ${code} before it was ready`)
     })

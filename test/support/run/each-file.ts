@@ -1,5 +1,8 @@
 import { afterAll } from 'vitest'
 import { runFileChecks } from './file-checks.js'
+import { showLogsOnlyOfFailedTests } from './held-log.js'
+
+showLogsOnlyOfFailedTests()
 
 // Vitest runs this file before each test file. Restore the environment variables after each test file, because the next
 // one can run in the same process.
