@@ -10,6 +10,8 @@ import type { Executions } from '../../ports/executions.js'
 const NOT_FOUND = 5
 /** gRPC status INVALID_ARGUMENT: the run id in the Lease is not a valid run id. */
 const INVALID_ARGUMENT = 3
+/** gRPC statuses PERMISSION_DENIED and UNIMPLEMENTED: the server does not offer this call to this worker. */
+const NOT_OFFERED: readonly unknown[] = [7, 12]
 /** Temporal's WORKFLOW_EXECUTION_STATUS_RUNNING and _PAUSED. */
 const OPEN_STATUSES: readonly unknown[] = [1, 8]
 /** Temporal's WORKFLOW_EXECUTION_STATUS_COMPLETED, _FAILED, _CANCELED, _TERMINATED and _TIMED_OUT. */
@@ -41,7 +43,14 @@ export async function temporalExecutions(
 ): Promise<Executions> {
   const { workflowService, operatorService } = connection
   const ask = <T>(request: () => Promise<T>) => connection.withDeadline(Date.now() + DEADLINE_MS, request)
-  const server = (await ask(() => workflowService.getClusterInfo({}))).clusterId ?? ''
+  // Prefer the id of the cluster: workers of older versions know only this id.
+  const ownIds = [await clusterId(), await namespaceId()].filter((id) => id !== null)
+  const [server] = ownIds
+  if (server === undefined) {
+    throw new Error(
+      `the Temporal server reported neither its own id nor the id of namespace ${namespace}. Allow the worker to read this namespace`,
+    )
+  }
   return {
     server,
     namespace,
@@ -64,14 +73,26 @@ export async function temporalExecutions(
     },
   }
 
+  /** Temporal's default authorizer refuses this call if the worker has rights for its namespace only. */
+  async function clusterId(): Promise<string | null> {
+    return (await ask(() => workflowService.getClusterInfo({})).catch(nullIfNotOffered))?.clusterId || null
+  }
+
+  async function namespaceId(): Promise<string | null> {
+    const described = await ask(() => workflowService.describeNamespace({ namespace })).catch(nullIfNotOffered)
+    return described?.namespaceInfo?.id || null
+  }
+
   /**
    * Returns whether the rollout that holds the Lease is still running. Throws if the response is incomplete, because
    * noderoll must never take the Lease from a running rollout.
    */
   async function stateOfChain(holder: Holder): ReturnType<Executions['chain']> {
     const { workflowId, firstRunId } = holder
-    // If the namespace is replicated, this server also knows rollouts that started on another Temporal server.
-    if (holder.server !== server && (await describe({ workflowId, runId: firstRunId })) === null) return 'unknown'
+    // A holder with another id can still belong here: the namespace is replicated, or a worker with wider rights wrote
+    // the holder. In both cases, this server knows the first run.
+    if (!ownIds.includes(holder.server) && (await describe({ workflowId, runId: firstRunId })) === null)
+      return 'unknown'
     // Only the latest run of a workflow id can be open.
     const latest = await describe({ workflowId })
     const { status, execution, firstRunId: reported } = latest?.workflowExecutionInfo ?? {}
@@ -145,6 +166,11 @@ export function placeIn(identity: string): PodPlace | null {
   const found = / pod=([^/\s]+)\/(\S+) node=(\S+)$/.exec(identity)
   const [, namespace, pod, node] = found ?? []
   return namespace === undefined || pod === undefined || node === undefined ? null : { namespace, pod, node }
+}
+
+function nullIfNotOffered(error: unknown): null {
+  if (NOT_OFFERED.includes((error as { code?: unknown }).code)) return null
+  throw error
 }
 
 function unreachable(question: string, cause: unknown): PortError {

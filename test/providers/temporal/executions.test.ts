@@ -1,11 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { Client, Connection } from '@temporalio/client'
+import { NativeConnection } from '@temporalio/worker'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { Executions } from '../../../src/ports/executions.js'
 import { temporalExecutions, workerIdentity, workersIn } from '../../../src/providers/temporal/executions.js'
 import { deadline } from '../../support/deadline.js'
 import { portError } from '../../support/kubernetes/bed.js'
 import { realTemporal } from '../../support/run/parts.js'
+import '../../support/temporal/quiet-runtime.js'
+import { TemporalProxy } from '../../support/temporal/temporal-proxy.js'
 import { waitUntil } from '../../support/wait.js'
 
 /** The value of `COMMAND_TYPE_CONTINUE_AS_NEW_WORKFLOW_EXECUTION` in Temporal's API. */
@@ -163,6 +166,53 @@ describe('a lock holder from another Temporal cluster', () => {
 
     expect(await ask(executions, randomUUID(), 'another-server')).toBe('unknown')
     expect(await ask(executions, 'no-run-id', 'another-server')).toBe('unknown')
+  })
+})
+
+describe('a worker with rights for its namespace only', () => {
+  // Temporal's default authorizer refuses calls of the scope "cluster" (temporalio/temporal, common/api/metadata.go).
+  const CLUSTER_CALLS = /^(GetClusterInfo|ListNamespaces|GetSearchAttributes)$/
+  const DENIED = { code: 7, message: 'Request unauthorized.' }
+  let proxy: TemporalProxy
+  let native: NativeConnection
+  beforeAll(async () => {
+    proxy = await TemporalProxy.start(temporal.address)
+    native = await NativeConnection.connect({ address: proxy.address })
+  })
+  beforeEach(() => proxy.answer(CLUSTER_CALLS, DENIED))
+  afterAll(async () => {
+    await native.close()
+    await proxy.stop()
+  })
+  const WORKERS = {
+    limited: () => temporalExecutions(native, { ...temporal, taskQueue: 'none' }, []),
+    unlimited: () => asking({}),
+  }
+
+  it.each([
+    ['limited', 'limited', 'closed'],
+    ['unlimited', 'limited', 'closed'],
+    ['limited', 'unlimited', 'unknown'],
+  ] as const)(
+    'CKS-24 the %s worker recognizes holders of the %s worker; a deleted one is %s',
+    async (reads, writes, deleted) => {
+      const reader = await WORKERS[reads]()
+      const { server } = await WORKERS[writes]()
+      const firstRunId = await begin()
+      await continueAsNew()
+
+      expect(await ask(reader, firstRunId, server)).toBe('open')
+
+      await end()
+      expect(await ask(reader, firstRunId, server)).toBe('closed')
+      expect(await ask(reader, randomUUID(), server)).toBe(deleted)
+    },
+  )
+
+  it('names the missing right if it may not read its namespace either', async () => {
+    proxy.answer(/GetClusterInfo|DescribeNamespace/, DENIED)
+
+    await expect(WORKERS.limited()).rejects.toThrow('Allow the worker to read this namespace')
   })
 })
 
