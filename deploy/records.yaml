@@ -1,10 +1,13 @@
 # The ConfigMap stores the settings and the state of the cluster. The Lease is the lock of a rollout.
-# You can apply this file again: it does not change the data.
+# You can apply this file again: it does not change what noderoll has stored.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: noderoll
   namespace: kube-system
+data:
+  # Workers of version 0.1.0 refuse a ConfigMap without a version.
+  version: "1"
 ---
 apiVersion: coordination.k8s.io/v1
 kind: Lease

@@ -77,11 +77,11 @@ export async function cleanCluster(kube: ControlPlaneClient): Promise<void> {
   await api.ok('DELETE', EVENTS)
 }
 
-/** Replaces noderoll's ConfigMap and Lease with the empty ones in deploy/records.yaml. */
+/** Replaces noderoll's ConfigMap and Lease with the ones in deploy/records.yaml, without any data. */
 export async function emptyRecords(api: KubeApi): Promise<void> {
   await deleteRecords(api)
   for (const object of parseAllDocuments(await readFile(RECORDS_FILE, 'utf8')).map((one) => one.toJS())) {
-    await api.ok('POST', RECORDS[object.kind] ?? '', object)
+    await api.ok('POST', RECORDS[object.kind] ?? '', { ...object, data: undefined })
   }
 }
 
