@@ -2,6 +2,7 @@ import type { Baseline, Batch, BatchJob, PoolCounts, Position, RunningNode, Skip
 import type { Undo } from '../core/marks/undo.js'
 import type { PoolSettings } from '../core/model.js'
 import type { NextBatch } from '../core/next-batch.js'
+import type { PlanInBatches } from '../core/plan-batches.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Ending } from '../core/release.js'
 import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
@@ -127,7 +128,7 @@ export interface PlannedPool extends PoolCounts {
 }
 
 /** Result of the workflow `planRollout`. */
-export interface PlanReport {
+export interface PlanReport extends PlanInBatches {
   readonly cluster: string
   /** The nodes in the order in which noderoll changes them, grouped by pool. Contains at most 100 node names. */
   readonly order: readonly PlannedGroup[]

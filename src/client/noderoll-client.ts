@@ -3,11 +3,12 @@ import type { Client, WorkflowHandle, WorkflowStartOptions } from '@temporalio/c
 import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { checkRollout, checkTarget, type TargetRequest } from './check-request.js'
+import { completePlan } from './complete-plan.js'
 import { NoderollError } from './noderoll-error.js'
 import { RolloutHandle } from './rollout-handle.js'
 import { rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts.js'
 import { staticDetails, staticSummary } from './static-texts.js'
-import { lastPolls } from './task-queue.js'
+import { isPolled, lastPolls } from './task-queue.js'
 import { type Asked, callTemporal } from './temporal-error.js'
 import { waitForWorkflow } from './wait-for-workflow.js'
 
@@ -83,7 +84,7 @@ export class NoderollClient {
 
   /** Returns what `startRollout` would do with this request. Changes nothing in the cluster. */
   async planRollout(request: RolloutRequest): Promise<PlanReport> {
-    return this.#read('plan', checkRollout(request).target.cluster, request)
+    return completePlan(await this.#read('plan', checkRollout(request).target.cluster, request))
   }
 
   /** Returns the stored settings, the out-of-date nodes and the holder of the lock. Changes nothing in the cluster. */
@@ -106,6 +107,15 @@ export class NoderollClient {
       if (!('why' in waited)) return workflow.result()
       throw new NoderollError('noWorker', `${what} has started, but waits: ${waited.why}`)
     })
+  }
+
+  /**
+   * Returns whether a worker has polled the task queue in the last 90 s.
+   * @deprecated Use `RolloutHandle.hasWorker`, which also works if the local clock is wrong.
+   */
+  async hasWorker(): Promise<boolean> {
+    const asked = { what: `task queue ${this.#taskQueue}`, workflowId: '' }
+    return isPolled(await this.#ask(asked, () => lastPolls(this.#client, this.#taskQueue)), new Date())
   }
 
   async #read<T>(kind: 'plan' | 'status', cluster: string, input: object): Promise<T> {

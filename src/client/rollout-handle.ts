@@ -12,6 +12,7 @@ import {
 } from '../api/messages.js'
 import type { RolloutResult } from '../api/results.js'
 import type { Progress } from '../core/progress.js'
+import { completePlan } from './complete-plan.js'
 import { newestRun } from './newest-run.js'
 import { NoderollError } from './noderoll-error.js'
 import { CODE, statusOf } from './service-error.js'
@@ -47,6 +48,10 @@ interface HandleOptions {
   readonly onWait: (sentence: string) => void
 }
 
+function asOptions(client: Client, cluster: string, workflowId: string, runId: string | null): HandleOptions {
+  return { client, cluster, workflowId, runId, onWait: () => undefined }
+}
+
 /**
  * Controls one rollout. A handle from `startRollout` always refers to the rollout that this call started. Other handles
  * refer to the latest rollout with their workflow id. If a method fails, it throws a `NoderollError`.
@@ -60,7 +65,11 @@ export class RolloutHandle {
   readonly #onWait: (sentence: string) => void
   readonly #asked: Asked
 
-  constructor({ client, cluster, workflowId, runId, onWait }: HandleOptions) {
+  /** @deprecated Use `NoderollClient.rollout`. */
+  constructor(client: Client, cluster: string, workflowId: string, runId: string | null)
+  constructor(options: HandleOptions)
+  constructor(...given: [HandleOptions] | Parameters<typeof asOptions>) {
+    const { client, cluster, workflowId, runId, onWait } = given.length === 1 ? given[0] : asOptions(...given)
     this.cluster = cluster
     this.workflowId = workflowId
     this.runId = runId
@@ -78,8 +87,9 @@ export class RolloutHandle {
    * Returns the plan that noderoll made at the start of the rollout. Null if the plan is not ready, or if the rollout
    * only stores settings.
    */
-  plan(): Promise<PlanReport | null> {
-    return this.#ofWorker((workflow) => workflow.query(planQuery))
+  async plan(): Promise<PlanReport | null> {
+    const plan = await this.#ofWorker((workflow) => workflow.query(planQuery))
+    return plan === null ? null : completePlan(plan)
   }
 
   /**

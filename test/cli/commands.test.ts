@@ -8,6 +8,8 @@ import { refusing, StubWorker, stubSpec } from '../support/temporal/stub-worker.
 import { waitUntil } from '../support/wait.js'
 
 const NOTHING_PLANNED = {
+  batches: [],
+  batchCount: 0,
   order: [],
   nodeCount: 0,
   expectedSeconds: null,

@@ -168,6 +168,7 @@ batchTimeout: 1 fortnight
       type: 'object',
       required: ['cluster', 'kubernetes', 'machines'],
     })
+    expect((await bed.run(['schema', '-o', 'yaml'])).stdout).toMatch(/^type: object$/m)
     expect(help).toMatchObject({ code: 0, stderr: '' })
     expect(await bed.run([])).toMatchObject({ code: 2, stdout: '' })
     expect(await bed.run(['--version'])).toMatchObject({

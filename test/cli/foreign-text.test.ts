@@ -22,6 +22,8 @@ const STEPS: Partial<RolloutActivities> = {
   readPlan: async ({ spec }) => ({
     ...{
       cluster: spec.target.cluster,
+      batches: [],
+      batchCount: 0,
       order: [],
       nodeCount: 0,
       expectedSeconds: null,

@@ -4,6 +4,8 @@ import { planText } from '../../src/cli/plan.js'
 
 const plan = (changes: Partial<PlanReport> = {}): PlanReport => ({
   cluster: 'prod',
+  batches: [],
+  batchCount: 0,
   order: [],
   nodeCount: 0,
   expectedSeconds: null,

@@ -3,6 +3,7 @@ import { START_POSITION, takesDown } from '../../core/batch.js'
 import { nameOf } from '../../core/model.js'
 import { countPools } from '../../core/next-batch.js'
 import { expectedSeconds, type PlanGroup, planRollout, whyInPlan } from '../../core/plan.js'
+import { inBatches } from '../../core/plan-batches.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
 import { budgetsInPlan } from '../batch/budgets.js'
 import { defineStep } from '../run/define-step.js'
@@ -29,9 +30,11 @@ export const readPlan = defineStep<'readPlan'>(
     const budgets = await budgetsInPlan(step, drained)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
+    const order = named(plan.groups)
     return {
       cluster: spec.target.cluster,
-      order: named(plan.groups),
+      order: bounded(order),
+      ...inBatches(order),
       nodeCount: works.length,
       expectedSeconds: works.length === 0 ? null : Math.round(expectedSeconds(plan.groups, nodeSeconds)),
       notMeasured: pools.filter((pool) => nodeSeconds[pool] === undefined),
@@ -59,7 +62,7 @@ export const readPlan = defineStep<'readPlan'>(
 /** Lists at most 100 nodes in total, to keep the result small. */
 function named(groups: readonly PlanGroup[]): PlannedGroup[] {
   let left = MOST_NAMES
-  return bounded(groups).map(({ pool, recovery, atOnce, works }) => {
+  return groups.map(({ pool, recovery, atOnce, works }) => {
     const nodes = works.slice(0, left).map(({ member, why }) => `${nameOf(member)}: ${why}`)
     left -= nodes.length
     return { pool, recovery, atOnce, nodeCount: works.length, nodes }

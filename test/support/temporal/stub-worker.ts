@@ -186,6 +186,8 @@ export class StubWorker {
     const left = this.left(cluster)
     return {
       cluster,
+      batches: [],
+      batchCount: 0,
       order: [
         {
           pool: 'worker',
