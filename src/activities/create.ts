@@ -23,7 +23,10 @@ import { undoNodes } from './node/undo-nodes.js'
 import { verifyNode } from './node/verify-node.js'
 import { addMachine } from './strategies/replace/add-machine.js'
 import { removeMachine } from './strategies/replace/remove-machine.js'
+import { confirmServices } from './strategies/services/confirm-services.js'
+import { installServices } from './strategies/services/install-services.js'
 import { restoreServices } from './strategies/services/restore-services.js'
+import { revertServices } from './strategies/services/revert-services.js'
 import { updateServices } from './strategies/services/update-services.js'
 
 export function createActivities(world: World): RolloutActivities {
@@ -46,6 +49,9 @@ export function createActivities(world: World): RolloutActivities {
     restoreMachine: restoreMachine(world),
     addMachine: addMachine(world),
     removeMachine: removeMachine(world),
+    installServices: installServices(world),
+    confirmServices: confirmServices(world),
+    revertServices: revertServices(world),
     updateServices: updateServices(world),
     restoreServices: restoreServices(world),
     verifyNode: verifyNode(world),

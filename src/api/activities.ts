@@ -6,6 +6,7 @@ import type { PlanInBatches } from '../core/plan-batches.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Ending } from '../core/release.js'
 import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
+import type { ServiceActivities } from './service-activities.js'
 
 /** Identifies a rollout. `workflowId` and `firstRunId` stay the same after a continue-as-new or a workflow reset. */
 export interface RolloutId {
@@ -170,7 +171,7 @@ export type InFleet = Pick<WithSpec, 'spec'> & Required<AtPosition>
 type ChangeJob = NodeJob & { readonly spec: RolloutSpec; readonly notAfterSeconds: number }
 
 /** The activities of a worker. Each one throws an `ApplicationFailure` with a type from `failures.ts`. */
-export interface RolloutActivities {
+export interface RolloutActivities extends ServiceActivities<NodeJob, ChangeJob, Stopped> {
   checkSpec(input: {
     readonly spec: unknown
   }): Promise<{ readonly spec: RolloutSpec; readonly searchAttributes: boolean }>

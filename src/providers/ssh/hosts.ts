@@ -1,29 +1,21 @@
 import type { Readable } from 'node:stream'
 import type { Deadline } from '../../ports/deadline.js'
-import type { HostService } from '../../ports/updatable-machines.js'
-import { PREPARE, READ, STORE, SUMS, VERSIONS } from './host-scripts.js'
-import { readState, whyBehind } from './host-state.js'
+import { type FoundService, foundService } from './found-service.js'
+import { PREPARE, READ, REMOVE, STORE, SUMS, VERSIONS } from './host-scripts.js'
+import { type HostState, readState } from './host-state.js'
 import type { Host } from './inventory.js'
 import type { SshClient } from './ssh-client.js'
-import { byUpdateOrder, hasVersion } from './standard-services.js'
-import { manifestOf, sha256, type WantedFile, type WantedService } from './wanted-service.js'
-
-/** A service on a host, compared with its prepared files. */
-export interface FoundService extends HostService {
-  readonly wanted: WantedService
-  /** True if the manifest on the host is the same as the manifest of `wanted`. */
-  readonly isPrepared: boolean
-  /** The new files that are not on the host yet. */
-  readonly missing: readonly WantedFile[]
-  readonly unitExists: boolean
-  /** systemd's id of the current run. Null if the service is not running. */
-  readonly run: string | null
-}
+import { byUpdateOrder, STANDARD_SERVICES, versionIn } from './standard-services.js'
+import { manifestOf, sha256, type WantedService } from './wanted-service.js'
 
 export interface FoundHost {
   readonly host: Host
   /** Empty if noderoll could not read the host. */
   readonly services: readonly FoundService[]
+  /** Services that an earlier rollout has prepared, but that the release does not list. */
+  readonly unlisted: readonly FoundService[]
+  /** The versions of all standard services that run on the host. Null if a program reports no version. */
+  readonly versions: ReadonlyMap<string, string | null>
   /** Why noderoll could not read the host. */
   readonly whyUnknown?: string
 }
@@ -43,54 +35,42 @@ export class Hosts {
    * prepared.
    */
   async read(host: Host, wanted: readonly WantedService[] | null, signal: Deadline): Promise<FoundHost> {
-    const units = wanted?.map(({ name }) => `${name}.service`) ?? []
+    const units = [...STANDARD_SERVICES, ...(wanted ?? []).map(({ name }) => name)].map((name) => `${name}.service`)
     const paths = wanted?.flatMap(({ files }) => files.map(({ path }) => path)) ?? []
-    const args = wanted === null ? [] : [...units, '--', ...paths]
-    const state = readState(await this.#ssh.read(host, READ, args, signal))
-    const services = wanted ?? state.prepared.filter(({ role }) => host.roles.includes(role)).sort(byUpdateOrder)
+    const state = readState(await this.#ssh.read(host, READ, [...units, '--', ...paths], signal))
+    const prepared = state.prepared.filter(({ role }) => host.roles.includes(role)).sort(byUpdateOrder)
+    const services = wanted ?? prepared.filter(({ name }) => !state.removed.has(name))
+    const unlisted = prepared.filter(({ name }) => !services.some((one) => one.name === name))
     const identities = new Map([...state.files].map(([path, { identity }]) => [path, identity]))
     const sums = await this.#linesFor(host, SUMS, identities, signal)
-    return {
-      host,
-      services: services.map((service) => {
-        const { name, files, drain, health } = service
-        const unit = state.units.get(name)
-        const prepared = state.prepared.find((one) => one.name === name)
-        return {
-          name,
-          wanted: service,
-          needsDrain: drain,
-          health,
-          lastStart: state.lastStarts.get(name) ?? '',
-          behind: whyBehind(service, state, sums),
-          isOnTrial: state.onTrial.has(name),
-          isPrepared: prepared !== undefined && manifestOf(prepared) === manifestOf(service),
-          missing: files.filter((file) => sums.get(file.path) !== file.sha256 && !state.stored.has(file.sha256)),
-          unitExists: unit?.exists === true,
-          run: unit?.isRunning ? unit.run : null,
-        }
-      }),
-    }
+    const versions = await this.#versions(host, state, signal)
+    const compare = (service: WantedService): FoundService =>
+      foundService(service, state, sums, versions.get(service.name) ?? null)
+    return { host, services: services.map(compare), unlisted: unlisted.map(compare), versions }
   }
 
   /** Copies the files that are not on the host yet. Does not install them. */
   async prepare(
-    { host, services }: FoundHost,
+    { host, services, unlisted }: FoundHost,
     content: (sha256: string) => Promise<Readable | string>,
     signal: Deadline,
   ): Promise<void> {
     const missing = services.flatMap((service) => service.missing.map((file) => file.sha256))
     for (const sum of new Set(missing)) await this.#ssh.run(host, STORE, [sum], signal, await content(sum))
-    for (const { name, wanted, isPrepared } of services) {
+    for (const { name, wanted, prepared } of services) {
       const manifest = manifestOf(wanted)
-      if (!isPrepared) await this.#ssh.run(host, PREPARE, [name, sha256(manifest)], signal, manifest)
+      if (prepared === null || manifestOf(prepared) !== manifest)
+        await this.#ssh.run(host, PREPARE, [name, sha256(manifest)], signal, manifest)
     }
+    const removed = unlisted.filter(({ prepared }) => prepared !== null).map(({ name }) => name)
+    if (removed.length > 0) await this.#ssh.run(host, REMOVE, removed, signal)
   }
 
-  /** Returns the version of each running service for which Kubernetes has a version policy. */
-  versions({ host, services }: FoundHost, signal: Deadline): Promise<ReadonlyMap<string, string>> {
-    const running = services.filter(({ name, run }) => run !== null && hasVersion(name))
-    return this.#linesFor(host, VERSIONS, new Map(running.map(({ name, run }) => [name, String(run)])), signal)
+  async #versions(host: Host, { units }: HostState, signal: Deadline): Promise<FoundHost['versions']> {
+    const running = [...units].filter(([name, { isRunning }]) => isRunning && STANDARD_SERVICES.includes(name))
+    const runs = new Map(running.map(([name, { run, program }]) => [name, `${run} ${program}`]))
+    const lines = await this.#linesFor(host, VERSIONS, runs, signal)
+    return new Map([...lines].map(([name, line]) => [name, versionIn(line)]))
   }
 
   /**

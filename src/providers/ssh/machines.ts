@@ -5,15 +5,18 @@ import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { MachineChange, OperationState, Together } from '../../ports/machines.js'
-import type { HostService, UpdatableMachines } from '../../ports/updatable-machines.js'
+import type { CheckedService, HostService, UpdatableMachines } from '../../ports/updatable-machines.js'
 import type { SshEnvironment } from './environment.js'
-import { ACCEPT, CHECK, ROLL_BACK, UPDATE } from './host-scripts.js'
+import type { FoundService } from './found-service.js'
+import { CHECK } from './host-scripts.js'
 import { propertiesIn } from './host-state.js'
-import { type FoundHost, type FoundService, Hosts } from './hosts.js'
+import { type FoundHost, Hosts } from './hosts.js'
 import { type Host, ROLE_NAMES, readHosts } from './inventory.js'
 import type { SshOptions } from './options.js'
 import { Release } from './release.js'
 import { SshClient } from './ssh-client.js'
+import { byUpdateOrder } from './standard-services.js'
+import { ACCEPT, CONFIRM, FINISH_REVERT, REVERT, UPDATE } from './update-scripts.js'
 
 const HOSTS_AT_ONCE = 50
 /** Lower than `HOSTS_AT_ONCE`, because copying files needs much more bandwidth than reading the state of a host. */
@@ -49,13 +52,12 @@ export class SshMachines implements UpdatableMachines {
   }
 
   /** Refuses a change if a systemd unit does not exist, or if Kubernetes does not support the new versions together. */
-  async together(changes: readonly MachineChange[], signal: Deadline): Promise<Together> {
+  async together(changes: readonly MachineChange[]): Promise<Together> {
     const changing = new Set(changes.map(({ machine }) => machine.id))
     const hosts = this.#last
-    const nowOn = await inParallel(hosts, HOSTS_AT_ONCE, (found) => this.#hosts.versions(found, signal))
     const problems: SkewProblem[] = []
     const versions: ServiceVersion[] = []
-    for (const [index, { host, services }] of hosts.entries()) {
+    for (const { host, services, versions: now } of hosts) {
       for (const { name, wanted, unitExists } of services) {
         const machine = `${wanted.role}/${host.name}`
         const isNew = wanted.files.some(({ path }) => path.endsWith(`/${name}.service`))
@@ -65,7 +67,7 @@ export class SshMachines implements UpdatableMachines {
             why: `the unit ${name}.service does not exist on the host; install it, or add its unit file to services.yaml`,
           })
         const next = changing.has(machine) ? wanted.version : null
-        versions.push({ machine, service: name, now: nowOn[index]?.get(name) ?? null, wanted: next })
+        versions.push({ machine, service: name, now: now.get(name) ?? null, wanted: next })
       }
     }
     const refusals: Record<string, string[]> = {}
@@ -105,20 +107,24 @@ export class SshMachines implements UpdatableMachines {
     const { host, services } = await this.#read(await this.#mustHaveHost(id), await this.#release(), signal)
     const own = services.filter(({ wanted }) => wanted.role === roleIn(id))
     for (const service of own) mustBeReady(service, host)
-    return own
+    // The settings on the host apply, because another noderoll version with other defaults may have begun the rollout.
+    return own.map((service) => {
+      const { drain, health } = service.prepared ?? service.wanted
+      return { ...service, needsDrain: drain, health }
+    })
   }
 
-  async unverified(id: string, signal: Deadline): Promise<readonly HostService[]> {
+  async prepared(id: string, signal: Deadline): Promise<readonly HostService[]> {
     // Do not read the release folder: a rollback must also work after the files in this folder have changed.
-    const { services } = await this.#read(await this.#mustHaveHost(id), null, signal)
-    return services.filter(({ wanted, isOnTrial }) => isOnTrial && wanted.role === roleIn(id))
+    const { services, unlisted } = await this.#read(await this.#mustHaveHost(id), null, signal)
+    return [...services, ...unlisted].filter(({ wanted }) => wanted.role === roleIn(id)).sort(byUpdateOrder)
   }
 
-  update(id: string, { name, lastStart }: HostService, signal: Deadline): Promise<void> {
-    return this.#run(id, UPDATE, [name, lastStart], signal)
+  async update(id: string, { name, lastStart }: HostService, token: string, signal: Deadline): Promise<void> {
+    await this.#run(id, UPDATE, [token, name, lastStart], signal)
   }
 
-  async check(id: string, { name, health }: HostService, signal: Deadline) {
+  async check(id: string, { name, health }: CheckedService, signal: Deadline) {
     const found = propertiesIn(
       await this.#ssh.read(await this.#mustHaveHost(id), CHECK, [name, health.command ?? ''], signal),
     )
@@ -130,16 +136,24 @@ export class SshMachines implements UpdatableMachines {
     return { run, why: `its health check failed with exit code ${found.HealthCode}${said === '' ? '' : `: ${said}`}` }
   }
 
-  accept(id: string, name: string, run: string, signal: Deadline): Promise<void> {
-    return this.#run(id, ACCEPT, [name, run], signal)
+  async accept(id: string, name: string, run: string, signal: Deadline): Promise<void> {
+    await this.#run(id, ACCEPT, [name, run], signal)
   }
 
-  rollBack(id: string, { name, lastStart }: HostService, signal: Deadline): Promise<void> {
-    return this.#run(id, ROLL_BACK, [name, lastStart], signal)
+  async confirm(id: string, token: string, signal: Deadline): Promise<void> {
+    await this.#run(id, CONFIRM, [token], signal)
   }
 
-  async #run(id: string, script: string, args: readonly string[], signal: Deadline): Promise<void> {
-    await this.#ssh.run(await this.#mustHaveHost(id), script, args, signal)
+  async revert(id: string, names: readonly string[], token: string, signal: Deadline): Promise<readonly string[]> {
+    return (await this.#run(id, REVERT, [token, ...names], signal)).match(/(?<=^ran ).*/gm) ?? []
+  }
+
+  async finishRevert(id: string, token: string, signal: Deadline): Promise<void> {
+    await this.#run(id, FINISH_REVERT, [token], signal)
+  }
+
+  async #run(id: string, script: string, args: readonly string[], signal: Deadline): Promise<string> {
+    return this.#ssh.run(await this.#mustHaveHost(id), script, [roleIn(id), ...args], signal)
   }
 
   async #release(): Promise<Release | null> {
@@ -171,7 +185,7 @@ export class SshMachines implements UpdatableMachines {
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof PortError)) throw error
-      return { host, services: [], whyUnknown: error.message }
+      return { host, services: [], unlisted: [], versions: new Map(), whyUnknown: error.message }
     }
   }
 
@@ -195,7 +209,7 @@ export class SshMachines implements UpdatableMachines {
     const own = services.filter(({ wanted }) => wanted.role === role)
     const behind = own.filter((service) => service.behind.length > 0)
     const onTrial = own.filter(({ isOnTrial }) => isOnTrial)
-    const stopped = own.filter(({ unitExists, run }) => unitExists && run === null)
+    const stopped = own.filter(({ unitExists, isRunning }) => unitExists && !isRunning)
     const unfinished = [
       ...onTrial.map((service) => `the update of ${service.name} is not verified`),
       ...stopped.map((service) => `${service.name} is not running`),
@@ -208,7 +222,7 @@ export class SshMachines implements UpdatableMachines {
         ...behind.map((service) => `${service.name}: ${service.behind.join(', ')}`),
         ...onTrial.map((service) => `${service.name}: its update is not verified`),
       ],
-      ...(role === 'worker' && !behind.some(({ needsDrain }) => needsDrain) ? { keepsPods: true } : {}),
+      ...(role === 'worker' && !behind.some((one) => one.needsDrain || one.restartsPods) ? { keepsPods: true } : {}),
     }
   }
 }
@@ -218,9 +232,9 @@ function roleIn(id: string): MachineType {
 }
 
 /** Throws if prepared files on the host are missing, or differ from the files that this worker wants to install. */
-function mustBeReady({ name, isPrepared, missing: [file] }: FoundService, host: Host): void {
+function mustBeReady({ name, prepared, missing: [file] }: FoundService, host: Host): void {
   const restart = 'then start the rollout again'
-  if (!isPrepared)
+  if (prepared === null)
     throw new PortError(
       'refused',
       `the files for ${name} differ from the files that were copied to ${host.name}; copy the same folder machines.release to all noderoll workers, ${restart}`,

@@ -43,6 +43,7 @@ const service = z.strictObject({
       interval: seconds.default(1),
       timeout: seconds.default(30),
       period: seconds.optional(),
+      precheck: z.boolean().default(true),
     })
     .prefault({}),
 })
@@ -104,19 +105,21 @@ export class Release {
 
   async #service([name, given]: [string, Service], role: MachineType, host: Host): Promise<WantedService> {
     const { version = null, files, drain, health } = given
-    const standard = standardService(name)
+    const standard = standardService(name, role)
     return {
       name,
       role,
       version,
       files: await Promise.all(files.map((one) => this.#file(one, host))),
       drain: role === 'worker' && (drain ?? standard.drain),
+      ...(name === 'kubelet' && drain === false ? { neverDrains: true } : {}),
       health: {
         command: health.command === undefined ? standard.health : filledIn(health.command, host, 'health.command'),
         delaySeconds: health.delay,
         intervalSeconds: health.interval,
         timeoutSeconds: health.timeout,
         periodSeconds: health.period ?? standard.periodSeconds,
+        ...(health.precheck ? {} : { precheck: false }),
       },
     }
   }

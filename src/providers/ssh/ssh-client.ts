@@ -4,7 +4,7 @@ import { printableLine } from '../../core/printable.js'
 import { type Deadline, unlessAborted } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import type { SshEnvironment } from './environment.js'
-import { BUSY } from './host-scripts.js'
+import { BUSY, UNSUPPORTED } from './host-scripts.js'
 import { pinnedKeys } from './known-hosts.js'
 
 export interface Address {
@@ -30,6 +30,14 @@ const REST_MS = 2_000
  */
 const MOST_OUTPUT = 8 * 1024 * 1024
 const MOST_ERRORS = 300
+
+/** The output of a script follows this line. Text before it comes from the login, for example from `.bashrc`. */
+const OUTPUT_BEGINS = '--- noderoll ---'
+/** The `secure_path` of sudo on RHEL lacks the folders in which installers put `ctr` and `etcdctl`. */
+const PREAMBLE = `set -eu
+export PATH="$PATH:/usr/local/sbin:/usr/local/bin:/opt/bin"
+echo '${OUTPUT_BEGINS}'; echo '${OUTPUT_BEGINS}' >&2
+`
 
 interface Connection {
   readonly client: Client
@@ -65,13 +73,10 @@ export class SshClient {
     connection.running++
     try {
       const sudo = host.user === 'root' ? '' : 'sudo -n '
-      const command = `${sudo}sh -c ${[`set -eu\n${script}`, 'noderoll', ...args].map(quoted).join(' ')}`
+      const command = `${sudo}sh -c ${[PREAMBLE + script, 'noderoll', ...args].map(quoted).join(' ')}`
       const ended = await execute(connection.client, command, signal, input)
       if (ended === null) throw new PortError('unreachable', `${host.name}: the SSH connection was lost`)
-      const { code, output, errors } = ended
-      if (code === 0) return output
-      const why = printableLine(errors.trim()) || `a command failed with exit code ${code}`
-      throw new PortError(code === BUSY ? 'unreachable' : failed, `${host.name}: ${why}`)
+      return outputOf(ended, host, failed)
     } finally {
       connection.running--
       if (connection.running === 0) connection.idle = setTimeout(connection.close, IDLE_MS).unref()
@@ -161,6 +166,23 @@ export class SshClient {
       throw new PortError('unreachable', `${jump.name} could not connect to ${address}:${port}: ${why}`)
     })
   }
+}
+
+function outputOf(
+  { code, output, errors }: Executed,
+  { name, user }: Address,
+  failed: 'refused' | 'unreachable',
+): string {
+  const afterLogin = (text: string): string => text.split(`${OUTPUT_BEGINS}\n`).at(-1) ?? ''
+  const hasBegun = output.includes(OUTPUT_BEGINS)
+  if (code === 0 && hasBegun) return afterLogin(output)
+  const why = printableLine(afterLogin(errors).trim()) || `a command failed with exit code ${code}`
+  if (!hasBegun && /\bsudo/.test(errors))
+    throw new PortError('refused', `${name}: ${why}; allow user ${user} to run sudo without a password or a terminal`)
+  if (code === 0)
+    throw new PortError('refused', `${name} accepted the login, but ran no command; check the shell of user ${user}`)
+  if (code === UNSUPPORTED) throw new PortError('refused', `${name}: ${why}`)
+  throw new PortError(code === BUSY ? 'unreachable' : failed, `${name}: ${why}`)
 }
 
 function connectError(where: string, user: string, error: unknown): PortError {

@@ -19,12 +19,15 @@ export const wantedService = z.strictObject({
   version: z.string().nullable(),
   files: z.array(wantedFile),
   drain: z.boolean(),
+  /** Set if services.yaml turns off the drain before a new minor version of the kubelet. */
+  neverDrains: z.literal(true).optional(),
   health: z.strictObject({
     command: z.string().nullable(),
     delaySeconds: seconds,
     intervalSeconds: seconds,
     timeoutSeconds: seconds,
     periodSeconds: seconds,
+    precheck: z.literal(false).optional(),
   }),
 })
 

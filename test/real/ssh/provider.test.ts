@@ -50,7 +50,7 @@ describe('the provider ssh', () => {
     const { provider, service } = await prepared()
     const before = await starts()
 
-    await Promise.all([1, 2, 3].map(() => provider.update(ID, service, signal)))
+    await Promise.all([1, 2, 3].map(() => provider.update(ID, service, 'job', signal)))
 
     expect((await starts()) - before).toBe(1)
     expect(await provider.services(ID, signal)).toMatchObject([{ behind: [], isOnTrial: true }])
@@ -60,12 +60,12 @@ describe('the provider ssh', () => {
     const { provider, service } = await prepared('ExecStartPre=/bin/sleep 1')
     const before = await starts()
 
-    const lost = expect(provider.update(ID, service, signal)).rejects.toMatchObject({ kind: 'unreachable' })
+    const lost = expect(provider.update(ID, service, 'job', signal)).rejects.toMatchObject({ kind: 'unreachable' })
     await new Promise((resolve) => setTimeout(resolve, 500))
     await hosts.host('w-1').run('pkill -f "[s]shd: root@notty"')
 
     await lost
-    await provider.update(ID, service, signal)
+    await provider.update(ID, service, 'job', signal)
     expect(await provider.services(ID, signal)).toMatchObject([{ behind: [] }])
     expect((await starts()) - before).toBe(1)
   })
@@ -81,7 +81,7 @@ describe('the provider ssh', () => {
     onTestFinished(() => host.run('rm /etc/hosts.deny /etc/hosts.allow').then(() => undefined))
 
     const { provider, service } = await prepared('', { user: 'core', jump: `root@${address}` })
-    await provider.update(ID, service, signal)
+    await provider.update(ID, service, 'job', signal)
 
     expect(await provider.services(ID, signal)).toMatchObject([{ behind: [] }])
   })

@@ -1,12 +1,8 @@
-import { updatable } from '../../../ports/updatable-machines.js'
 import { normal } from '../../node/node-events.js'
 import { defineStep } from '../../run/define-step.js'
-import { untilHealthy } from './until-healthy.js'
+import { revertAll } from './revert-services.js'
 
-/**
- * Restores the old files of each service whose update noderoll has not verified, and restarts the service (K2). Needs
- * no Lease, because the broken service can be the reason why the API server does not respond.
- */
+/** Restores only the services that `updateServices` has not confirmed. Rollouts of older noderoll versions use this. */
 export const restoreServices = defineStep<'restoreServices'>(
   {
     does: 'restore the services of',
@@ -17,15 +13,10 @@ export const restoreServices = defineStep<'restoreServices'>(
       failedAs: 'NoderollRestoreFailed',
     },
   },
-  async ({ node: { machineId } }, step) => {
+  async (job, step) => {
     const { connections, attempt } = step
-    const machines = updatable(connections.machines)
-    for (const service of await machines.unverified(machineId, attempt.signal)) {
-      attempt.mayStillAct()
-      await machines.rollBack(machineId, service, attempt.signal)
-      await untilHealthy(step, machines, machineId, service)
-    }
-    const machine = await machines.get(machineId, attempt.signal)
+    await revertAll(job, step, ({ isUnconfirmed }) => isUnconfirmed)
+    const machine = await connections.machines.get(job.node.machineId, attempt.signal)
     return { isUpdated: machine?.power === 'running' && machine.behind?.length === 0 }
   },
 )

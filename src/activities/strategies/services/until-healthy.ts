@@ -1,16 +1,16 @@
 import { failure } from '../../../api/failures.js'
 import { type Healthy, judgeHealth } from '../../../core/strategies/services/health.js'
-import type { HostService, UpdatableMachines } from '../../../ports/updatable-machines.js'
+import type { CheckedService, UpdatableMachines } from '../../../ports/updatable-machines.js'
 import type { Step } from '../../run/define-step.js'
 import { pause } from '../../run/wait.js'
 
-/** Waits until a service has stayed healthy for long enough after its restart (KTRW-06), and records this. */
+/** Waits until a service has stayed healthy for long enough after its restart (KTRW-06). Returns the id of its run. */
 export async function untilHealthy(
   { attempt }: Step,
   machines: UpdatableMachines,
   machineId: string,
-  service: HostService,
-): Promise<void> {
+  service: CheckedService,
+): Promise<string> {
   const { signal } = attempt
   const { name, health } = service
   const restartedAt = performance.now()
@@ -21,10 +21,7 @@ export async function untilHealthy(
     const beganAt = performance.now()
     const check = await machines.check(machineId, service, signal)
     const verdict = judgeHealth(health, healthy, { ...check, at: (beganAt - restartedAt) / 1000 })
-    if (verdict.kind === 'healthy') {
-      attempt.mayStillAct()
-      return machines.accept(machineId, name, check.run, signal)
-    }
+    if (verdict.kind === 'healthy') return check.run
     if (verdict.kind === 'tooLate') {
       const limit = `${health.timeoutSeconds} s (health.timeout)`
       throw failure(

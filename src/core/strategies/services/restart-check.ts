@@ -1,5 +1,5 @@
-/** A restart of these services interrupts no pod, no etcd member and no API server. */
-const HARMLESS: ReadonlySet<string> = new Set(['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'])
+/** A restart of these services interrupts no pod, no traffic, no etcd member and no API server. */
+const HARMLESS: ReadonlySet<string> = new Set(['kube-controller-manager', 'kube-scheduler', 'kubelet'])
 
 /** True if noderoll must check pods, etcd and API servers right before it restarts this service (KTRW-08). */
 export function mustCheckBefore(

@@ -54,7 +54,7 @@ export function skewProblems(services: readonly ServiceVersion[]): SkewProblem[]
 }
 
 /** Returns the minor version as a number that grows by one with each minor version. Null if there is no version. */
-function minorOf(text: string | null): number | null {
+export function minorOf(text: string | null): number | null {
   const [, major, minor] = /(\d+)\.(\d+)/.exec(text ?? '') ?? []
   return major === undefined ? null : Number(major) * 1000 + Number(minor)
 }

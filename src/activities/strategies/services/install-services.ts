@@ -1,0 +1,97 @@
+import type { RolloutActivities, Stopped } from '../../../api/activities.js'
+import { failure } from '../../../api/failures.js'
+import { mustCheckBefore } from '../../../core/strategies/services/restart-check.js'
+import { type HostService, updatable } from '../../../ports/updatable-machines.js'
+import { markActing, mustHaveTime, safetyCheck, whyNotStopped } from '../../machine/stop-machine.js'
+import { myNode } from '../../node/my-node.js'
+import { type NodeEvent, normal, warning } from '../../node/node-events.js'
+import { defineStep, type LeaseStep } from '../../run/define-step.js'
+import { waitFor } from '../../run/wait.js'
+import { tryHealthChecks } from './try-health-checks.js'
+import { untilHealthy } from './until-healthy.js'
+
+type InstallInput = Parameters<RolloutActivities['installServices']>[0]
+
+export const INSTALL_RULES = {
+  does: 'update the services of',
+  refusedAs: 'MachineFailed',
+  events: {
+    began: (): NodeEvent => normal('NoderollUpdating', 'Updating the services of the host'),
+    ended: (end: Stopped): NodeEvent | null =>
+      end.kind === 'notDrained' ? warning('NoderollNotDrained', end.why) : null,
+    failedAs: 'NoderollUpdateFailed',
+  },
+} as const
+
+/** Updates the services of a host. The old files stay the last working state until `confirmServices`. */
+export const installServices = defineStep<'installServices', 'needsLease'>(INSTALL_RULES, (input, step) =>
+  installAll(input, step, {
+    beforeFirst: async (outdated) => {
+      mustBeDrainedFor(
+        input,
+        outdated.find(({ needsDrain, restartsPods }) => needsDrain || restartsPods),
+      )
+      const node = await myNode(step, input)
+      // On a broken node, the health checks can rightly fail, and the release may be the fix.
+      if (node === null || node.ready === 'ready') await tryHealthChecks(step, input.node.machineId, outdated)
+    },
+  }).catch(whyNotStopped),
+)
+
+interface ExtraSteps {
+  /** Runs if no update of the machine has begun yet. */
+  beforeFirst?(outdated: readonly HostService[]): Promise<void>
+  afterEach?(): Promise<void>
+}
+
+/**
+ * Updates the services of a host one after the other (KTRW-04). Reads before each update what the host really runs, so
+ * that a new attempt continues where an earlier one stopped, and restarts nothing twice (KTRW-05).
+ */
+export async function installAll(input: InstallInput, step: LeaseStep, extra: ExtraSteps): Promise<Stopped> {
+  const { connections, attempt } = step
+  const machines = updatable(connections.machines)
+  const { machineId } = input.node
+  const checkSafety = safetyCheck(input)
+  const accepted = new Set<string>()
+  for (;;) {
+    const services = await machines.services(machineId, attempt.signal)
+    const outdated = services.filter(({ behind, isOnTrial }) => behind.length > 0 || isOnTrial)
+    const [next] = outdated
+    if (next === undefined) return { kind: 'stopped' }
+    if (next.behind.length > 0) {
+      if (accepted.has(next.name))
+        throw failure(
+          'MachineFailed',
+          `${next.name} still differs from the release after its restart: ${next.behind.join(', ')}. Check its paths and its version in services.yaml, and whether another tool changes its files`,
+        )
+      if (next.needsDrain) mustBeDrainedFor(input, next)
+      if (accepted.size === 0 && !services.some(({ isUnconfirmed }) => isUnconfirmed))
+        await extra.beforeFirst?.(outdated)
+      if (next.restartsPods || mustCheckBefore(next, accepted.size === 0)) {
+        const node = await waitFor(attempt, { slowestSeconds: 1, limit: null, look: () => checkSafety(step) })
+        const isBegun = accepted.size > 0 || services.some((one) => one.isOnTrial || one.lastJob === input.token)
+        if (!isBegun) mustHaveTime(input, attempt)
+        await markActing(step, input, node, input.node.keepsPods !== true)
+      } else await myNode(step, input)
+      attempt.mayStillAct()
+      await machines.update(machineId, next, input.token, attempt.signal)
+    }
+    // The service was updated earlier, but not verified. Write the annotation `noderoll.io/acting`, so that this
+    // rollout restores the service if it does not become healthy.
+    else if (accepted.size === 0) await markActing(step, input, await myNode(step, input), false)
+    const run = await untilHealthy(step, machines, machineId, next)
+    attempt.mayStillAct()
+    await machines.accept(machineId, next.name, run, attempt.signal)
+    await extra.afterEach?.()
+    accepted.add(next.name)
+  }
+}
+
+function mustBeDrainedFor({ node }: InstallInput, service: HostService | undefined): void {
+  if (service === undefined || node.keepsPods !== true) return
+  throw failure(
+    'NodeChanged',
+    `a restart of ${service.name} now requires a drain, but noderoll has not drained this node; start the rollout again`,
+  )
+}
