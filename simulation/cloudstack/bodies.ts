@@ -30,7 +30,12 @@ export function vmBody(machine: SimulatedMachine, offering: SimulatedOffering | 
 }
 
 export function groupBody(name: string, explicitDedication: boolean): object {
-  return { id: uuidOf('group', name), name, type: explicitDedication ? 'ExplicitDedication' : 'host anti-affinity' }
+  return {
+    id: uuidOf('group', name),
+    name,
+    account: 'admin',
+    type: explicitDedication ? 'ExplicitDedication' : 'host anti-affinity',
+  }
 }
 
 export function volumeBody({ id, rootDiskGiB, rootDiskFixed, power }: SimulatedMachine): object {
@@ -44,7 +49,7 @@ export function volumeBody({ id, rootDiskGiB, rootDiskFixed, power }: SimulatedM
 export function offeringBody({ name, cpu, memoryMiB }: SimulatedOffering): object {
   return {
     ...{ id: uuidOf('offering', name), name, displaytext: name, cpunumber: cpu, memory: memoryMiB, rootdisksize: 0 },
-    ...{ iscustomized: false, diskofferingstrictness: false, dynamicscalingenabled: true },
+    ...{ storagetype: 'shared', iscustomized: false, diskofferingstrictness: false, dynamicscalingenabled: true },
   }
 }
 
@@ -54,12 +59,13 @@ export const DISK_OFFERINGS = ['any', 'fixed'].map((name) => ({
 }))
 
 export function clusterBody(name: string, machines: readonly SimulatedMachine[], state: string, isScaling: boolean) {
-  const vms = machines.map(({ id, name: vm, type, power }) => ({
+  const vms = machines.map(({ id, name: vm, type, power, ip }) => ({
     ...{ id: uuidOf('vm', id), name: vm, displayname: vm, state: STATES[power], affinitygroup: [] },
-    ...{ isetcdnode: type === 'etcd', isexternalnode: false },
+    ...{ isetcdnode: type === 'etcd', isexternalnode: false, nic: [{ ipaddress: ip, isdefault: true }] },
   }))
   return {
-    ...{ id: uuidOf('cluster', name), name, description: name, state, clustertype: 'CloudManaged' },
+    ...{ id: uuidOf('cluster', name), name, description: name, state },
+    ...{ account: 'admin', zoneid: uuidOf('zone', 'first') },
     // CloudStack does not update this VM size when noderoll changes the size of a VM.
     serviceofferingname: 'small',
     ...{ size: machines.filter(({ type }) => type === 'worker').length, autoscalingenabled: isScaling },

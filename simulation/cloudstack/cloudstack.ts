@@ -79,6 +79,7 @@ export class SimulatedCloudStack {
       response.writeHead(502, { 'content-type': 'text/html' }).end('<html><h1>502 Bad Gateway</h1></html>')
       return
     }
+    if (command === 'listKubernetesClusters') await this.#commands.scan()
     const answer = this.#answer(method, signed, query, effect)
     if (effect?.kind === 'answerLost') {
       response.destroy()

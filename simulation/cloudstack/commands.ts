@@ -1,8 +1,9 @@
 import type { SimulatedCloud } from '../cloud/cloud.js'
 import type { Act, SimulatedMachine } from '../cloud/cloud-state.js'
-import { clusterBody, DISK_OFFERINGS, groupBody, offeringBody, uuidOf, vmBody, volumeBody } from './bodies.js'
+import { clusterBody, DISK_OFFERINGS, groupBody, uuidOf, vmBody, volumeBody } from './bodies.js'
 import type { Effect } from './faults.js'
 import { type ApiError, Jobs } from './jobs.js'
+import { type DetailsByOffering, listedOfferings, scaleError } from './offerings.js'
 
 export interface CloudStackOptions {
   /** Number of hosts. Two VMs with the same anti-affinity group never run on the same host. Default: 100. */
@@ -15,6 +16,15 @@ export interface CloudStackOptions {
   readonly scanMs?: number
   /** True if CloudStack adds and deletes workers automatically. */
   readonly autoscaling?: boolean
+  /** Cluster API registers its clusters as `ExternalManaged`. Default: `CloudManaged`. */
+  readonly clusterType?: 'CloudManaged' | 'ExternalManaged'
+  readonly offeringDetails?: DetailsByOffering
+  /** Names of affinity groups of another account, which an administrator also sees. */
+  readonly foreignGroups?: readonly string[]
+  /** The server setting `default.page.size`. Default: 500. */
+  readonly pageSize?: number
+  /** Counts the Ready Nodes for the state scanner. Default: every running VM has a Ready Node. */
+  readonly countReadyNodes?: () => Promise<number>
 }
 
 export interface Refused extends ApiError {
@@ -34,19 +44,34 @@ export class Commands {
   /** Time of the last stop of each VM, in milliseconds since 1970. */
   readonly #stoppedAt = new Map<string, number>()
   #changedAt = 0
+  #isAlert = false
 
   constructor(cloud: SimulatedCloud, options: CloudStackOptions) {
     this.#cloud = cloud
     this.#options = options
     cloud.machineChanges.subscribe(({ id, power }) => {
       this.#changedAt = Date.now()
+      this.#isAlert ||= power !== 'running'
       if (power !== 'stopped') this.#stoppedAt.delete(id)
       else if (!this.#stoppedAt.has(id)) this.#stoppedAt.set(id, Date.now())
     })
   }
 
+  /** A cluster leaves Alert only if it has exactly one Ready Node for each VM (source: `reconcileAlertCluster`). */
+  async scan(): Promise<void> {
+    const machines = this.#machines(null)
+    if (!this.#isAlert || machines.some(({ power }) => power !== 'running')) return
+    const expected = machines.filter(({ type }) => type !== 'etcd').length
+    const ready = await this.#options.countReadyNodes?.().catch(() => 0)
+    this.#isAlert = (ready ?? expected) !== expected
+  }
+
   run(command: string, query: URLSearchParams, effect: Effect | null): Answer {
     const { offerings, affinityGroups } = this.#cloud.state
+    const { offeringDetails = {}, foreignGroups = [], pageSize = 500 } = this.#options
+    // Source: `BaseListCmd.getPageSize`.
+    if (Number(query.get('pagesize')) > pageSize)
+      return { refused: true, code: 431, text: `Page size can't exceed max allowed page size value: ${pageSize}` }
     switch (command) {
       case 'listKubernetesClusters':
         return page(query, 'kubernetescluster', this.#clusters(query))
@@ -55,15 +80,18 @@ export class Commands {
       case 'listVolumes':
         return page(query, 'volume', this.#machines(query.get('virtualmachineid')).map(volumeBody))
       case 'listServiceOfferings':
-        return page(query, 'serviceoffering', offerings.map(offeringBody))
+        return page(query, 'serviceoffering', listedOfferings(offerings, offeringDetails, query.get('zoneid')))
       case 'listDiskOfferings':
         return page(query, 'diskoffering', DISK_OFFERINGS)
       case 'listAffinityGroups':
-        return page(
-          query,
-          'affinitygroup',
-          affinityGroups.map((one) => groupBody(one.name, one.explicitDedication)),
-        )
+        return page(query, 'affinitygroup', [
+          ...foreignGroups.map((name) => ({
+            ...groupBody(name, false),
+            id: uuidOf('foreign', name),
+            account: 'other',
+          })),
+          ...affinityGroups.map((one) => groupBody(one.name, one.explicitDedication)),
+        ])
       case 'queryAsyncJobResult':
         return this.#job(query.get('jobid') ?? '')
       default:
@@ -91,17 +119,14 @@ export class Commands {
       .filter(({ name }) => (wanted ?? name) === name && (id ?? uuidOf('cluster', name)) === uuidOf('cluster', name))
       .map(({ name, operation }) => {
         const machines = this.#cloud.machinesOf(name)
-        return clusterBody(name, machines, operation ?? this.#stateOf(machines), this.#options.autoscaling === true)
+        const { autoscaling = false, clusterType: clustertype = 'CloudManaged' } = this.#options
+        return { ...clusterBody(name, machines, operation ?? this.#stateOf(machines), autoscaling), clustertype }
       })
   }
 
-  /**
-   * Returns Running if all VMs run and no VM has changed for `scanMs`. Otherwise returns Alert, like CloudStack's state
-   * scanner.
-   */
   #stateOf(machines: readonly SimulatedMachine[]): string {
     const isQuiet = Date.now() - this.#changedAt >= (this.#options.scanMs ?? 0)
-    return machines.every(({ power }) => power === 'running') && isQuiet ? 'Running' : 'Alert'
+    return machines.every(({ power }) => power === 'running') && isQuiet && !this.#isAlert ? 'Running' : 'Alert'
   }
 
   #machines(id: string | null): SimulatedMachine[] {
@@ -112,12 +137,14 @@ export class Commands {
     const [id, ids] = [query.get('id'), query.get('ids')?.split(',')]
     const found = this.#machines(id).filter((one) => ids === undefined || ids.includes(uuidOf('vm', one.id)))
     if (id !== null && found.length === 0) return noEntity(id)
-    const body = (one: SimulatedMachine) =>
-      vmBody(
+    const body = (one: SimulatedMachine) => ({
+      ...vmBody(
         one,
         this.#cloud.state.offerings.find(({ name }) => name === one.offering),
         this.jobs.runningOn(one.id),
-      )
+      ),
+      serviceofferingname: this.#options.offeringDetails?.[one.offering]?.name ?? one.offering,
+    })
     return page(query, 'virtualmachine', found.map(body))
   }
 
@@ -164,7 +191,7 @@ export class Commands {
 
   /** Returns the error that this change of a VM causes, or null if the change is possible. */
   #whyNot(machine: SimulatedMachine, act: Act): ApiError | null {
-    const { hosts = 100, dedicatedHosts = 0, powerLagMs = 0 } = this.#options
+    const { hosts = 100, dedicatedHosts = 0, powerLagMs = 0, offeringDetails: details = {} } = this.#options
     if (machine.operation !== null) return { code: 530, text: 'There is already a job running on this VM' }
     if (act.kind === 'start') {
       const others = Object.values(this.#cloud.state.machines).filter(
@@ -178,7 +205,7 @@ export class Commands {
     const stoppedAt = this.#stoppedAt.get(machine.id) ?? 0
     if (act.kind !== 'setAffinityGroups' && Date.now() - stoppedAt < powerLagMs)
       return { code: 431, text: 'VM current state is : PowerOn. But VM should be in PowerOff state.' }
-    return null
+    return act.kind === 'setOffering' ? scaleError(details[machine.offering], details[act.offering]) : null
   }
 }
 

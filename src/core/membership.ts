@@ -67,6 +67,10 @@ export function membership(
     const named =
       pools.find(({ name }) => name === machine.role) ??
       pools.find(({ select }) => select.kind === 'machines' && select.names.includes(machine.name))
+    if (named === undefined && machine.externalEtcd?.includes(machine.name)) {
+      if (machine.power === 'stopped') unclaimed.push(machine)
+      continue
+    }
     const sibling = members.find((member) => machine.group !== undefined && member.machine.group === machine.group)
     // If no machine of a group has a Node, the group may belong to another cluster. So this group is in no pool.
     const pool = named ?? (machine.group === undefined ? rest : pools.find(({ name }) => name === sibling?.pool))
@@ -75,7 +79,7 @@ export function membership(
       problems.push({
         where: `machine ${machine.name}`,
         what: `has no Node in the cluster, ${machine.power === 'unknown' ? 'and' : 'but'} ${sayPower('it', machine)}`,
-        fix: 'wait until the machine joins the cluster, or delete it; then start the rollout again',
+        fix: 'wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool',
       })
     } else if (pool === undefined) unclaimed.push(machine)
     else members.push({ pool: pool.name, type: pool.type, machine, node: null })

@@ -26,6 +26,10 @@ export interface Machine extends Size {
   /** The provider operation that is in progress on this machine, such as `deleting`. Null if there is none. */
   readonly operation: string | null
   readonly offering: string
+  /** The id of the offering, if a spec can use it instead of the name. */
+  readonly offeringId?: string
+  /** Names of the cluster's machines that run only etcd. Missing if the provider knows of none. */
+  readonly externalEtcd?: readonly string[]
   readonly rootDiskGiB: number | null
   /** Why the root disk can never change its size (CKS-04). Null if the disk can grow. */
   readonly rootDiskFixed: string | null
@@ -46,6 +50,10 @@ export interface Machine extends Size {
   readonly serial?: readonly (number | string)[]
   /** True if the pods can stay on the node during its change. noderoll then cordons the node, but does not drain it. */
   readonly keepsPods?: true
+}
+
+export function hasOffering({ offering, offeringId }: Machine, nameOrId: string): boolean {
+  return nameOrId === offering || nameOrId === offeringId
 }
 
 /** CPU and memory of a machine or a node. Null means unknown. */

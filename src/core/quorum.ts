@@ -75,13 +75,18 @@ export function isDedicatedEtcd(node: NodeRecord): boolean {
 
 /** True if etcd has its own nodes. Control-plane nodes then run etcd only if they have the etcd role label. */
 export function hasDedicatedEtcd({ members, outsiders }: ClusterNodes): boolean {
-  return members.some((member) => member.type === 'etcd') || outsiders.some(isDedicatedEtcd)
+  return (
+    members.some(({ type, machine }) => type === 'etcd' || machine.externalEtcd !== undefined) ||
+    outsiders.some(isDedicatedEtcd)
+  )
 }
 
 /** Returns the names of the voters that etcd should have, including nodes that are in no pool (CKS-00). */
 export function expectedVoters(nodes: ClusterNodes): string[] {
   const isDedicated = hasDedicatedEtcd(nodes)
+  const external = nodes.members[0]?.machine.externalEtcd ?? []
   return [
+    ...external.filter((name) => !nodes.members.some(({ machine }) => machine.name === name)),
     ...nodes.members.filter((member) => runsEtcd(member, isDedicated)).map(nameOf),
     ...nodes.outsiders
       .filter((node) => isDedicatedEtcd(node) || (node.controlPlane && (!isDedicated || node.etcdRole)))

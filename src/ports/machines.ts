@@ -54,6 +54,8 @@ export interface Machines {
   prepare?(signal: Deadline, tell: (why: readonly string[]) => Promise<void>): Promise<void>
   /** Returns the operation in progress on the whole cluster, such as its deletion (CKS-02), or null. */
   clusterOperation(signal: Deadline): Promise<string | null>
+  /** Returns the client URLs of the external etcd members that the provider has created, by machine name. */
+  etcdAddresses?(signal: Deadline): Promise<readonly { readonly name: string; readonly url: string }[]>
   operation(operation: string, signal: Deadline): Promise<OperationState>
   /**
    * Returns the seconds until the provider's rate limit allows a change. Repeated calls do not extend the wait.

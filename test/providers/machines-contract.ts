@@ -16,6 +16,8 @@ interface AnyMachinesUnderTest {
   cutOff(): Promise<void>
   /** From now on, the provider's cloud accepts every request but never responds. */
   fallSilent(): void
+  /** From now on, requests to Kubernetes fail. Missing if the provider has no Kubernetes client. */
+  readonly cutOffKubernetes?: () => void
   close(): Promise<void>
 }
 
@@ -54,6 +56,13 @@ export function anyMachinesContract(
         expect(found).toMatchObject({ power: 'running', operation: null })
         expect(found?.cpu).toBeGreaterThan(0)
         expect(found?.memoryMiB).toBeGreaterThan(0)
+      }))
+
+    it('B35 reads a machine while Kubernetes is down', () =>
+      using(async ({ machines, id, cutOffKubernetes }) => {
+        cutOffKubernetes?.()
+
+        expect(await machines.get(id, signal())).toMatchObject({ id, power: 'running' })
       }))
 
     it('returns null for a machine that does not exist', () =>
@@ -117,8 +126,9 @@ export function machinesContract(name: string, create: () => Promise<MachinesUnd
   })
 
   describe(`machines contract: restart of ${name}`, () => {
-    it('CKS-17 stops a machine, changes its offering, grows its disk and starts it again', () =>
-      using(async ({ machines, id, otherOffering, otherSize }) => {
+    it('CKS-17, B35 stops a machine, changes its offering, grows its disk and starts it, all without Kubernetes', () =>
+      using(async ({ machines, id, otherOffering, otherSize, cutOffKubernetes }) => {
+        cutOffKubernetes?.()
         const before = await theMachine(machines, id)
         const sizeGiB = (before.rootDiskGiB ?? 0) + 10
 
@@ -132,6 +142,7 @@ export function machinesContract(name: string, create: () => Promise<MachinesUnd
           ...before,
           ...otherSize,
           offering: otherOffering,
+          ...(before.offeringId && { offeringId: expect.not.stringContaining(before.offeringId) }),
           rootDiskGiB: sizeGiB,
         })
       }))

@@ -1,5 +1,5 @@
 import { comparableGroups, isInGroups, recordedGroups } from '../affinity-groups.js'
-import type { Machine, PoolSettings } from '../model.js'
+import { hasOffering, type Machine, type PoolSettings } from '../model.js'
 
 /** One setting of a machine that differs from the settings of its pool, or from the model of its group. */
 interface Difference {
@@ -16,7 +16,7 @@ export function differences(machine: Machine, settings: PoolSettings): Differenc
   const { offerings, rootDiskGiB, imageVersion } = settings
   const { offering, rootDiskGiB: hasGiB } = machine
   const found: Difference[] = []
-  if (offerings !== null && offerings.length > 0 && !offerings.includes(offering))
+  if (offerings !== null && offerings.length > 0 && !offerings.some((one) => hasOffering(machine, one)))
     found.push({ setting: 'offerings', text: `offering ${offering} → ${offerings.join(' or ')}` })
   if (rootDiskGiB !== null && hasGiB !== null && hasGiB < rootDiskGiB)
     found.push({ setting: 'rootDiskGiB', text: `root disk ${hasGiB} → ${rootDiskGiB} GiB` })

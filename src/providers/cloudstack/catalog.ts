@@ -1,5 +1,13 @@
 import type { CloudStackClient, Parameters } from './client.js'
-import { diskOfferingAnswer, type Group, groupAnswer, type Offering, offeringAnswer } from './schema.js'
+import { toGroup } from './machine.js'
+import {
+  type CksCluster,
+  diskOfferingAnswer,
+  type Group,
+  groupAnswer,
+  type Offering,
+  offeringAnswer,
+} from './schema.js'
 
 const LASTS_MS = 60_000
 
@@ -12,19 +20,28 @@ export interface Catalog {
 }
 
 /** Returns a function that reads the catalog at most once a minute, because it rarely changes. */
-export function catalogOf(client: CloudStackClient, scope: Parameters): (signal: AbortSignal) => Promise<Catalog> {
+export function catalogOf(
+  client: CloudStackClient,
+  scope: Parameters,
+): (cluster: CksCluster, signal: AbortSignal) => Promise<Catalog> {
   let last: Catalog | null = null
   let readAtMs = 0
-  return async (signal) => {
+  return async (cluster, signal) => {
     if (last !== null && performance.now() - readAtMs < LASTS_MS) return last
     const [offerings, disks, groups] = await Promise.all([
-      client.list('listServiceOfferings', {}, offeringAnswer, signal),
+      client.list('listServiceOfferings', cluster.zoneid ? { zoneid: cluster.zoneid } : {}, offeringAnswer, signal),
       client.list('listDiskOfferings', {}, diskOfferingAnswer, signal),
       client.list('listAffinityGroups', scope, groupAnswer, signal),
     ])
     const strictDisks = new Set(disks.filter((disk) => disk.disksizestrictness).map(({ id }) => id))
-    last = { offerings, strictDisks, groups }
+    last = { offerings, strictDisks, groups: groups.filter((group) => mayUse(cluster, group)) }
     readAtMs = performance.now()
     return last
   }
+}
+
+/** An administrator also sees the groups of other accounts, which can have the same names. */
+function mayUse(cluster: CksCluster, group: Group): boolean {
+  const differs = (field: 'account' | 'domainid') => cluster[field] && group[field] && cluster[field] !== group[field]
+  return toGroup(group).explicitDedication || !(differs('account') || differs('domainid'))
 }

@@ -18,6 +18,7 @@ const PAGE_SIZE = 500
 export class CloudStackClient {
   readonly #environment: CloudStackEnvironment
   readonly #dispatcher: Dispatcher
+  #pageSize = PAGE_SIZE
 
   constructor(environment: CloudStackEnvironment) {
     this.#environment = environment
@@ -52,16 +53,29 @@ export class CloudStackClient {
 
   /** Returns all items of a list. */
   async list<T>(command: string, parameters: Parameters, item: z.ZodType<T>, signal: AbortSignal): Promise<T[]> {
+    const size = this.#pageSize
+    try {
+      return await this.#readPages(command, { ...parameters, pagesize: String(size) }, item, signal)
+    } catch (error) {
+      // Only administrators can read the setting `default.page.size`, but the error contains its value.
+      const allowed = Number(/max allowed page size value: (\d+)/.exec(String(error))?.[1])
+      if (!(allowed > 0 && allowed < size)) throw error
+      this.#pageSize = allowed
+      return await this.list(command, parameters, item, signal)
+    }
+  }
+
+  async #readPages<T>(command: string, parameters: Parameters, item: z.ZodType<T>, signal: AbortSignal): Promise<T[]> {
     // The response to `listVirtualMachines` contains the field `virtualmachine`.
     const key = command.replace(/^list(.*)s$/, '$1').toLowerCase()
     const page = z.object({ [key]: z.array(item).nullish() })
     const items: T[] = []
     for (let number = 1; ; number++) {
-      const paged = { ...parameters, page: String(number), pagesize: String(PAGE_SIZE) }
+      const paged = { ...parameters, page: String(number) }
       const answer = await this.call(command, command, paged, page, signal)
       const found = (answer[key] ?? []) as T[]
       items.push(...found)
-      if (found.length < PAGE_SIZE) return items
+      if (found.length < Number(parameters.pagesize)) return items
     }
   }
 

@@ -32,11 +32,15 @@ const EXCEPTIONS: Readonly<Record<number, PortErrorKind>> = {
  * message.
  */
 const LATE_POWER_STATE = /should be in Power ?Off state/i
+/** A job has no `cserrorcode`, and can report a full cloud or an exceeded quota with the general code 530. */
+const NO_CAPACITY =
+  /unable to create a deployment|insufficient capacity|maximum (number|amount) of resources|maximum domain resource limits/i
 const NO_SUCH_OBJECT = /unable to find|does not exist|doesn't exist|invalid id|could not find/i
 
 /** Returns the kind of an error (CKS-25). `unreachable` means that the request may have taken effect. */
 function kindOfError({ code, exception, text }: CloudStackError): PortErrorKind {
   if (LATE_POWER_STATE.test(text)) return 'conflict'
+  if (NO_CAPACITY.test(text)) return 'capacity'
   const kind = EXCEPTIONS[exception ?? 0]
   if (kind !== undefined) return kind
   if (code === 429 || code === 503) return 'throttled'
@@ -66,6 +70,6 @@ export function stateOfJob({ jobstatus, jobresultcode, jobresult }: Job): Operat
   if (kind === 'capacity') return { kind, why }
   // The failure is temporary if the management server has restarted, or if CloudStack does not know yet that the VM has
   // stopped. The caller must then read the VM and repeat the request.
-  const isTemporary = kind === 'conflict' || /management server/i.test(error.text)
+  const isTemporary = kind === 'conflict' || /because of management server restart/i.test(error.text)
   return { kind: isTemporary ? 'notYet' : 'failed', why }
 }

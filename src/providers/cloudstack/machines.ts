@@ -14,8 +14,9 @@ import { type Catalog, catalogOf } from './catalog.js'
 import { CloudStackClient, type Parameters } from './client.js'
 import type { CloudStackEnvironment } from './environment.js'
 import { stateOfJob } from './errors.js'
-import { toGroup, toMachine } from './machine.js'
-import { refusalsOf, togetherOf } from './refusals.js'
+import { etcdVmsOf, toGroup, toMachine } from './machine.js'
+import { findOffering, offeringNameOf } from './offerings.js'
+import { clusterRefusals, refusalsOf, togetherOf } from './refusals.js'
 import {
   type CksCluster,
   type CloudStackOptions,
@@ -27,21 +28,22 @@ import {
   vmAnswer,
   volumeAnswer,
 } from './schema.js'
+import { oneWayWarnings } from './warnings.js'
 
 /** Maximum number of ids in one request, because servers limit the length of a URL. */
 const MOST_IDS = 100
 
 /** The VMs of a cluster that CloudStack's Kubernetes Service has created. The id of a machine is the id of its VM. */
 export class CloudStackMachines implements ResizableMachines {
-  /** While a VM is down, CloudStack reports the cluster state Alert. The next node waits until the state is Running. */
-  readonly oneAtATime = true
   readonly #options: CloudStackOptions
   readonly #client: CloudStackClient
   readonly #kubernetes: Pick<Cluster, 'recentNodes'>
   readonly #scope: Parameters
-  readonly #catalog: (signal: AbortSignal) => Promise<Catalog>
-  /** The cluster from the last call of `list`. Null before the first call. */
+  readonly #catalogFor: ReturnType<typeof catalogOf>
+  /** The cluster as last read. `list` reads it again. */
   #listed: CksCluster | null = null
+  /** The providerIDs of the Nodes at the last call of `list`. `get` must work while Kubernetes is down. */
+  #providerIds: readonly string[] = []
 
   constructor(
     options: CloudStackOptions,
@@ -53,11 +55,12 @@ export class CloudStackMachines implements ResizableMachines {
     this.#kubernetes = kubernetes
     const { projectId } = options
     this.#scope = { listall: 'true', ...(projectId === undefined ? {} : { projectid: projectId }) }
-    this.#catalog = catalogOf(this.#client, this.#scope)
+    this.#catalogFor = catalogOf(this.#client, this.#scope)
   }
 
   async list(signal: Deadline): Promise<Machine[]> {
     this.#listed = await this.#cluster(signal)
+    this.#providerIds = (await this.#kubernetes.recentNodes(signal)).flatMap(({ providerId }) => providerId ?? [])
     const ids = (this.#listed.virtualmachines ?? []).map(({ id }) => id)
     const vms: Vm[] = []
     for (let at = 0; at < ids.length; at += MOST_IDS)
@@ -73,23 +76,26 @@ export class CloudStackMachines implements ResizableMachines {
   }
 
   async refusals(machine: Machine, wants: MachineWants, signal: Deadline): Promise<string[]> {
-    const { name, autoscalingenabled } = this.#listed ?? (await this.#cluster(signal))
-    const scaling = `cluster ${name} scales automatically, and could delete a node during the rollout; turn off autoscaling in CloudStack`
-    return [...(autoscalingenabled ? [scaling] : []), ...refusalsOf(machine, wants, await this.#catalog(signal))]
+    const ofCluster = clusterRefusals(await this.#recentCluster(signal))
+    return [...ofCluster, ...refusalsOf(machine, wants, await this.#catalog(signal), this.#options)]
   }
 
   async together(changes: readonly MachineChange[], signal: Deadline): Promise<Together> {
-    return togetherOf(changes, this.#listed ?? (await this.#cluster(signal)))
+    const { refusals, warnings } = togetherOf(changes, await this.#recentCluster(signal))
+    const { offerings } = await this.#catalog(signal)
+    return { refusals, warnings: [...oneWayWarnings(changes, offerings, this.#options), ...warnings] }
   }
 
+  /** Alert is not an operation. It lasts as long as any Node is not Ready, so it would block the repair (B27). */
   async clusterOperation(signal: Deadline): Promise<string | null> {
-    const { id, state, virtualmachines } = await this.#cluster(signal)
-    if (state === 'Running') return null
-    if (state !== 'Alert') return `CloudStack reports the state ${state}`
-    // If a VM is down, do not wait: noderoll must start the VM to end the Alert state.
-    return virtualmachines?.some((vm) => vm.state !== 'Running')
-      ? null
-      : `CloudStack reports the state Alert for cluster ${id}, although all VMs run`
+    const { state } = await this.#cluster(signal)
+    return state === 'Running' || state === 'Alert' ? null : `CloudStack reports the state ${state}`
+  }
+
+  /** CloudStack starts external etcd members without TLS. */
+  async etcdAddresses(signal: Deadline): Promise<{ name: string; url: string }[]> {
+    const vms = etcdVmsOf(await this.#recentCluster(signal))
+    return vms.flatMap(({ name, ip }) => (ip === null ? [] : [{ name, url: `http://${ip}:2379` }]))
   }
 
   async operation(job: string, signal: Deadline): Promise<OperationState> {
@@ -114,10 +120,9 @@ export class CloudStackMachines implements ResizableMachines {
 
   async setOffering(id: string, offering: string, signal: Deadline): Promise<Operation> {
     await this.#mustBeStopped(id, signal)
-    const found = (await this.#catalog(signal)).offerings.find(({ name }) => name === offering)
-    if (found === undefined)
-      throw new PortError('refused', `there is no service offering ${offering}; correct the name`)
-    const parameters = { id, serviceofferingid: found.id }
+    const found = findOffering((await this.#catalog(signal)).offerings, offering)
+    if (found.kind === 'none') throw new PortError('refused', found.why)
+    const parameters = { id, serviceofferingid: found.offering.id }
     return this.#submit('scaleVirtualMachine', `change ${id} to offering ${offering}`, parameters, signal)
   }
 
@@ -149,6 +154,15 @@ export class CloudStackMachines implements ResizableMachines {
 
   async #submit(command: string, what: string, parameters: Parameters, signal: Deadline): Promise<Operation> {
     return (await this.#client.call(command, what, parameters, submittedAnswer, signal)).jobid
+  }
+
+  async #catalog(signal: Deadline): Promise<Catalog> {
+    return this.#catalogFor(await this.#recentCluster(signal), signal)
+  }
+
+  async #recentCluster(signal: Deadline): Promise<CksCluster> {
+    this.#listed ??= await this.#cluster(signal)
+    return this.#listed
   }
 
   async #cluster(signal: Deadline): Promise<CksCluster> {
@@ -193,22 +207,24 @@ export class CloudStackMachines implements ResizableMachines {
   }
 
   async #toMachines(vms: readonly Vm[], volumes: readonly Volume[], signal: Deadline): Promise<Machine[]> {
-    const [catalog, nodes] = await Promise.all([this.#catalog(signal), this.#kubernetes.recentNodes(signal)])
+    const catalog = await this.#catalog(signal)
+    const externalEtcd = etcdVmsOf(await this.#recentCluster(signal)).map(({ name }) => name)
     return vms.map((vm) => {
       const volume = volumes.find(({ virtualmachineid }) => virtualmachineid === vm.id)
-      const node = nodes.find(({ providerId }) => providerId?.toLowerCase().endsWith(`/${vm.id}`))
       const rootDiskGiB = volume?.size ? Math.round(volume.size / 1024 ** 3) : null
       return toMachine(vm, {
         rootDiskGiB,
         rootDiskFixed: fixedBy(vm, volume, catalog),
-        providerId: node?.providerId ?? null,
+        providerId: this.#providerIds.find((id) => id.toLowerCase().endsWith(`/${vm.id}`)) ?? null,
+        offering: offeringNameOf(vm, catalog.offerings),
+        ...(externalEtcd.length > 0 ? { externalEtcd } : {}),
       })
     })
   }
 }
 
 function fixedBy(vm: Vm, volume: Volume | undefined, { offerings, strictDisks }: Catalog): string | null {
-  const offering = offerings.find(({ name }) => name === vm.serviceofferingname)
+  const offering = offerings.find(({ id }) => id === vm.serviceofferingid)
   if (offering?.rootdisksize) return `offering ${offering.name} sets the size of the root disk`
   return volume?.diskofferingid && strictDisks.has(volume.diskofferingid) ? 'its disk offering has a fixed size' : null
 }

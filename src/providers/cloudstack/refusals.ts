@@ -1,34 +1,33 @@
-import type { Machine, MachineType } from '../../core/model.js'
+import { hasOffering, type Machine } from '../../core/model.js'
 import type { MachineChange, MachineWants, Together } from '../../ports/machines.js'
 import type { Catalog } from './catalog.js'
 import { toGroup, typeOf } from './machine.js'
-import type { CksCluster } from './schema.js'
+import { findOffering, type OfferingRules, whyIncompatible, whyNoWayBack } from './offerings.js'
+import type { CksCluster, Offering } from './schema.js'
+import { cksWarnings } from './warnings.js'
+
+/** Returns why noderoll must not stop any VM of this cluster. */
+export function clusterRefusals({ name, clustertype, autoscalingenabled }: CksCluster): string[] {
+  if (clustertype === 'ExternalManaged')
+    return [
+      `another tool manages cluster ${name} (ExternalManaged), and Cluster API deletes a VM that stops; change the machines with that tool`,
+    ]
+  if (!autoscalingenabled) return []
+  return [
+    `cluster ${name} scales automatically, and could delete a node during the rollout; turn off autoscaling in CloudStack`,
+  ]
+}
 
 /** Returns the reasons why a VM cannot get these settings, one sentence each (CKS-04, CKS-05). */
-export function refusalsOf(machine: Machine, wants: MachineWants, { offerings, groups }: Catalog): string[] {
-  const { offering, rootDiskGiB, affinityGroups } = wants
-  const reasons: string[] = []
-  const found = offerings.find(({ name }) => name === offering)
-  if (offering !== null && found === undefined)
-    reasons.push(
-      `there is no service offering ${offering}, or the worker’s CloudStack user may not use it; correct the name`,
-    )
-  if (found?.iscustomized)
-    reasons.push(`offering ${offering} does not set CPU and memory; choose an offering with fixed values`)
-  const current = offerings.find(({ name }) => name === machine.offering)
-  if (found !== undefined && current !== undefined && !found.diskofferingstrictness !== !current.diskofferingstrictness)
-    reasons.push(
-      `CloudStack cannot change offering ${machine.offering} to ${offering}, because only one of them has a strict disk offering; choose another offering`,
-    )
+export function refusalsOf(
+  machine: Machine,
+  wants: MachineWants,
+  { offerings, groups }: Catalog,
+  rules: OfferingRules = {},
+): string[] {
+  const { rootDiskGiB, affinityGroups } = wants
+  const reasons = offeringRefusals(machine, wants, offerings, rules)
   const has = machine.rootDiskGiB ?? 0
-  if (found?.rootdisksize && found.rootdisksize < has)
-    reasons.push(
-      `offering ${offering} has a root disk of ${found.rootdisksize} GiB, and a disk of ${has} GiB cannot shrink; choose another offering`,
-    )
-  if (found?.rootdisksize && rootDiskGiB !== null && found.rootdisksize < rootDiskGiB)
-    reasons.push(
-      `offering ${offering} has a root disk of ${found.rootdisksize} GiB, but rootDiskGiB is ${rootDiskGiB}; choose another offering`,
-    )
   if (rootDiskGiB !== null && rootDiskGiB < has)
     reasons.push(`the root disk of ${machine.name} has ${has} GiB and cannot shrink to ${rootDiskGiB} GiB`)
   for (const name of affinityGroups ?? []) {
@@ -42,29 +41,43 @@ export function refusalsOf(machine: Machine, wants: MachineWants, { offerings, g
   return reasons
 }
 
-/**
- * Refuses VMs whose type in CloudStack differs from the type of their pool. Warns if CloudStack would create new nodes
- * with another offering.
- */
+function offeringRefusals(
+  machine: Machine,
+  { offering, rootDiskGiB }: MachineWants,
+  offerings: readonly Offering[],
+  rules: OfferingRules,
+): string[] {
+  // A VM keeps its offering even if the offering was deleted.
+  if (offering === null || hasOffering(machine, offering)) return []
+  const wanted = findOffering(offerings, offering)
+  if (wanted.kind === 'none') return [wanted.why]
+  const { iscustomized, rootdisksize } = wanted.offering
+  if (iscustomized) return [`offering ${offering} does not set CPU and memory; choose an offering with fixed values`]
+  const current = findOffering(offerings, machine.offering)
+  const conflicts = current.kind === 'found' ? whyIncompatible(current.offering, wanted.offering, rules) : []
+  const reasons = conflicts.map(
+    (why) => `CloudStack cannot change offering ${machine.offering} to ${offering}, because ${why}`,
+  )
+  const disk = `offering ${offering} has a root disk of ${rootdisksize} GiB`
+  if (rootdisksize && rootdisksize < (machine.rootDiskGiB ?? 0))
+    reasons.push(`${disk}, and a disk of ${machine.rootDiskGiB} GiB cannot shrink`)
+  if (rootdisksize && rootdisksize < (rootDiskGiB ?? 0)) reasons.push(`${disk}, but rootDiskGiB is ${rootDiskGiB}`)
+  if (reasons.length > 0) return reasons.map((why) => `${why}; choose another offering`)
+  const risk = rules.allowOneWayChange ? null : whyNoWayBack(machine, wanted.offering, offerings, rules)
+  return risk === null ? [] : [`${risk}; to accept this risk, set machines.allowOneWayChange: true`]
+}
+
+/** Refuses VMs whose type in CloudStack differs from the type of their pool, and collects the warnings. */
 export function togetherOf(changes: readonly MachineChange[], cluster: CksCluster): Together {
   const refusals: Record<string, string[]> = {}
-  const warnings = new Set<string>()
-  for (const { machine, type, wants } of changes) {
+  const warnings = new Set(changes.flatMap((change) => cksWarnings(change, cluster)))
+  for (const { machine, type } of changes) {
     const vm = cluster.virtualmachines?.find(({ id }) => id === machine.id)
     const shown = (vm && typeOf(vm)) ?? type
     if (shown !== type)
       refusals[machine.id] = [
         `the VM has the type ${shown} in CloudStack, but its pool has the type ${type}; correct the selector of the pool`,
       ]
-    const offering = offeringOfNew(type, cluster)
-    if (wants.offering !== null && offering !== null && offering !== wants.offering)
-      warnings.add(
-        `CloudStack still creates new ${type} nodes with offering ${offering}, not ${wants.offering}; after you add nodes, start a rollout to change their offering`,
-      )
   }
   return { refusals, warnings: [...warnings] }
-}
-
-function offeringOfNew(type: MachineType, cluster: CksCluster): string | null {
-  return cluster[`${type}offeringname`] ?? cluster.serviceofferingname ?? null
 }

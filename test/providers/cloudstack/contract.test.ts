@@ -9,13 +9,14 @@ const GROUPS = [
 ]
 
 async function underTest(): Promise<GroupedMachinesUnderTest> {
-  const { cloud, cloudStack, machines } = await startCloudStack({ affinityGroups: GROUPS })
+  const { cloud, cloudStack, machines, cutOffKubernetes } = await startCloudStack({ affinityGroups: GROUPS })
   const { id } = cloud.addMachine({
     ...{ cluster: 'blue', name: 'blue-node-1', type: 'worker', offering: 'small' },
     affinityGroups: ['rack-a', 'reserved'],
   })
   return {
     machines,
+    cutOffKubernetes,
     id: uuidOf('vm', id),
     otherOffering: 'large',
     otherSize: { cpu: 8, memoryMiB: 16_384 },

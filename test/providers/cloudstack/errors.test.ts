@@ -13,3 +13,13 @@ it.each([
 
   expect([error.kind, job.kind]).toEqual([kind, state])
 })
+
+it.each([
+  ['job cancelled because of management server restart or shutdown', 'notYet'],
+  ['Unable to start instance w-1, see management server log for details', 'failed'],
+  ['Unable to start a VM [1] due to [Unable to create a deployment for VM instance 1].', 'capacity'],
+  ["Maximum amount of resources of Type = 'cpu' is exceeded", 'capacity'],
+  ["Maximum number of resources of type 'memory' for account name=a has been exceeded.", 'capacity'],
+])('CKS-25 reads the job error 530 "%s" as %s', (errortext, kind) => {
+  expect(stateOfJob({ jobstatus: 2, jobresult: { errorcode: 530, errortext } }).kind).toBe(kind)
+})

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
 import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
+import { isCordoned, isReady, untilReadiness } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 
@@ -44,32 +44,41 @@ describeRollout('a rollout of a CloudStack cluster', { keepsWorker: true }, (bed
     await expectClean()
   })
 
-  it('B27, CKS-12 starts the next node only when CloudStack reports that the cluster is Running again', async () => {
-    await cloudStack.startCluster({ workers: 2 }, { scanMs: 1_000 })
-    const changes: { readonly name: string; readonly power: string; readonly at: number }[] = []
-    bed.cluster.cloud.machineChanges.subscribe(({ name, power }) => changes.push({ name, power, at: Date.now() }))
+  it('B27, CKS-12 continues in Alert while a tolerated node is not Ready, and changes only VMs', async () => {
+    await cloudStack.startCluster({ workers: 3 })
+    bed.cluster.cloud.machine('w-3').offering = 'large'
+    bed.cluster.kubelets.script('w-3', { neverReady: true })
+    await untilReadiness(bed, 'w-3', false)
     await bed.startWorker()
 
-    const end = await cloudStack.roll(LARGE)
+    const end = await cloudStack.roll({ ...LARGE, preflight: { tolerateUnready: 1 } })
 
     expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 2 } } })
-    const lastOfFirst = changes.findLast(({ name }) => name === 'w-1')?.at ?? 0
-    const firstOfSecond = changes.find(({ name }) => name === 'w-2')?.at ?? 0
-    expect(firstOfSecond - lastOfFirst).toBeGreaterThanOrEqual(1_000)
+    expect(cloudStack.cloudStack.log.map(({ command, vm }) => `${command} ${vm}`)).toEqual(
+      ['w-1', 'w-2'].flatMap((name) => ['stop', 'scale', 'start'].map((act) => `${act}VirtualMachine ${name}`)),
+    )
+  })
+
+  it('B27 starts from Alert to give a node that is not Ready its old offering again', async () => {
+    await cloudStack.startCluster({ workers: 2 })
+    bed.cluster.cloud.machineChanges.subscribe(({ name, power, offering }) => {
+      if (power === 'stopped') bed.cluster.kubelets.script(name, { neverReady: offering === 'large' })
+    })
+    await bed.startWorker()
+    expect(await cloudStack.roll({ ...LARGE, verify: { timeout: '2s', settle: 0 } })).toMatchObject({ kind: 'failed' })
+
+    expect(await cloudStack.roll({ pools: { worker: { offering: 'small' } } })).toMatchObject({ kind: 'completed' })
     await expectClean()
   })
 
-  it('B27 stops after a node if the cluster stays in Alert, and changes only VMs, never the cluster', async () => {
-    await cloudStack.startCluster({ workers: 2 }, { scanMs: 3_600_000 })
+  it('CKS-00 rolls control nodes and workers beside external etcd VMs that no pool lists', async () => {
+    await cloudStack.startCluster({ control: 2, etcd: 3, workers: 1 })
     await bed.startWorker()
 
-    const end = await cloudStack.roll({ ...LARGE, preflight: { timeout: '3s' } })
+    const end = await cloudStack.roll({ pools: { control: { offering: 'large' }, ...LARGE.pools } })
 
-    expect(end).toMatchObject({ kind: 'failed', type: 'PreflightFailed' })
-    expect(end).toMatchObject({ message: expect.stringMatching(/reports the state Alert.*although all VMs run/) })
-    const commands = cloudStack.cloudStack.log.map(({ command, vm }) => `${command} ${vm}`)
-    expect(commands).toEqual(['stopVirtualMachine w-1', 'scaleVirtualMachine w-1', 'startVirtualMachine w-1'])
-    await expectClean()
+    expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 3 }, state: 'Running' } })
+    expect(acts().filter((act) => act.includes(' e-'))).toEqual([])
   })
 
   it('B27, CKS-11 first starts a VM that is off, although the cluster is in Alert for this reason', async () => {
@@ -203,6 +212,8 @@ describeRollout('a rollout of a CloudStack cluster', { keepsWorker: true }, (bed
   it.each<[string, CloudStackOptions, string | null, RegExp]>([
     ['B27 CloudStack upgrades the cluster', {}, 'Upgrading', /Upgrading/],
     ['B27 CloudStack scales the cluster', {}, 'Scaling', /Scaling/],
+    ['Cluster API manages the cluster', { clusterType: 'ExternalManaged' }, null, /another tool manages/],
+    ['the old offering was deleted', { offeringDetails: { small: { state: 'Inactive' } } }, null, /allowOneWayChange/],
     ['the cluster scales automatically', { autoscaling: true }, null, /turn off autoscaling/],
   ])('%s: refuses the rollout, and changes nothing', async (_, options, state, says) => {
     await cloudStack.startCluster({}, options)

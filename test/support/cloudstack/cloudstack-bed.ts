@@ -2,6 +2,7 @@ import { SimulatedCloudStack } from '../../../simulation/cloudstack/cloudstack.j
 import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
 import type { SimulatedClusterOptions } from '../../../simulation/cluster.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { isReady } from '../rollout/batch-nodes.js'
 import { CLUSTER, type RolloutBed, type RolloutEnd } from '../rollout/rollout-bed.js'
 
 /** Runs rollouts on a simulated CloudStack. Its URL and keys are in environment variables, which the worker reads. */
@@ -15,7 +16,8 @@ export class CloudStackBed {
 
   async startCluster(cluster: Partial<SimulatedClusterOptions> = {}, options: CloudStackOptions = {}): Promise<void> {
     const { cloud, close } = await this.bed.startCluster(cluster)
-    this.cloudStack = new SimulatedCloudStack(cloud, options)
+    const countReadyNodes = async () => (await this.bed.nodes()).filter(isReady).length
+    this.cloudStack = new SimulatedCloudStack(cloud, { countReadyNodes, ...options })
     await this.cloudStack.start()
     Object.assign(process.env, this.cloudStack.environment)
     this.bed.cluster = {

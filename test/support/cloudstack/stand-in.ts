@@ -1,28 +1,39 @@
 import { SimulatedCloud, type SimulatedCloudOptions } from '../../../simulation/cloud/cloud.js'
 import { SimulatedCloudStack } from '../../../simulation/cloudstack/cloudstack.js'
 import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
+import { PortError } from '../../../src/ports/errors.js'
 import { cloudStackEnvironment } from '../../../src/providers/cloudstack/environment.js'
 import { CloudStackMachines } from '../../../src/providers/cloudstack/machines.js'
+import type { OfferingRules } from '../../../src/providers/cloudstack/offerings.js'
 import { aNode } from '../builders.js'
 
 export interface CloudStackUnderTest {
   readonly cloud: SimulatedCloud
   readonly cloudStack: SimulatedCloudStack
   readonly machines: CloudStackMachines
+  cutOffKubernetes(): void
 }
 
 /** Starts a simulated CloudStack with a cluster `blue`, and creates the provider as a worker does. */
 export async function startCloudStack(
   options: SimulatedCloudOptions & CloudStackOptions = {},
+  rules: OfferingRules = {},
 ): Promise<CloudStackUnderTest> {
   const cloud = new SimulatedCloud(options)
   const cloudStack = new SimulatedCloudStack(cloud, options)
   await cloudStack.start()
-  const nodes = async () => [aNode('unrelated')]
+  let hasKubernetes = true
+  const nodes = async () => {
+    if (!hasKubernetes) throw new PortError('unreachable', 'could not list the nodes: connection refused')
+    return [aNode('unrelated')]
+  }
   const environment = cloudStackEnvironment(cloudStack.environment)
   return {
     cloud,
     cloudStack,
-    machines: new CloudStackMachines({ cluster: 'blue' }, environment, { recentNodes: nodes }),
+    cutOffKubernetes: () => {
+      hasKubernetes = false
+    },
+    machines: new CloudStackMachines({ cluster: 'blue', ...rules }, environment, { recentNodes: nodes }),
   }
 }

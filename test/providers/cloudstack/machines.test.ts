@@ -1,0 +1,146 @@
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { uuidOf } from '../../../simulation/cloudstack/bodies.js'
+import type { OfferingDetails } from '../../../simulation/cloudstack/offerings.js'
+import { membership } from '../../../src/core/membership.js'
+import { expectedVoters } from '../../../src/core/quorum.js'
+import type { MachineWants } from '../../../src/ports/machines.js'
+import { typeOf } from '../../../src/providers/cloudstack/machine.js'
+import { aNode } from '../../support/builders.js'
+import { startCloudStack } from '../../support/cloudstack/stand-in.js'
+import { ended, signal, theMachine } from '../machines-contract.js'
+
+const OFFERINGS = ['small', 'large', 'huge'].map((name) => ({ name, cpu: 2, memoryMiB: 4096 }))
+const NOTHING: MachineWants = { offering: null, rootDiskGiB: null, affinityGroups: null }
+
+/** Starts a CloudStack with one stopped worker that has the offering `small`. */
+async function withWorker(...[options, rules]: Parameters<typeof startCloudStack>) {
+  const { cloud, cloudStack, machines } = await startCloudStack({ offerings: OFFERINGS, ...options }, rules)
+  onTestFinished(() => cloudStack.close())
+  const vm = cloud.addMachine({ cluster: 'blue', name: 'w-1', type: 'worker', offering: 'small', rootDiskGiB: 50 })
+  cloud.crash('w-1')
+  const machine = await theMachine(machines, uuidOf('vm', vm.id))
+  return {
+    ...{ cloud, machines, machine, vm },
+    refusals: (wants: Partial<MachineWants>) => machines.refusals(machine, { ...NOTHING, ...wants }, signal()),
+    warnings: async (wants: Partial<MachineWants>) =>
+      (await machines.together([{ machine, type: 'worker', wants: { ...NOTHING, ...wants } }], signal())).warnings,
+    change: async (offering: string) => ended(machines, await machines.setOffering(machine.id, offering, signal())),
+  }
+}
+
+type Row = [name: string, small: OfferingDetails, large: OfferingDetails, says: RegExp]
+const strict = (diskofferingid: string) => ({ diskofferingstrictness: true, diskofferingid })
+
+describe('a change of the offering', () => {
+  it.each<Row>([
+    ['local storage', {}, { storagetype: 'local' }, /local storage instead of shared/],
+    ['other storage tags', { storagetags: 'ssd,eu' }, { storagetags: 'eu' }, /lacks the storage tags ssd/],
+    ['an encrypted root disk', {}, { encryptroot: true }, /encrypts the root disk/],
+    ['another strict disk offering', strict('a'), strict('b'), /different strict disk offerings/],
+  ])('CKS-04 predicts that CloudStack refuses %s', async (_, small, large, says) => {
+    const { refusals, change } = await withWorker({ offeringDetails: { small, large } })
+
+    expect(await refusals({ offering: 'large' })).toEqual([expect.stringMatching(says)])
+    expect(await change('large')).toMatchObject({ kind: 'failed' })
+  })
+
+  it('ignores storage tags if the server does', async () => {
+    const offeringDetails = { small: { storagetags: 'ssd' } }
+    const { refusals } = await withWorker({ offeringDetails }, { matchStorageTags: false })
+
+    expect(await refusals({ offering: 'large' })).toEqual([])
+  })
+
+  it.each<Row>([
+    ['was deleted', { state: 'Inactive' }, {}, /stays off.*no longer lists it/],
+    ['is a custom one', { iscustomized: true }, {}, /stays off.*does not set CPU/],
+    ['has fewer storage tags', {}, { storagetags: 'ssd' }, /stays off.*lacks the storage tags ssd/],
+  ])('K2 needs allowOneWayChange if the old offering %s', async (_, small, large, says) => {
+    const careful = await withWorker({ offeringDetails: { small, large } })
+    const allowed = await withWorker({ offeringDetails: { small, large } }, { allowOneWayChange: true })
+
+    expect(await careful.refusals({ offering: 'large' })).toEqual([expect.stringMatching(says)])
+    expect(await careful.refusals({ offering: 'small', rootDiskGiB: 80 })).toEqual([])
+    expect(await allowed.refusals({ offering: 'large' })).toEqual([])
+    expect(await allowed.warnings({ offering: 'large' })).toContainEqual(expect.stringMatching(says))
+  })
+})
+
+describe('objects with the same name', () => {
+  it('refuses the name of two offerings, and accepts an id', async () => {
+    const { refusals, change, vm } = await withWorker({ offeringDetails: { huge: { name: 'large' } } })
+    const id = uuidOf('offering', 'huge')
+
+    expect(await refusals({ offering: 'large' })).toEqual([expect.stringContaining(id)])
+    expect(await refusals({ offering: id })).toEqual([])
+    await change(id)
+    expect(vm.offering).toBe('huge')
+  })
+
+  it('ignores an offering of another zone', async () => {
+    const { change, vm } = await withWorker({ offeringDetails: { large: { name: 'huge', zoneid: 'other' } } })
+
+    await change('huge')
+
+    expect(vm.offering).toBe('huge')
+  })
+
+  it('tells a deleted offering from a new one with its name', async () => {
+    const { machine } = await withWorker({
+      offeringDetails: { small: { state: 'Inactive' }, large: { name: 'small' } },
+    })
+
+    expect(machine.offering).toBe(uuidOf('offering', 'small'))
+  })
+
+  it('CKS-05 ignores an affinity group of another account', async () => {
+    const affinityGroups = [{ name: 'spread', explicitDedication: false }]
+    const { machines, machine, vm } = await withWorker({ affinityGroups, foreignGroups: ['spread'] })
+
+    await ended(machines, await machines.setAffinityGroups(machine.id, ['spread'], signal()))
+
+    expect(vm.affinityGroups).toEqual(affinityGroups)
+  })
+})
+
+it('warns about the file system, and about each setting that new nodes do not get', async () => {
+  const { warnings } = await withWorker()
+
+  expect(await warnings({ rootDiskGiB: 50, affinityGroups: [] })).toEqual([])
+  expect(await warnings({ rootDiskGiB: 80, affinityGroups: ['spread'] })).toEqual(
+    [/original root disk size/, /does not grow the file system/, /original affinity groups/].map((says) =>
+      expect.stringMatching(says),
+    ),
+  )
+})
+
+it('reads whole lists from a server with a small default.page.size', async () => {
+  const { cloud, machines } = await withWorker({ pageSize: 2 })
+  for (const name of ['w-2', 'w-3', 'w-4', 'w-5']) cloud.addMachine({ cluster: 'blue', name, type: 'worker' })
+
+  expect(await machines.list(signal())).toHaveLength(5)
+})
+
+it('CKS-00 finds external etcd VMs and their addresses, and keeps a stopped one out of the worker pool', async () => {
+  const { cloud, machines } = await withWorker()
+  const vms = ['e-1', 'e-2'].map((name) => cloud.addMachine({ cluster: 'blue', name, type: 'etcd' }))
+  cloud.crash('e-2')
+  const worker = { name: 'worker', type: 'worker', select: { kind: 'rest' } } as const
+
+  const found = membership([worker], [aNode('w-1')], await machines.list(signal()))
+
+  expect(found).toMatchObject({ problems: [], members: [{ pool: 'worker' }], unclaimed: [{ name: 'e-2' }] })
+  expect(expectedVoters(found)).toEqual(['e-1', 'e-2'])
+  expect(await machines.etcdAddresses(signal())).toEqual(
+    vms.map(({ name, ip }) => ({ name, url: `http://${ip}:2379` })),
+  )
+})
+
+it.each([
+  ['access-control-node-198a2df1201', 'worker'],
+  ['edge-node-control-198a2df1201', 'control'],
+  ['prod-control-2-198a2df1201', 'control'],
+  ['access-control-gateway', null],
+])('CKS-00 reads the type of VM %s as %s', (name, type) => {
+  expect(typeOf({ id: '1', name })).toBe(type)
+})
