@@ -22,6 +22,16 @@ export interface KubeletScript {
   doesNotRegister: boolean
   /** How far the node's clock is ahead of the correct time, in milliseconds. */
   clockAheadMs: number
+  /**
+   * The kubelet writes nothing: no Lease, no status of its Node, no status of a pod. So the Node keeps its Ready
+   * condition until the node lifecycle controller notices. Source: test/cluster/bad-kubelet.test.ts.
+   */
+  cannotReachApiServer: boolean
+  /**
+   * New pods stay in `ContainerCreating`, as without CNI plugins. The node stays Ready, and its pods keep running.
+   * Source: test/cluster/bad-services.test.ts.
+   */
+  cannotStartPods: boolean
 }
 
 export const NO_ODDITIES: Readonly<KubeletScript> = {
@@ -35,4 +45,6 @@ export const NO_ODDITIES: Readonly<KubeletScript> = {
   nodeName: null,
   doesNotRegister: false,
   clockAheadMs: 0,
+  cannotReachApiServer: false,
+  cannotStartPods: false,
 }

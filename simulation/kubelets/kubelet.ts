@@ -110,7 +110,7 @@ export class Kubelet {
 
   /** Renews the node's Lease while the machine is up. Ignores errors, because the next renewal follows soon. */
   async renewLease(): Promise<void> {
-    if (this.#phase !== 'up' || !this.#world.leases) return
+    if (this.#phase !== 'up' || !this.#world.leases || this.script.cannotReachApiServer) return
     const uid = this.#world.nodes.get(this.#nodeName)?.metadata.uid
     if (uid !== undefined) await renewLease(this.#world.api, this.#nodeName, uid)
   }
@@ -174,6 +174,7 @@ export class Kubelet {
       else await this.#markNotReady(node)
       return
     }
+    if (this.script.cannotReachApiServer) return
     if (node === undefined) return await this.#register()
     if (!this.#knowsNode && node.spec.providerID !== this.machine.providerId) {
       // This Node is from an earlier simulation. Delete it, because its `providerID` cannot be changed.

@@ -53,6 +53,7 @@ export class SimulatedKubelets {
       api: this.#api,
       machine: (nodeName) => this.#kubelets.get(nodeName)?.machine,
       isUp: (nodeName) => this.#kubelets.get(nodeName)?.isUp ?? false,
+      script: (nodeName) => this.#kubelet(nodeName).script,
       markNotReadyAtOnce,
     })
     this.#world = {
@@ -95,6 +96,7 @@ export class SimulatedKubelets {
     const kubelet = this.#kubelet(machineName)
     Object.assign(kubelet.script, oddities)
     kubelet.wake()
+    this.#pods.nodeUp(machineName, false)
   }
 
   /**

@@ -11,6 +11,7 @@ export interface PodObject extends KubeObject {
     readonly phase?: string
     readonly podIP?: string
     readonly startTime?: string
+    readonly containerStatuses?: readonly { readonly state?: { readonly waiting?: object } }[]
     readonly conditions?: readonly { readonly type: string; readonly status: string }[]
   }
 }
@@ -73,6 +74,30 @@ export function runningPatch(
         restartCount: restarts,
         state: { running: { startedAt } },
       })),
+    },
+  }
+}
+
+/**
+ * Builds a merge patch for a pod without a sandbox. Returns null if the pod already has this status. As with a real
+ * kubelet, the status does not contain the cause.
+ */
+export function creatingPatch(pod: PodObject, restartCount: number, now: string): unknown {
+  if (pod.status?.containerStatuses?.[0]?.state?.waiting !== undefined) return null
+  const { containers } = pod.spec
+  const message = `containers with unready status: [${containers.map(({ name }) => name).join(' ')}]`
+  const conditions = [
+    { type: 'PodReadyToStartContainers', status: 'False' },
+    ...['PodScheduled', 'Initialized'].map((type) => ({ type, status: 'True' })),
+    ...['ContainersReady', 'Ready'].map((type) => ({ type, status: 'False', reason: 'ContainersNotReady', message })),
+  ]
+  const waiting = { ready: false, started: false, restartCount, state: { waiting: { reason: 'ContainerCreating' } } }
+  return {
+    metadata: { uid: pod.metadata.uid },
+    status: {
+      startTime: pod.status?.startTime ?? now,
+      conditions: conditions.map((condition) => ({ ...condition, lastTransitionTime: now })),
+      containerStatuses: containers.map(({ name, image = 'none' }) => ({ name, image, imageID: '', ...waiting })),
     },
   }
 }

@@ -1,6 +1,16 @@
 import type { SimulatedMachine } from '../cloud/cloud-state.js'
 import { hasStatus, type KubeApi } from '../kube-api.js'
-import { graceMsOf, hasScript, isFinished, isReady, notReadyPatch, type PodObject, runningPatch } from './pod-object.js'
+import type { KubeletScript } from './kubelet-script.js'
+import {
+  creatingPatch,
+  graceMsOf,
+  hasScript,
+  isFinished,
+  isReady,
+  notReadyPatch,
+  type PodObject,
+  runningPatch,
+} from './pod-object.js'
 import { RetryLoop } from './retry-loop.js'
 
 export interface PodsWorld {
@@ -8,6 +18,7 @@ export interface PodsWorld {
   /** Returns the machine of a node, or undefined if the node is not part of this simulation. */
   machine(nodeName: string): SimulatedMachine | undefined
   isUp(nodeName: string): boolean
+  script(nodeName: string): KubeletScript
   readonly markNotReadyAtOnce: boolean
 }
 
@@ -114,8 +125,11 @@ export class Pods {
     const machine = this.#world.machine(nodeName)
     if (machine === undefined) return
     if (!this.#world.isUp(nodeName)) return await this.#machineIsOff(pod)
+    const { cannotReachApiServer, cannotStartPods } = this.#world.script(nodeName)
+    if (cannotReachApiServer) return
     if (object.metadata.deletionTimestamp !== undefined) return await this.#end(pod)
     if (isFinished(object)) return
+    if (pod.mustStart && cannotStartPods) return await this.#failToStart(pod)
     const wantsReady = !hasScript(object, 'neverReady')
     if (!pod.mustStart && isReady(object) === wantsReady) return
     const patch = runningPatch(object, machine, pod.ip, pod.restarts, new Date().toISOString())
@@ -126,6 +140,11 @@ export class Pods {
       pod.mustStart = true
       throw error
     }
+  }
+
+  async #failToStart({ object, restarts }: Pod): Promise<void> {
+    const patch = creatingPatch(object, restarts, new Date().toISOString())
+    if (patch !== null) await this.#world.api.ok('PATCH', `${pathOf(object)}/status`, patch)
   }
 
   async #machineIsOff(pod: Pod): Promise<void> {

@@ -238,3 +238,39 @@ it('all pods of the demo workloads become Ready, and each budget allows one disr
   )
   expect(budgets.map(({ metadata }) => metadata.name).sort()).toEqual(['api', 'orders-db', 'web'])
 })
+
+it('a node that cannot start pods stays Ready, keeps its old pods, and starts new pods after a repair', async () => {
+  await start()
+  await createPod('old')
+  await untilRunning('old')
+
+  cluster.kubelets.script('w-1', { cannotStartPods: true })
+  await createPod('new')
+  const stuck = await untilPod('new', 'reported', (seen) => seen?.status.containerStatuses !== undefined)
+
+  const state = { waiting: { reason: 'ContainerCreating' } }
+  expect(stuck.pod?.status).toMatchObject({ phase: 'Pending', containerStatuses: [{ state }] })
+  expect(await pod('old')).toSatisfy(isReady)
+  expect(await kubernetes.api.ok('GET', '/api/v1/nodes/w-1')).toSatisfy(isReady)
+  cluster.kubelets.script('w-1', { cannotStartPods: false })
+  await untilRunning('new')
+})
+
+it('a kubelet that cannot reach the API server leaves its Node Ready, and its Lease and pods unchanged', async () => {
+  await start({ workers: 2, kubelets: { leaseRenewMs: 200 } })
+  const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases'
+  const renewedAt = async (node: string) =>
+    Date.parse((await kubernetes.api.ok('GET', `${leases}/${node}`)).spec.renewTime)
+  await waitUntil(() => renewedAt('w-1'), { for: 'the first Lease' })
+
+  cluster.kubelets.script('w-1', { cannotReachApiServer: true })
+  const cutAt = Date.now()
+  await createPod('web')
+  await waitUntil(async () => (await renewedAt('w-2')) > cutAt + 400, { for: 'two renewals by the other kubelet' })
+
+  expect(await renewedAt('w-1')).toBeLessThanOrEqual(cutAt)
+  expect(await kubernetes.api.ok('GET', '/api/v1/nodes/w-1')).toSatisfy(isReady)
+  expect(await pod('web')).not.toSatisfy(isReady)
+  cluster.kubelets.script('w-1', { cannotReachApiServer: false })
+  await untilRunning('web')
+})
