@@ -21,7 +21,7 @@ export async function ensureHostPackages({ log = console.error } = {}) {
   if (missing.length === 0) return null
   return await fillOnce(
     join(cacheFolder(), `hosts-${missing.join('-')}`),
-    (folder) => unpack(missing, folder, log),
+    (folder) => unpackPackages(missing, folder, log),
     log,
   )
 }
@@ -31,7 +31,7 @@ export async function ensureHostPackages({ log = console.error } = {}) {
  * @param {string} folder
  * @param {(line: string) => void} log
  */
-async function unpack(packages, folder, log) {
+export async function unpackPackages(packages, folder, log) {
   log(`downloading the packages ${packages.join(', ')} for the simulated hosts`)
   const archives = join(folder, 'archives')
   await mkdir(join(archives, 'partial'), { recursive: true })
