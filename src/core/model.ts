@@ -80,6 +80,8 @@ export interface NodeRecord extends Size {
   readonly ready: Readiness
   /** Time when `ready` became `unknown`, by the clock of the Kubernetes control plane. */
   readonly unknownSince?: string
+  /** True if the kubelet reports that it cannot reach the container runtime. */
+  readonly hasNoRuntime?: true
   readonly unschedulable: boolean
   /** Taints with the effect `NoSchedule` or `NoExecute`, each as `key:effect`. */
   readonly taints: readonly string[]
