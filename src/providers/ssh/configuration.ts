@@ -1,27 +1,35 @@
 import { readFile } from 'node:fs/promises'
-import { parse, YAMLParseError } from 'yaml'
+import { type ParseOptions, parse, type SchemaOptions, type ToJSOptions, YAMLParseError } from 'yaml'
 import { z } from 'zod'
 import { PortError } from '../../ports/errors.js'
 
-/**
- * Reads a file whose path comes from the spec. `field` is the field with this path, such as `machines.inventory`. An
- * error never contains text of the file, because the text can contain secrets.
- */
-export async function readConfiguration<T>(path: string, field: string, read: (text: string) => T): Promise<T> {
-  const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+/** Reads a file whose path comes from the spec. `field` is the field with this path, such as `machines.inventory`. */
+export async function readText(path: string, field: string): Promise<string> {
+  const text = await readFile(path, 'utf8').catch(unreadable(path, field))
+  if (text.includes('\0')) throw new PortError('refused', `${path} is not a UTF-8 text; save it with this encoding`)
+  return text.replace(/^\uFEFF/, '')
+}
+
+export function unreadable(path: string, field: string): (error: NodeJS.ErrnoException) => never {
+  return (error) => {
     const fix = `correct ${field}, or copy the file to each noderoll worker`
     throw new PortError('refused', `could not read ${path} (${error.code}); ${fix}`)
-  })
+  }
+}
+
+/** Converts the errors of `read` to a refusal. An error never contains values of the file, because they can be secrets. */
+export function understand<T>(path: string, read: () => T): T {
   try {
-    return read(text)
+    return read()
   } catch (error) {
     throw new PortError('refused', `${path} has mistakes: ${mistakesIn(error)}`)
   }
 }
 
-export function parseYaml(text: string): unknown {
+export function parseYaml(text: string, options: ParseOptions & SchemaOptions & ToJSOptions): unknown {
   try {
-    return parse(text)
+    // A warning would print a line of the file.
+    return parse(text, { ...options, logLevel: 'error' })
   } catch (error) {
     if (!(error instanceof YAMLParseError)) throw error
     throw new Error(`line ${error.linePos?.[0].line ?? 1} is not valid YAML (${error.code})`)
@@ -30,5 +38,5 @@ export function parseYaml(text: string): unknown {
 
 function mistakesIn(error: unknown): string {
   if (!(error instanceof z.ZodError)) return error instanceof Error ? error.message : String(error)
-  return error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; ')
+  return error.issues.map(({ path, message }) => `${path.join('.') || 'the file'}: ${message}`).join('; ')
 }

@@ -35,7 +35,8 @@ async function fetchFile(url: string, sha256: string, signal: Deadline): Promise
   folders.add(folder)
   try {
     const { status, body } = await fetch(url, { signal })
-    if (status !== 200 || body === null) throw new PortError('refused', `${url} returned ${status} instead of 200`)
+    const kind = status >= 500 || status === 429 ? 'unreachable' : 'refused'
+    if (status !== 200 || body === null) throw new PortError(kind, `${url} returned ${status} instead of 200`)
     const path = join(folder, sha256)
     await pipeline(Readable.fromWeb(body), createWriteStream(path), { signal })
     const found = await checksumOf(path)

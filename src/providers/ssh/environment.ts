@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import type { Problem } from '../../core/model.js'
 import { PortError } from '../../ports/errors.js'
 import { parseKnownHosts } from './known-hosts.js'
@@ -6,7 +6,7 @@ import { parseKnownHosts } from './known-hosts.js'
 type Variables = Readonly<Record<string, string | undefined>>
 
 /** SSH settings of the worker. The private key is never part of a spec or a workflow history. */
-export interface SshEnvironment {
+export interface SshKeys {
   /** The known_hosts file. The worker connects only to the hosts in this file. */
   readonly knownHosts: { readonly path: string; readonly hosts: ReturnType<typeof parseKnownHosts> }
   readonly privateKey: Buffer | null
@@ -14,12 +14,36 @@ export interface SshEnvironment {
   readonly agent: string | null
 }
 
+/** Returns the current keys. Returns the same object as long as their files have not changed. */
+export type SshEnvironment = () => SshKeys
+
 const KNOWN_HOSTS = 'NODEROLL_SSH_KNOWN_HOSTS'
 const KEY_FILE = 'NODEROLL_SSH_KEY_FILE'
 const AGENT = 'SSH_AUTH_SOCK'
 
 /** Reads the variables `NODEROLL_SSH_…`. Throws one `PortError` that lists all mistakes. */
 export function sshEnvironment(env: Variables): SshEnvironment {
+  const given = { [KNOWN_HOSTS]: env[KNOWN_HOSTS], [KEY_FILE]: env[KEY_FILE], [AGENT]: env[AGENT] }
+  const identities = (): string => [given[KNOWN_HOSTS], given[KEY_FILE]].map(identityOf).join()
+  let last = { identities: identities(), keys: readKeys(given) }
+  return () => {
+    const now = identities()
+    if (now !== last.identities) last = { identities: now, keys: readKeys(given) }
+    return last.keys
+  }
+}
+
+function identityOf(path = ''): string {
+  try {
+    const { ino, size, ctimeMs } = statSync(path)
+    return `${ino} ${size} ${ctimeMs}`
+  } catch {
+    // `readKeys` reports the reason.
+    return 'unreadable'
+  }
+}
+
+function readKeys(env: Variables): SshKeys {
   const problems: Problem[] = []
   const path = env[KNOWN_HOSTS] ?? ''
   if (path === '') {

@@ -1,18 +1,22 @@
 import { createReadStream } from 'node:fs'
-import { readFile, realpath } from 'node:fs/promises'
+import { readFile, realpath, stat } from 'node:fs/promises'
 import { join, sep } from 'node:path'
 import type { Readable } from 'node:stream'
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { MachineType } from '../../core/model.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { parseYaml, readConfiguration } from './configuration.js'
+import { filledIn } from './ansible/template.js'
+import { parseYaml, readText, understand } from './configuration.js'
 import { checksumOf, download } from './download.js'
 import { type Host, ROLE_NAMES } from './inventory.js'
+import { commandFor } from './shell.js'
 import { byUpdateOrder, standardService } from './standard-services.js'
 import { sha256, type WantedFile, type WantedService, wantedFile, wantedService } from './wanted-service.js'
 
-const seconds = z.number().min(0)
+const seconds = z.number('must be a number of seconds without a unit, such as 60').min(0)
+const flag = z.boolean('must be true or false')
 
 const file = z
   .strictObject({
@@ -20,12 +24,12 @@ const file = z
     to: z.string().min(1),
     sha256: wantedFile.shape.sha256.optional(),
     mode: z
-      .string()
+      .string('must be in quotes, such as "0755"')
       .regex(/^0?[0-7]{3}$/, 'must be an octal mode such as "0755"')
       .transform((mode) => mode.slice(-3))
       .default('644'),
     owner: wantedFile.shape.owner.default('root:root'),
-    template: z.boolean().default(false),
+    template: flag.default(false),
   })
   .refine(
     ({ from, sha256, template }) => !isUrl(from) || (from.startsWith('https:') && sha256 !== undefined && !template),
@@ -33,9 +37,9 @@ const file = z
   )
 
 const service = z.strictObject({
-  version: z.string().min(1).optional(),
+  version: z.string('must be a full version such as 1.31.4, or in quotes').min(1).optional(),
   files: z.array(file).default([]),
-  drain: z.boolean().optional(),
+  drain: flag.optional(),
   health: z
     .strictObject({
       command: z.string().min(1).optional(),
@@ -43,7 +47,7 @@ const service = z.strictObject({
       interval: seconds.default(1),
       timeout: seconds.default(30),
       period: seconds.optional(),
-      precheck: z.boolean().default(true),
+      precheck: flag.default(true),
     })
     .prefault({}),
 })
@@ -52,7 +56,8 @@ const services = z
   .record(wantedService.shape.name, service, {
     error: ({ code }) => (code === 'invalid_key' ? 'is not a valid name of a systemd service' : undefined),
   })
-  .default({})
+  .nullish()
+  .transform((given) => given ?? {})
 const servicesFile = z.strictObject({ etcd: services, masters: services, nodes: services })
 
 type File = z.output<typeof file>
@@ -75,18 +80,25 @@ export class Release {
   }
 
   static async read(folder: string): Promise<Release> {
-    const roles = await readConfiguration(join(folder, 'services.yaml'), 'machines.release', (text) =>
-      servicesFile.parse(parseYaml(text) ?? {}),
-    )
+    const path = join(folder, 'services.yaml')
+    const text = await readText(path, 'machines.release')
+    const roles = understand(path, () => servicesFile.parse(parseYaml(text, { merge: true }) ?? {}))
     return new Release(await realpath(folder), roles)
   }
 
   /** Returns the services that a host must run, in the order of their updates. */
-  async wanted(host: Host): Promise<WantedService[]> {
+  async wanted(listed: Host): Promise<WantedService[]> {
+    if (Object.values(this.#roles).every((role) => Object.keys(role).length === 0))
+      throw new PortError('refused', 'services.yaml lists no service; add one under etcd, masters or nodes')
+    const host = {
+      ...listed,
+      variables: { ...listed.variables, ansible_host: listed.variables.ansible_host ?? listed.address },
+    }
     const found = host.roles.flatMap((role) =>
       Object.entries(this.#roles[ROLE_NAMES[role]]).map((entry) => this.#service(entry, role, host)),
     )
     const services = (await Promise.all(found)).sort(byUpdateOrder)
+    mustAgreeOnFiles(services)
     const names = services.map(({ name }) => name)
     const twice = names.find((name, at) => names.indexOf(name) !== at)
     if (twice === undefined) return services
@@ -114,7 +126,7 @@ export class Release {
       drain: role === 'worker' && (drain ?? standard.drain),
       ...(name === 'kubelet' && drain === false ? { neverDrains: true } : {}),
       health: {
-        command: health.command === undefined ? standard.health : filledIn(health.command, host, 'health.command'),
+        command: health.command === undefined ? standard.health : commandFor(health.command, host, 'health.command'),
         delaySeconds: health.delay,
         intervalSeconds: health.interval,
         timeoutSeconds: health.timeout,
@@ -135,6 +147,11 @@ export class Release {
       this.#contents.set(sum, open)
       return { path, sha256: sum, mode, owner }
     }
+    if (isUrl(from) && from.includes('{{'))
+      throw new PortError(
+        'refused',
+        `the address for ${to} contains a variable, but has only one sha256; download the files into the release folder`,
+      )
     if (isUrl(from) && expected !== undefined) return openedBy(expected, (signal) => download(from, expected, signal))
     const local = await this.#inFolder(filledIn(from, host, 'from'))
     if (template) {
@@ -154,21 +171,18 @@ export class Release {
   async #inFolder(from: string): Promise<string> {
     const path = await realpath(join(this.#folder, from)).catch(() => null)
     if (path === null) throw new PortError('refused', `${join(this.#folder, from)} does not exist on this worker`)
+    if (!(await stat(path)).isFile())
+      throw new PortError('refused', `${from} is not a file; list each file in services.yaml`)
     if (path.startsWith(this.#folder + sep)) return path
     throw new PortError('refused', `${from} is outside of the folder ${this.#folder}; copy the file into the folder`)
   }
 }
 
-/** Replaces `{{ name }}` with the variables of the host. Does not print values, because they can be secrets. */
-function filledIn(text: string, host: Host, where: string): string {
-  const values: Record<string, string | undefined> = {
-    ...host.variables,
-    inventory_hostname: host.name,
-    ansible_host: host.address,
-  }
-  return text.replace(/\{\{\s*([\w-]+)\s*\}\}/g, (_, name: string) => {
-    const value = Object.hasOwn(values, name) ? values[name] : undefined
-    if (value !== undefined) return value
-    throw new PortError('refused', `${where} uses {{ ${name} }}, but the inventory has no value for host ${host.name}`)
-  })
+/** Otherwise, each service would replace the file of the other one, and the host would never be up to date. */
+function mustAgreeOnFiles(services: readonly WantedService[]): void {
+  const files = services.flatMap((service) => service.files)
+  const twice = files.find((one) => files.some((other) => other.path === one.path && !isDeepStrictEqual(other, one)))
+  if (twice === undefined) return
+  const found = `services.yaml lists ${twice.path} twice, with a different content, mode or owner`
+  throw new PortError('refused', `${found}; make both entries the same`)
 }

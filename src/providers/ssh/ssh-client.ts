@@ -3,9 +3,10 @@ import ssh2, { type Client, type ClientChannel } from 'ssh2'
 import { printableLine } from '../../core/printable.js'
 import { type Deadline, unlessAborted } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import type { SshEnvironment } from './environment.js'
+import type { SshEnvironment, SshKeys } from './environment.js'
 import { BUSY, UNSUPPORTED } from './host-scripts.js'
 import { pinnedKeys } from './known-hosts.js'
+import { quoted } from './shell.js'
 
 export interface Address {
   readonly name: string
@@ -51,9 +52,11 @@ interface Connection {
 export class SshClient {
   readonly #environment: SshEnvironment
   readonly #connections = new Map<string, Promise<Connection>>()
+  #keys: SshKeys
 
   constructor(environment: SshEnvironment) {
     this.#environment = environment
+    this.#keys = environment()
   }
 
   /**
@@ -92,6 +95,10 @@ export class SshClient {
   }
 
   #connection(host: Address): Promise<Connection> {
+    const keys = this.#environment()
+    // The key of a connected host may be revoked now. Running commands keep their old connections.
+    if (keys !== this.#keys) this.#connections.clear()
+    this.#keys = keys
     const key = `${host.user}@${host.address}:${host.port}`
     const open = this.#connections.get(key)
     if (open !== undefined) return open
@@ -105,7 +112,7 @@ export class SshClient {
   }
 
   async #connect(host: Address, forget: () => void): Promise<Connection> {
-    const { knownHosts, privateKey, agent } = this.#environment
+    const { knownHosts, privateKey, agent } = this.#keys
     const { name, address, port, user } = host
     const where = `${name} (${address}:${port})`
     const keys = pinnedKeys(knownHosts.hosts, [name, address], port)
@@ -193,7 +200,12 @@ function connectError(where: string, user: string, error: unknown): PortError {
       notAllowed: true,
     })
   }
-  const isKeyProblem = /no matching host key|privateKey/i.test(message)
+  if (/privateKey/.test(message))
+    return new PortError(
+      'refused',
+      'could not read the key in NODEROLL_SSH_KEY_FILE; use a key in the OpenSSH format without a passphrase, or an SSH agent',
+    )
+  const isKeyProblem = /no matching host key/i.test(message)
   const why = printableLine(message || String(code)).slice(0, 200)
   return new PortError(isKeyProblem ? 'refused' : 'unreachable', `could not connect to ${where}: ${why}`)
 }
@@ -248,8 +260,4 @@ function execute(
     stop()
     throw error
   })
-}
-
-function quoted(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`
 }

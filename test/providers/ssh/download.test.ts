@@ -30,6 +30,7 @@ beforeAll(async () => {
     requests++
     if (request.url === '/moved') response.writeHead(302, { location: '/file' }).end()
     else if (request.url === '/file') response.end(CONTENT)
+    else if (request.url === '/busy') response.writeHead(503).end()
     else response.writeHead(404).end()
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
@@ -72,4 +73,8 @@ it.each([
   ['a missing file', '/absent', /returned 404 instead of 200/],
 ])('refuses %s', async (_, path, message) => {
   await expect(download(url + path, '1'.repeat(64), signal)).rejects.toThrow(message)
+})
+
+it('treats an overloaded server as a temporary fault', async () => {
+  await expect(download(`${url}/busy`, '1'.repeat(64), signal)).rejects.toMatchObject({ kind: 'unreachable' })
 })

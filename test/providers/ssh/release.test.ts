@@ -31,6 +31,7 @@ it('KTRW-04 fills in the values of the host, the defaults of each service, and t
   const found = await wanted(`
 nodes:
   other: {}
+  kube-proxy: {}
   kubelet:
     files: [{ from: kubelet.yml, to: '/etc/{{ inventory_hostname }}.yml', template: true, mode: '0600' }]
     health: { timeout: 60 }
@@ -40,6 +41,7 @@ nodes:
   expect(found.map(({ name, drain }) => [name, drain])).toEqual([
     ['containerd', true],
     ['kubelet', false],
+    ['kube-proxy', true],
     ['other', false],
   ])
   expect(found[1]).toMatchObject({
@@ -62,6 +64,21 @@ it.each([
     'a relative path on the host',
     'nodes: { kubelet: { files: [{ from: kubelet, to: usr/bin/x }] } }',
     /services\.yaml has mistakes: to must be an absolute path without spaces, not usr\/bin\/x/,
+  ],
+  ['a file without services', 'masters:', /lists no service/],
+  [
+    'a mode without quotes',
+    'nodes: { a: { files: [{ from: kubelet, to: /x, mode: 0755 }] } }',
+    /mode: must be in quotes/,
+  ],
+  ['a number as version', 'nodes: { a: { version: 1.30 } }', /version: must be a full version/],
+  ['a time with a unit', 'nodes: { a: { health: { timeout: 60s } } }', /timeout: must be a number of seconds/],
+  ['yes instead of true', 'nodes: { a: { drain: yes } }', /drain: must be true or false/],
+  ['a folder as a file', 'nodes: { a: { files: [{ from: ., to: /x }] } }', /is not a file/],
+  [
+    'two contents for one path',
+    'nodes: { a: { files: [{ from: kubelet, to: /x }] }, b: { files: [{ from: kubelet.yml, to: /x }] } }',
+    /lists \/x twice/,
   ],
   ['an unknown field', 'nodes: { kubelet: { file: [] } }', /services\.yaml has mistakes: nodes\.kubelet: .*"file"/],
   ['an invalid service name', 'nodes: { kube let: {} }', /nodes\.kube let: is not a valid name of a systemd service/],

@@ -1,10 +1,13 @@
-import { readFile } from 'node:fs/promises'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { pythonPackage, run } from '../../../scripts/cache.mjs'
 import { batchSizes } from '../../../src/core/strategies/services/serial.js'
-import { hostsIn, parseAnsibleInventory, variablesIn } from '../../../src/providers/ssh/ansible-inventory.js'
+import { filledIn } from '../../../src/providers/ssh/ansible/template.js'
+import { readHosts } from '../../../src/providers/ssh/inventory.js'
+import { sshOptions } from '../../../src/providers/ssh/options.js'
+import { folderWith } from '../../support/ssh/folder-with.js'
 
 const ANSIBLE = '2.19.14'
 const INVENTORIES = join(import.meta.dirname, '../../fixtures/inventories')
@@ -40,25 +43,73 @@ it('KTRW-02 makes the same batches as Ansible', { timeout: 120_000 }, async () =
   expect(cases.map(([hosts, serial]) => batchSizes(hosts, serial))).toEqual(JSON.parse(printed))
 })
 
-it.each(['hosts.ini', 'hosts.yml'])('reads %s like Ansible', { timeout: 120_000 }, async (name) => {
-  const path = join(INVENTORIES, name)
-  const env = await environment()
-  const args = ['-W', 'ignore', '-m', 'ansible', 'inventory', '-i', path, '--list']
-  const listed = JSON.parse(await run('python3', args, { env }))
-  const { hostvars } = listed._meta
+/**
+ * For each inventory: the output of `ansible-inventory --list`, and the hosts with their connections and final values.
+ * One process reads all inventories, because Ansible starts slowly.
+ */
+const HOSTS = `
+import json, sys
+from ansible.cli.inventory import InventoryCLI
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.plugins.loader import connection_loader, init_plugin_loader
+from ansible.template import Templar
+from ansible.vars.manager import VariableManager
+from ansible.constants import config
+ROLES = {'etcd': {'etcd'}, 'control': {'masters', 'kube_control_plane'}, 'worker': {'nodes', 'kube_node'}}
+cli = InventoryCLI(['ansible-inventory', '--list'])
+cli.parse()
+init_plugin_loader()
+connection_loader.get('ssh', class_only=True)
+def text(value):
+    if isinstance(value, (bool, list, dict)): return json.dumps(value, separators=(',', ':'))
+    return '' if value is None else str(value)
+def described(host):
+    known = cli.vm.get_vars(host=host)
+    values = Templar(cli.loader, known).template(cli._get_host_variables(host))
+    option = lambda name: config.get_config_value(name, plugin_type='connection', plugin_name='ssh', variables={**known, **values})
+    return {
+        'address': option('host'), 'port': option('port') or 22, 'user': option('remote_user') or 'root',
+        'roles': [role for role, groups in ROLES.items() if groups & set(known['group_names'])],
+        'variables': {name: text(value) for name, value in values.items()},
+    }
+found = []
+for path in sys.argv[1:]:
+    cli.loader = DataLoader()
+    cli.inventory = InventoryManager(cli.loader, [path])
+    cli.vm = VariableManager(cli.loader, cli.inventory)
+    listed = cli.dump(cli.json_inventory(cli.inventory.groups['all']))
+    found.append({'listed': listed, 'hosts': {host.name: described(host) for host in cli.inventory.get_hosts()}})
+print(json.dumps(found))
+`
 
-  const inventory = parseAnsibleInventory(await readFile(path, 'utf8'), name.endsWith('.yml'))
+describe('an inventory', () => {
+  const names = readdirSync(INVENTORIES, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /\bhosts(\.\w+)?$/.test(name),
+  )
+  let ansible: readonly { readonly listed: string; readonly hosts: object }[]
 
-  const hosts = Object.keys(hostvars)
-  expect(hosts.length).toBeGreaterThan(5)
-  const inText = (variables: object) =>
-    Object.fromEntries(Object.entries(variables).map(([key, value]) => [key, String(value)]))
-  const variables = variablesIn(inventory)
-  for (const host of hosts) expect([host, variables.get(host)]).toEqual([host, inText(hostvars[host])])
-  const hostsOf = (group: string): string[] => [
-    ...(listed[group]?.hosts ?? []),
-    ...(listed[group]?.children ?? []).flatMap(hostsOf),
-  ]
-  for (const group of ['etcd', 'masters', 'nodes'])
-    expect(hostsIn(inventory, group).sort()).toEqual(hostsOf(group).sort())
+  beforeAll(async () => {
+    const args = ['-W', 'ignore', '-c', HOSTS, ...names.map((name) => join(INVENTORIES, name))]
+    ansible = JSON.parse(await run('python3', args, { env: await environment() }))
+  })
+
+  async function hostsOf(inventory: string): Promise<object> {
+    const hosts = (await readHosts(sshOptions.parse({ inventory }))).map((host) => {
+      const { name, variables, ...rest } = host
+      const texts = Object.keys(variables).map((key) => [key, filledIn(`{{ ${key} }}`, host, key)])
+      return [name, { ...rest, variables: Object.fromEntries(texts) }]
+    })
+    return Object.fromEntries(hosts)
+  }
+
+  it.each(names)(
+    '%s has the same hosts and values as in Ansible, also after ansible-inventory --list',
+    async (name) => {
+      const { listed = '', hosts } = ansible[names.indexOf(name)] ?? {}
+
+      expect(await hostsOf(join(INVENTORIES, name))).toEqual(hosts)
+      expect(await hostsOf(join(await folderWith({ listed }), 'listed'))).toEqual(hosts)
+    },
+  )
 })

@@ -1,0 +1,96 @@
+import { readdir, realpath, stat } from 'node:fs/promises'
+import { dirname, extname, join, sep } from 'node:path'
+import { PortError } from '../../../ports/errors.js'
+import { readText, understand, unreadable } from '../configuration.js'
+import { Groups, type VarsFolders } from './groups.js'
+import { addIni } from './ini.js'
+import { addYaml, valuesIn } from './yaml.js'
+
+const FIELD = 'machines.inventory'
+const VARS_FOLDERS = ['group_vars', 'host_vars']
+/** In the order in which Ansible looks for the variables of a group or a host. */
+const YAML_ENDINGS = ['', '.yml', '.yaml', '.json']
+/** Ansible's INVENTORY_IGNORE_EXTS, and the folders that contain no hosts. */
+const IGNORED = /^(?:group_vars|host_vars|vars_plugins)$|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry)$/
+const USE_LIST = `save the output of ansible-inventory --list in a file, and set ${FIELD} to this file`
+
+interface TextFile {
+  readonly path: string
+  readonly text: string
+}
+
+export interface InventoryFiles {
+  readonly folder: string
+  readonly sources: readonly TextFile[]
+  readonly variables: readonly TextFile[]
+}
+
+/** Reads an inventory file or folder, and the files in its folders `group_vars` and `host_vars`. */
+export async function readInventoryFiles(path: string): Promise<InventoryFiles> {
+  const isFolder = (await stat(path).catch(unreadable(path, FIELD))).isDirectory()
+  const folder = isFolder ? path : dirname(path)
+  const root = await realpath(folder)
+  const sources = isFolder
+    ? await filesIn(path, root, (name) => !IGNORED.test(name))
+    : [{ path, text: await readText(path, FIELD) }]
+  // The output of `ansible-inventory --list` already contains all variables.
+  if (sources.every(({ text }) => /^\s*\{.*"_meta"\s*:/s.test(text))) return { folder, sources, variables: [] }
+  const isVariables = (name: string, depth: number): boolean =>
+    depth === 0 ? VARS_FOLDERS.includes(name) : depth === 1 || YAML_ENDINGS.includes(extname(name))
+  return { folder, sources, variables: await filesIn(folder, root, isVariables) }
+}
+
+async function filesIn(
+  folder: string,
+  root: string,
+  isWanted: (name: string, depth: number) => boolean,
+  depth = 0,
+): Promise<TextFile[]> {
+  const files: TextFile[] = []
+  for (const name of (await readdir(folder).catch(unreadable(folder, FIELD))).sort()) {
+    if (/^\.|~$/.test(name) || !isWanted(name, depth)) continue
+    const path = join(folder, name)
+    // Files outside of the folder could contain secrets of the worker.
+    if (!(await realpath(path).catch(unreadable(path, FIELD))).startsWith(join(root, sep)))
+      throw new PortError('refused', `${path} is a link that leaves ${root}; replace it with a copy, or ${USE_LIST}`)
+    if ((await stat(path)).isDirectory()) files.push(...(await filesIn(path, root, isWanted, depth + 1)))
+    else files.push({ path, text: await readText(path, FIELD) })
+  }
+  return files
+}
+
+export function groupsIn({ sources }: InventoryFiles): Groups {
+  const groups = new Groups()
+  for (const file of sources) {
+    const { path, text } = mustBeDecrypted(file)
+    if (text.startsWith('#!')) throw needsAnsible(path, 'is an inventory script')
+    if (extname(path) === '.toml') throw needsAnsible(path, 'is a TOML inventory')
+    const given = isYaml(file) ? understand(path, () => valuesIn(text)) : null
+    if (typeof given?.plugin === 'string') throw needsAnsible(path, 'configures an inventory plugin')
+    understand(path, () => (given === null ? addIni(groups, text) : addYaml(groups, given)))
+  }
+  return groups
+}
+
+export function varsFoldersIn({ folder, variables }: InventoryFiles): VarsFolders {
+  return (kind, name) => {
+    const places = YAML_ENDINGS.map((ending) => join(folder, kind, name + ending))
+    const found = places.map((place) => variables.filter(({ path }) => path === place || path.startsWith(place + sep)))
+    const files = (found.find(({ length }) => length > 0) ?? []).map(mustBeDecrypted)
+    return Object.assign({}, ...files.map(({ path, text }) => understand(path, () => valuesIn(text))))
+  }
+}
+
+function isYaml({ path, text }: TextFile): boolean {
+  const firstLine = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? ''
+  return /^(?:---|\{|[^\s:]+\s*:(?:\s|$))/.test(firstLine) || (/\.ya?ml$/i.test(path) && !firstLine.startsWith('['))
+}
+
+function mustBeDecrypted(file: TextFile): TextFile {
+  if (file.text.startsWith('$ANSIBLE_VAULT;')) throw needsAnsible(file.path, 'is encrypted with Ansible Vault')
+  return file
+}
+
+function needsAnsible(path: string, what: string): PortError {
+  return new PortError('refused', `${path} ${what}, so only Ansible can read it; ${USE_LIST}`)
+}
