@@ -24,6 +24,8 @@ export interface BatchNode
   readonly wants: PoolSettings
   /** True if noderoll adds a machine before it drains this node. Missing if the strategy never adds machines. */
   readonly surge?: boolean
+  /** The zone of the node, if it has one. It stays known after noderoll has deleted the machine. */
+  readonly zone?: string | undefined
   /** Names of the other etcd or control-plane hosts that noderoll changes at the same time. */
   readonly besides?: readonly string[]
 }
@@ -105,7 +107,7 @@ export interface Position {
 }
 
 /** A node of an earlier batch of this rollout that is not back in service yet. */
-export interface RunningNode extends Pick<BatchNode, 'machineId' | 'node' | 'surge'> {
+export interface RunningNode extends Pick<BatchNode, 'machineId' | 'node' | 'surge' | 'zone'> {
   /** True while noderoll evicts the pods of this node. Disruption budgets may then block the drains of other nodes. */
   readonly isDraining: boolean
   /** Older noderoll versions do not set this field. */

@@ -37,7 +37,7 @@ export interface Fleet {
   readonly members: readonly Member[]
   readonly groups?: ClusterRecord['groups']
   /** The nodes that this rollout is changing now. */
-  readonly running?: readonly Pick<RunningNode, 'machineId' | 'surge'>[]
+  readonly running?: readonly Pick<RunningNode, 'machineId' | 'surge' | 'zone'>[]
 }
 
 /** Returns how many nodes of this pool may be unavailable. A value set during the rollout overrides the spec. */

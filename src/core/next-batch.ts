@@ -14,6 +14,7 @@ import { hasDedicatedEtcd, runsEtcd } from './quorum.js'
 import { isRolled } from './spec.js'
 import { differences, rulesOf, rulesOfPool } from './strategies/rules.js'
 import { inQuarantine, openWork, type RolloutFacts, type Work } from './work.js'
+import { inCurrentZone, zoneOf } from './zones.js'
 
 export type NextBatch =
   | { readonly kind: 'batch'; readonly batch: Batch; readonly view: FleetView }
@@ -75,9 +76,8 @@ function ordinaryBatch(
   if (first === undefined) return null
   const { choose, countsExactly, hasLimit, limitOf } = rulesOf(first.member.machine)
   if (!hasLimit(first.member.type)) return toBatch(facts, [first], recovery)
-  const candidates = works.flatMap(({ member }) =>
-    member.pool === first.member.pool && facts.postponed?.has(member.machine.id) !== true ? [member] : [],
-  )
+  const ofPool = works.flatMap(({ member }) => (member.pool === first.member.pool ? [member] : []))
+  const candidates = inCurrentZone(ofPool, facts).filter(({ machine }) => facts.postponed?.has(machine.id) !== true)
   const chosen = choose(candidates, facts, position, limitOf(facts, position, first.member.pool).count)
   const taken = chosen.flatMap((one) => {
     const work = works.find(({ member }) => member === one.member)
@@ -126,6 +126,7 @@ function toBatchNode(facts: RolloutFacts, { member, how, why, surge }: Work): Ba
     wants: keeps ? kept : (settings ?? NO_SETTINGS),
     ...(machine.strategy === undefined ? {} : { strategy: machine.strategy }),
     ...(machine.group === undefined ? {} : { group: machine.group }),
+    ...(zoneOf(member) === '' ? {} : { zone: zoneOf(member) }),
     ...(surge === undefined ? {} : { surge }),
     ...(machine.keepsPods === undefined ? {} : { keepsPods: true as const }),
   }

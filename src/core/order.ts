@@ -1,4 +1,6 @@
 import { type Member, nameOf, TYPE_ORDER } from './model.js'
+import type { RolloutSpec } from './spec.js'
+import { zoneOf } from './zones.js'
 
 const byNumber = new Intl.Collator('en', { numeric: true })
 
@@ -12,17 +14,19 @@ export function byName(a: { readonly name: string }, b: { readonly name: string 
   return compareNames(a.name, b.name)
 }
 
-/** Sorts by type, pool and name (CKS-08). Nodes in `last`, such as the etcd leader, come last in their pool. */
+/** Sorts by type, pool, zone and name (CKS-08). Nodes in `last`, such as the etcd leader, come last in their pool. */
 export function inRollOrder(
   members: readonly Member[],
   poolOrder: readonly string[],
   last: readonly string[],
+  zones?: RolloutSpec['zones'],
 ): Member[] {
   return [...members].sort(
     (a, b) =>
       TYPE_ORDER.indexOf(a.type) - TYPE_ORDER.indexOf(b.type) ||
       poolOrder.indexOf(a.pool) - poolOrder.indexOf(b.pool) ||
       Number(last.includes(nameOf(a))) - Number(last.includes(nameOf(b))) ||
+      (zones === 'together' || zoneOf(a) === zoneOf(b) ? 0 : compareNames(zoneOf(a), zoneOf(b))) ||
       compareNames(nameOf(a), nameOf(b)),
   )
 }

@@ -5,6 +5,7 @@ import { clampNotes } from './next-batch.js'
 import { counted, sayNames } from './progress.js'
 import { differences, rulesOf, rulesOfPool } from './strategies/rules.js'
 import { openWork, type RolloutFacts, type Work } from './work.js'
+import { zoneOf } from './zones.js'
 
 /** Nodes of the same pool that come one after another in the plan. */
 export interface PlanGroup {
@@ -23,18 +24,23 @@ export function planRollout(facts: RolloutFacts, position: Position) {
   // If machines are still changing (`waitsFor`), the plan assumes that these changes have finished.
   const work = found.waiting.length === 0 ? found : openWork(settled(facts), position)
   const groups: PlanGroup[] = []
+  const notes = new Set(clampNotes(facts, position))
   const add = (one: Work, recovery: boolean) => {
     const { type, pool } = one.member
     const clamp =
       one.how === 'roll' ? rulesOfPool(facts.members, pool).limitOf(facts, position, pool).count : LARGEST_BATCH
     const atOnce = rulesOf(one.member.machine).hasLimit(type) ? Math.min(clamp, LARGEST_BATCH) : 1
     const last = groups.at(-1)
-    if (last?.pool === pool && last.recovery === recovery && last.atOnce === atOnce) last.works.push(one)
+    const isAlike = last?.pool === pool && last.recovery === recovery && last.atOnce === atOnce
+    const goesByZone = facts.zones !== 'together' && one.how === 'roll' && atOnce > 1
+    const beginsZone = isAlike && goesByZone && zoneOf((last.works[0] ?? one).member) !== zoneOf(one.member)
+    if (beginsZone) notes.add(`pool ${pool}: noderoll rolls one zone at a time. To ignore zones, set zones to together`)
+    if (isAlike && !beginsZone) last.works.push(one)
     else groups.push({ pool, recovery, atOnce, works: [one] })
   }
   for (const one of work.recovery) add(one, true)
   for (const one of work.outOfDate) add(one, false)
-  return { groups, skipped: work.skipped, notes: clampNotes(facts, position), waitsFor: found.waiting }
+  return { groups, skipped: work.skipped, notes: [...notes], waitsFor: found.waiting }
 }
 
 /** Assumed time for one node if no earlier rollout has measured it for the pool. */

@@ -37,6 +37,10 @@ export interface DrainPolicy {
   readonly skip: readonly PodSelector[]
   /** Pods that noderoll does not evict while they are running. The drain waits until these pods have completed. */
   readonly waitCompleted: readonly PodSelector[]
+  /** If set, the drain waits for pods whose annotations ask tools not to evict them. */
+  readonly doNotDisrupt?: 'wait'
+  /** Pods that noderoll evicts only when their successors are Ready. Never empty. */
+  readonly startFirst?: readonly PodSelector[]
   /** How long noderoll waits for a terminating pod after its grace period has ended. Null means no limit. */
   readonly skipWaitForDeleteSeconds: number | null
   /** How long noderoll waits for a terminating pod if the kubelet no longer reports the status of the node. */
@@ -81,6 +85,13 @@ export interface Limits {
   readonly releaseSeconds: number
 }
 
+/** The data that a rollout may erase. */
+export interface AcceptedLoss {
+  readonly volumes: readonly string[]
+  readonly storageClasses: readonly string[]
+  readonly etcdMembers: boolean
+}
+
 /** A valid request, with all defaults filled in. */
 export interface RolloutSpec {
   readonly target: Target
@@ -93,6 +104,9 @@ export interface RolloutSpec {
   readonly selfHosted: boolean
   /** How many worker nodes outside the batch may be not Ready. If more are not Ready, the batch waits (CKS-12). */
   readonly tolerateUnready: number
+  /** If set, nodes of several zones may be out of service at the same time. */
+  readonly zones?: 'together' | undefined
+  readonly acceptDataLoss?: AcceptedLoss | undefined
   readonly drain: DrainPolicy
   readonly limits: Limits
 }

@@ -11,7 +11,7 @@ import { differences, rulesOf } from './strategies/rules.js'
 import type { Chosen } from './strategies/strategy.js'
 
 /** The current state of the cluster, from which noderoll chooses the next nodes. */
-export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStopped' | 'only'> {
+export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStopped' | 'only' | 'zones'> {
   readonly pools: readonly EffectivePool[]
   /** Pools whose stored settings noderoll cannot apply (CKS-04), with reasons. Their stopped nodes still start. */
   readonly skippedPools: Readonly<Record<string, string>>
@@ -45,7 +45,7 @@ export function openWork(facts: RolloutFacts, position: Position) {
   const waiting: string[] = []
   const running = new Set(facts.running?.map(({ machineId }) => machineId))
   const poolOrder = facts.pools.map((pool) => pool.name)
-  for (const member of inRollOrder(facts.members, poolOrder, facts.goLast)) {
+  for (const member of inRollOrder(facts.members, poolOrder, facts.goLast, facts.zones)) {
     if (running.has(member.machine.id)) continue
     const skip = (why: string) => skipped.push({ name: nameOf(member), pool: member.pool, why })
     const rolled = isRolled(facts.only, member.pool)
