@@ -31,7 +31,7 @@ rules:
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [get]
-  # Before noderoll replaces the machines of a pool with several zones, it checks in which zones their volumes work.
+  # Before noderoll replaces or reimages machines, it looks for volumes that work only on one node or in one zone.
   - apiGroups: ['']
     resources: [persistentvolumes]
     verbs: [list]
@@ -123,3 +123,17 @@ rules:
   - apiGroups: ['']
     resources: [pods]
     verbs: [delete]
+---
+# Needed only for `drain.startFirst`, which changes the labels of pods. RBAC cannot limit a patch to labels, so this role
+# also allows a change of a pod's image. To grant it, apply start-first.yaml, or create RoleBindings in single namespaces.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: noderoll-start-first
+rules:
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [patch]
+  - apiGroups: [apps]
+    resources: [deployments, replicasets]
+    verbs: [get]

@@ -14,7 +14,7 @@ const requirement = z
     'must have values if the operator is In or NotIn, and no values if it is Exists or DoesNotExist',
   )
 
-const podSelector = z
+export const podSelector = z
   .strictObject({
     namespace: z.string().min(1).optional().describe('namespace of the pods. Default: all namespaces'),
     matchLabels: z.record(z.string().min(1), z.string()).default({}).describe('labels that a pod must have'),
@@ -74,6 +74,16 @@ export const drain = z.strictObject({
   order: order.default('criticalLast'),
   skip: podSelectors.describe('pods that stay on the node. The drain does not wait for them'),
   waitCompleted: podSelectors.describe('pods that noderoll evicts only after they have finished, such as pods of Jobs'),
+  doNotDisrupt: z
+    .enum(['evict', 'wait'])
+    .default('evict')
+    .describe(
+      'what to do with pods whose annotations ask Karpenter or the cluster autoscaler not to evict them. ' +
+        'evict: evict these pods. wait: wait until they have finished or lost the annotation',
+    ),
+  startFirst: podSelectors.describe(
+    'pods of Deployments that noderoll evicts only when their successor is Ready. Needs the ClusterRole noderoll-start-first',
+  ),
   skipWaitForDelete: duration(1)
     .optional()
     .describe('how long to wait for a terminating pod after its grace period. Default: no limit'),
@@ -132,6 +142,8 @@ export function toDrainPolicy(checked: CheckedDrain): DrainPolicy {
         : { by: 'selectors', groups: order.map((one) => (one === 'rest' ? one : toPodSelector(one))) },
     skip: checked.skip.map(toPodSelector),
     waitCompleted: checked.waitCompleted.map(toPodSelector),
+    ...(checked.doNotDisrupt === 'wait' ? { doNotDisrupt: 'wait' } : {}),
+    ...(checked.startFirst.length > 0 ? { startFirst: checked.startFirst.map(toPodSelector) } : {}),
     skipWaitForDeleteSeconds: checked.skipWaitForDelete ?? null,
     unreachableWaitSeconds: checked.unreachableWait,
     volumes: checked.volumes,
@@ -146,6 +158,6 @@ export function toDrainPolicy(checked: CheckedDrain): DrainPolicy {
   }
 }
 
-function toPodSelector({ namespace, ...labels }: z.output<typeof podSelector>): PodSelector {
+export function toPodSelector({ namespace, ...labels }: z.output<typeof podSelector>): PodSelector {
   return { namespace: namespace ?? null, ...labels }
 }

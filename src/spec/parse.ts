@@ -166,6 +166,8 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     selfHosted,
     pools: Object.entries(request.pools).map(([name, pool]) => toPool(name, pool)),
     tolerateUnready: preflight.tolerateUnready,
+    zones: request.zones === 'together' ? 'together' : undefined,
+    acceptDataLoss: request.acceptDataLoss,
     drain: toDrainPolicy(request.drain),
     limits: {
       batchSeconds: request.batchTimeout,

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Selector } from '../core/model.js'
+import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
 import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, providerOptions } from './fields.js'
 
@@ -109,6 +110,15 @@ export const rolloutSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe("allow a rollout of the cluster that runs Temporal or noderoll's only worker"),
+  zones: z
+    .enum(['oneAtATime', 'together'])
+    .default('oneAtATime')
+    .describe(
+      'oneAtATime: finish the nodes of one zone before the next zone of the pool begins. together: ignore zones',
+    ),
+  acceptDataLoss: acceptDataLoss
+    .optional()
+    .describe('data that noderoll may erase when it replaces or reimages machines. See docs/data.md'),
   drain: drain.prefault({}).describe('how noderoll drains nodes. See docs/drain.md'),
   preflight: z
     .strictObject({

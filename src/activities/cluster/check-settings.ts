@@ -1,5 +1,7 @@
 import { cannotProve, type SettingsVerdict } from '../../core/check-settings.js'
 import type { RolloutSpec } from '../../core/spec.js'
+import { dataRefusals } from '../data/data-loss.js'
+import { startFirstRefusals } from '../drain/check-start-first.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { strategyRefusals } from '../strategies/once-per-rollout.js'
 import { type ClusterFacts, readFacts } from './facts.js'
@@ -39,6 +41,8 @@ export async function allRefusals(
     ...withoutEtcd(spec.target, facts),
     ...(spec.rollout ? cannotProve({ ...facts, only: spec.only }) : []),
     ...(await selfHostingRefusals(step, spec, facts)),
+    ...(await dataRefusals(step, spec, facts, verdict)),
+    ...(await startFirstRefusals(step, spec)),
     ...(await strategyRefusals(step, spec, facts)),
   ]
 }

@@ -7,6 +7,7 @@ import { backToQuarantineChange } from '../../core/marks/quarantine.js'
 import { bounded, sayNames } from '../../core/progress.js'
 import { type Capacity, type ClusterRecord, isAnothers } from '../../core/record.js'
 import { endRecord, isUnfinished, leftCordoned, releaseDecision, releaseDecisions } from '../../core/release.js'
+import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -36,7 +37,7 @@ export const release = defineStep<'release', 'needsLease'>(
     await allEnded(
       untidy.map(({ name }) => changeNode(step, name, (node) => ({ change: backToQuarantineChange(node) }))),
     )
-    const surplus = await releaseStrategies(step)
+    const surplus = [...bounded(await reattachAll(step)), ...(await releaseStrategies(step))]
     const { ended, report } = await look(step, input)
     // Another rollout may have taken the Lease in the meantime. Do not overwrite the data of that rollout.
     const record = await updateRecord(step, (now) => (isAnothers(now, holder) ? now : ended(now)))
@@ -57,7 +58,8 @@ export const lookForRelease = defineStep<'lookForRelease'>(
       lease.value.holder !== null ||
       decided.some(({ decision }) => decision.kind === 'giveBack') ||
       facts.nodes.some((node) => backToQuarantineChange(node) !== null) ||
-      (facts.record.version !== null && isUnfinished(stored, wanted))
+      (facts.record.version !== null && isUnfinished(stored, wanted)) ||
+      (await detachedPods(step)).length > 0
     return { needed, report: report(wanted) }
   },
 )

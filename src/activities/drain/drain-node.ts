@@ -1,8 +1,9 @@
 import type { Drained, RolloutActivities } from '../../api/activities.js'
 import { failedOf, failure } from '../../api/failures.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
-import { whoseTurn } from '../../core/drain/order.js'
-import { type PodStanding, sayWaits } from '../../core/drain/standing.js'
+import { isOrderStalled, orderPatienceSeconds, whoseTurn } from '../../core/drain/order.js'
+import { returningOf, sayReturning } from '../../core/drain/returning.js'
+import { type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
 import { cordonAgain } from '../../core/marks/cordon.js'
 import { isBeingDeleted, type NodeRecord } from '../../core/model.js'
 import { type PodRecord, podName } from '../../core/pods.js'
@@ -15,6 +16,8 @@ import { type Seen, waitFor } from '../run/wait.js'
 import { evictions } from './evictions.js'
 import { forcedDeletion } from './forced-deletion.js'
 import { podSorter } from './pods-left.js'
+import { returningPods, whyReturnedAreNeeded } from './returning-pods.js'
+import { SUCCESSOR_CHECK_MS, successors } from './successors.js'
 import { volumesLeft } from './volumes-left.js'
 
 /** Interval at which a drain checks that its rollout holds the Lease and that the node still belongs to the batch. */
@@ -80,12 +83,16 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
   let reassuredAtMs = performance.now()
   let podsLeft = 0
   let isProtected = false
+  let { order } = policy
+  let stalledAtMs: number | null = null
   let settled: NodeJS.Timeout | undefined
   let wake: () => void = () => undefined
   const changed = () => wake()
   const sort = podSorter(cluster, policy)
   const evicting = evictions(step, policy, changed)
   const forced = forcedDeletion(step, policy)
+  const starting = successors(step, policy, mustBeMine)
+  const returning = returningPods(step, input.token, input.isRepeated === true)
   const givenUp: string[] = []
   // The first drain starts with cached pods, which may not include new pods. If `stopMachine` finds a new pod, the
   // workflow repeats the drain, which then reads the pods from the API server.
@@ -97,7 +104,7 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
   })
   try {
     await waitFor<true>(attempt, {
-      slowestSeconds: 2,
+      slowestSeconds: policy.startFirst === undefined ? 2 : SUCCESSOR_CHECK_MS / 1000,
       watch: (now) => {
         wake = now
         return [pods, ofNode, ...(volumes === null ? [] : [volumes])]
@@ -114,14 +121,19 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     // Even after a failure, wait for running eviction requests: they must end before the next step restores the node.
     await evicting.end()
   }
-  return { evicted: await evicting.end(), warnings: [...forced.warnings, ...givenUp] }
+  const returned = Object.keys(returningOf(node.marks.attempt) ?? {}).map((owner) => sayReturning(owner, name))
+  return {
+    evicted: await evicting.end(),
+    warnings: [...forced.warnings, ...givenUp, ...starting.warnings, ...returned],
+  }
 
   function blocked(why: readonly string[]): Error {
     const limit = `${Math.round(limitSeconds)} s (drain.timeout or batchTimeout)`
     const others = policy.onBlocked === 'stop' ? ', or set drain.onBlocked to quarantine or force' : ''
     const advice = isProtected ? `. Add a replica${others}` : ''
+    const reorder = stalledAtMs === null ? '' : '. If these pods wait for a later group, set drain.order to together'
     const left = [...why, ...forced.warnings].join('; ')
-    return failure('DrainBlocked', `the drain did not end within ${limit}: ${left}${advice}`)
+    return failure('DrainBlocked', `the drain did not end within ${limit}: ${left}${advice}${reorder}`)
   }
 
   /** Checks the node and evicts the next pods. */
@@ -143,7 +155,10 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
       const limit = `${policy.loadBalancerSettleSeconds} s to stop using ${name} (drain.loadBalancerSettle)`
       return { why: [`external load balancers have ${limit}`] }
     }
+    node = await returning.record(left, node)
     if (podsLeft > 0) return evict(left)
+    const needed = await whyReturnedAreNeeded(step, left)
+    if (needed.length > 0) return { why: needed }
     const staying = left.stay.map(({ pod }) => pod)
     const attached = (await volumes?.left(staying, signal)) ?? []
     if (attached.length > 0) return { why: attached }
@@ -165,6 +180,7 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     if (cordoned === null) throw nodeDeleted(name)
     node = cordoned.node
     if (cordoned.decision.kind !== 'change') return
+    returning.forget()
     const message = 'Another client uncordoned this node during its drain, so noderoll cordoned it again'
     await cluster.nodeEvent(node, 'Warning', 'CordonedAgain', message)
   }
@@ -185,21 +201,39 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
   }
 
   async function evict(left: PodsLeft): Promise<Seen<true>> {
-    const turn = new Set(whoseTurn([...left.evict, ...left.wait], policy.order).map(({ pod }) => pod.uid))
+    const turn = new Set(whoseTurn([...left.evict, ...left.wait], order).map(({ pod }) => pod.uid))
     const due = left.evict.map(({ pod }) => pod).filter(({ uid }) => turn.has(uid))
-    evicting.want(due, reassuredAtMs + CERTAIN_MS)
+    const needed = await starting.start(due)
+    evicting.want(
+      due.filter(({ uid }) => !needed.has(uid)),
+      reassuredAtMs + CERTAIN_MS,
+    )
+    const standingOf = (pod: PodRecord): Standing => {
+      const why = needed.get(pod.uid)
+      if (why !== undefined) return { kind: 'waits', why }
+      return turn.has(pod.uid) ? evicting.standingOf(pod) : { kind: 'queued' }
+    }
     const standings: PodStanding[] = [
-      ...left.evict.map(({ pod }) => ({
-        pod,
-        standing: turn.has(pod.uid) ? evicting.standingOf(pod) : ({ kind: 'queued' } as const),
-      })),
+      ...left.evict.map(({ pod }) => ({ pod, standing: standingOf(pod) })),
       ...left.wait.map(({ pod, why }) => ({ pod, standing: { kind: 'waits', why } as const })),
     ]
+    await endStalledOrder(standings)
     const refused = await forced.forceOne(standings, node, isStillHeld)
     isProtected = standings.some(({ standing }) => standing.kind === 'held')
     const why = [...refused, ...sayWaits(standings)]
     const isStuck = standings.every(({ standing: { kind } }) => kind === 'failed' || kind === 'queued')
     if (isStuck) throw failure('DrainBlocked', why.join('; '))
     return { why }
+  }
+
+  async function endStalledOrder(standings: readonly PodStanding[]): Promise<void> {
+    const nowMs = attempt.sinceScheduledMs()
+    stalledAtMs = isOrderStalled(standings) ? (stalledAtMs ?? nowMs) : null
+    if (stalledAtMs === null || nowMs - stalledAtMs < orderPatienceSeconds(order, limitSeconds) * 1000) return
+    order = { by: 'together' }
+    const message =
+      'The API server keeps refusing to evict the other pods, so noderoll now evicts the critical pods too'
+    await cluster.nodeEvent(node, 'Normal', 'EvictingCriticalPods', message)
+    wake()
   }
 }

@@ -1,4 +1,5 @@
 import { daemonSetOf, type PodsLeft, silentSeconds, sortPods } from '../../core/drain/filters.js'
+import { returningOf } from '../../core/drain/returning.js'
 import type { NodeRecord } from '../../core/model.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
@@ -6,7 +7,7 @@ import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import type { Attempt } from '../run/attempt.js'
 
-type Kubelet = Pick<NodeRecord, 'ready' | 'unknownSince'>
+type Kubelet = Pick<NodeRecord, 'ready' | 'unknownSince'> & Partial<Pick<NodeRecord, 'marks'>>
 
 /** Reads the pods of a node and groups them by what the drain does with them, for example evict or wait. */
 export async function toBeGone(
@@ -30,6 +31,7 @@ export function podSorter(cluster: Cluster, policy: DrainPolicy) {
     }
     await Promise.all([...owners].filter((full) => !exists.has(full)).map(read))
     const daemonSets = new Set([...owners].filter((full) => exists.get(full)))
-    return sortPods(pods, policy, { daemonSets, silentSeconds: silentSeconds(node, Date.now()) })
+    const returning = returningOf(node.marks?.attempt)
+    return sortPods(pods, policy, { daemonSets, returning, silentSeconds: silentSeconds(node, Date.now()) })
   }
 }

@@ -1,11 +1,14 @@
 import type { NodeRecord } from '../model.js'
 import { type PodRecord, podName, selectsLabels } from '../pods.js'
 import type { DrainPolicy, PodSelector } from '../spec.js'
+import { isDetached } from './detached.js'
+import { doNotDisruptKey } from './do-not-disrupt.js'
+import { hasReturned, type Returning } from './returning.js'
 
 export type PodVerdict =
   | { readonly kind: 'evict' }
   /** The drain does not wait for the pod. If `givenUp` is set, noderoll warns the operator and shows this reason. */
-  | { readonly kind: 'skip'; readonly givenUp?: string }
+  | { readonly kind: 'skip'; readonly givenUp?: string; readonly hasReturned?: true }
   /** The drain does not evict the pod, but waits until the pod has ended (B02). */
   | { readonly kind: 'wait'; readonly why: string }
   /** This pod prevents the drain of its node, so noderoll evicts no pod of the node. */
@@ -16,6 +19,7 @@ export interface DrainFacts {
   readonly daemonSets: ReadonlySet<string>
   /** Seconds since the kubelet stopped reporting, or 0 if it still reports. */
   readonly silentSeconds: number
+  readonly returning?: Returning
 }
 
 /** The pods of a node, grouped by what the drain does with them. */
@@ -23,7 +27,7 @@ export interface PodsLeft {
   readonly evict: readonly { readonly pod: PodRecord }[]
   readonly wait: readonly { readonly pod: PodRecord; readonly why: string }[]
   /** Pods that stay on the node. The drain does not wait for them. */
-  readonly stay: readonly { readonly pod: PodRecord }[]
+  readonly stay: readonly { readonly pod: PodRecord; readonly hasReturned?: true }[]
   /** Pods in `stay` that took too long to terminate. */
   readonly givenUp: readonly { readonly pod: PodRecord; readonly why: string }[]
   /** Why noderoll refuses the drain, one sentence for each pod. */
@@ -56,9 +60,13 @@ export function podVerdict(pod: PodRecord, policy: DrainPolicy, facts: DrainFact
     return { kind: 'refuse', why: `belongs to the deleted DaemonSet ${daemonSet}, and drain.barePods is "refuse"` }
   if (isFinished) return { kind: 'evict' }
   if (isSelected(pod, policy.waitCompleted)) return { kind: 'wait', why: 'is still running (drain.waitCompleted)' }
+  const annotation = policy.doNotDisrupt === 'wait' ? doNotDisruptKey(pod) : null
+  if (annotation !== null)
+    return { kind: 'wait', why: `is protected by the annotation ${annotation} (drain.doNotDisrupt)` }
   if (pod.emptyDir && policy.emptyDir === 'refuse')
     return { kind: 'refuse', why: 'stores data in an emptyDir volume, and drain.emptyDir is "refuse"' }
-  if (controller !== null || policy.barePods === 'evict') return { kind: 'evict' }
+  if (hasReturned(pod, facts.returning)) return { kind: 'skip', hasReturned: true }
+  if (controller !== null || isDetached(pod) || policy.barePods === 'evict') return { kind: 'evict' }
   return { kind: 'refuse', why: 'has no controller that would create it again, and drain.barePods is "refuse"' }
 }
 

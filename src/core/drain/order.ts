@@ -1,6 +1,7 @@
 import { CRITICAL_CLASSES, type PodRecord } from '../pods.js'
 import type { EvictionOrder } from '../spec.js'
 import { selectsPod } from './filters.js'
+import type { PodStanding } from './standing.js'
 
 /** The lowest priority of Kubernetes' built-in priority classes. User-defined classes must have a lower priority. */
 const CRITICAL_PRIORITY = 2_000_000_000
@@ -30,4 +31,18 @@ export function whoseTurn<T extends { readonly pod: PodRecord }>(left: readonly 
   const turns = left.map(({ pod }) => turnOf(pod, order))
   const first = Math.min(...turns)
   return left.filter((_, index) => turns[index] === first)
+}
+
+/** True if the API server refuses to evict each pod of the current group, while a later group waits. */
+export function isOrderStalled(left: readonly PodStanding[]): boolean {
+  const current = left.filter(({ standing }) => standing.kind !== 'queued')
+  return current.length < left.length && current.every(({ standing: { kind } }) => kind === 'held' || kind === 'later')
+}
+
+/**
+ * Returns how long a stalled drain keeps its order. An operator may protect its pod until a critical pod has left the
+ * node. Only the default order ends, because the author of a spec may depend on any other order.
+ */
+export function orderPatienceSeconds({ by }: EvictionOrder, limitSeconds: number): number {
+  return by === 'criticalLast' ? Math.min(60, limitSeconds / 3) : Number.POSITIVE_INFINITY
 }

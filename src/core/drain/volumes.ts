@@ -1,3 +1,5 @@
+import type { LabelSelector } from '../pods.js'
+
 /** A volume that Kubernetes has attached to a node, or will attach. */
 export interface AttachmentRecord {
   readonly name: string
@@ -10,6 +12,15 @@ export interface VolumeRecord {
   readonly name: string
   /** The zones in which pods can use this PersistentVolume. Empty if it works in all zones. */
   readonly zones: readonly string[]
+  /** Empty if the volume has no class. */
+  readonly storageClass: string
+  readonly claim: { readonly namespace: string; readonly name: string } | null
+  /** True if the volume has a claim, or if Kubernetes retains its data after the deletion of its claim. */
+  readonly holdsData: boolean
+  /** True for the types `local` and `hostPath`. */
+  readonly isNodePath: boolean
+  /** The node affinity: a node must match one of these terms. The key `metadata.name` means the name of the node. */
+  readonly nodeTerms: readonly LabelSelector[]
 }
 
 /** Returns the volumes that the node must still detach. Ignores `staying`: the volumes of pods that are not evicted. */

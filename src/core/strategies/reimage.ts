@@ -6,6 +6,7 @@ import type { StrategyRules } from './strategy.js'
 export const reimage: StrategyRules = {
   ...restart,
   act: 'reimage',
+  erasesDisks: true,
   // The provider does not report whether it has created the root disk again. So noderoll repeats an unfinished reimage.
   showsChange: false,
   recoveryOf: (member, options) =>

@@ -30,3 +30,9 @@ export function isUpToDate(machine: Machine, settings: PoolSettings): boolean {
 export function isToDelete(node: Pick<BatchNode, 'strategy' | 'how'>): boolean {
   return node.how === 'roll' && rulesOf(node).act === 'delete'
 }
+
+/** True if the change destroys the data on the machine's disks. */
+export function isErased(machine: Pick<Machine, 'strategy'>): boolean {
+  const { act, erasesDisks = false } = rulesOf(machine)
+  return act === 'delete' || erasesDisks
+}

@@ -15,6 +15,8 @@ export interface Chosen {
 export interface StrategyRules {
   /** What noderoll does with the machine of a drained node. The annotation `noderoll.io/acting` contains this word. */
   readonly act: string
+  /** True if the change keeps the machine, but erases one of its disks. */
+  readonly erasesDisks?: true
   /** False if the provider does not report whether a change is complete. noderoll then repeats each unverified change. */
   readonly showsChange: boolean
   /**

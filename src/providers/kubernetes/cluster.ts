@@ -11,6 +11,7 @@ import { Mirror } from './mirror.js'
 import { NodeCache } from './node-cache.js'
 import { nodeEventCall } from './node-event.js'
 import { find, get, list, METADATA } from './objects.js'
+import { podMoves } from './pod-moves.js'
 import { podRecord, readPod, type WirePod } from './pod-record.js'
 import { CLAIM, readAttachment, readVolume } from './volume-record.js'
 import { Watch } from './watch.js'
@@ -80,6 +81,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
       const path = objectPath('/apis/apps/v1', 'daemonsets', namespace, name)
       return (await find(api, { doing: `read DaemonSet ${namespace}/${name}`, path }, ANY, signal)) !== null
     },
+    ...podMoves(api),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),
     budgets: async (namespace, signal) => {

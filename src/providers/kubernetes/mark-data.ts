@@ -26,6 +26,7 @@ const ATTEMPT = json(
       .object({ taints: z.array(TEXT), node: SIZE, machine: SIZE })
       .optional()
       .catch(undefined),
+    returning: z.record(TEXT, z.array(TEXT)).optional(),
     foundMarked: z.boolean().optional().catch(undefined),
   }),
 )

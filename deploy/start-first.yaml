@@ -1,0 +1,13 @@
+# Allows `drain.startFirst` in all namespaces (docs/drain.md). With Helm, set the value `startFirst` instead.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: noderoll-start-first
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: noderoll-start-first
+subjects:
+  - kind: ServiceAccount
+    name: noderoll
+    namespace: noderoll

@@ -1,0 +1,115 @@
+import { failure } from '../../api/failures.js'
+import { type BatchNode, batchNodeName, START_POSITION } from '../../core/batch.js'
+import type { SettingsVerdict } from '../../core/check-settings.js'
+import {
+  type DataVerdict,
+  dataVerdict,
+  erasesDisks,
+  type HeldData,
+  tempDiskWarnings,
+} from '../../core/data/data-loss.js'
+import { hasUnknownNode, type VolumeHost, volumesOn } from '../../core/data/local-volumes.js'
+import type { VolumeRecord } from '../../core/drain/volumes.js'
+import { type Member, nameOf } from '../../core/model.js'
+import { planRollout } from '../../core/plan.js'
+import type { PodRecord } from '../../core/pods.js'
+import { hasDedicatedEtcd, runsEtcd } from '../../core/quorum.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { isErased } from '../../core/strategies/rules.js'
+import type { Work } from '../../core/work.js'
+import { PortError } from '../../ports/errors.js'
+import type { ClusterFacts } from '../cluster/facts.js'
+import type { Step } from '../run/define-step.js'
+
+/** Returns why the rollout would lose data that the spec does not give up. */
+export async function dataRefusals(
+  step: Step,
+  spec: RolloutSpec,
+  facts: ClusterFacts,
+  { skippedPools }: SettingsVerdict,
+): Promise<readonly string[]> {
+  const { rollout, only, startStopped } = spec
+  if (!rollout || !facts.members.some(({ machine }) => isErased(machine))) return []
+  const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
+  return (
+    await checkData(
+      step,
+      spec,
+      facts,
+      groups.flatMap(({ works }) => works),
+    )
+  ).refusals
+}
+
+/** Checks which data these changes erase. */
+export async function checkData(
+  step: Step,
+  spec: RolloutSpec,
+  facts: ClusterFacts,
+  works: readonly Work[],
+): Promise<DataVerdict> {
+  const erased = works.filter(erasesDisks)
+  const stopped = works.filter(
+    (work) => work.how === 'roll' && 'hasTempDisk' in work.member.machine && !erasesDisks(work),
+  )
+  if (erased.length + stopped.length === 0) return { refusals: [], warnings: [] }
+  const volumes = await readLocalVolumes(step)
+  if (volumes.kind === 'forbidden')
+    return erased.length > 0 ? { refusals: [volumes.why], warnings: [] } : { refusals: [], warnings: [volumes.why] }
+  const isDedicated = hasDedicatedEtcd(facts)
+  const heldBy = ({ member }: Work): HeldData => ({
+    name: nameOf(member),
+    etcdMember: runsEtcd(member, isDedicated),
+    volumes: volumes.on(hostOf(member)),
+  })
+  const { refusals, warnings } = dataVerdict(erased.map(heldBy), spec.acceptDataLoss)
+  return { refusals, warnings: [...warnings, ...tempDiskWarnings(stopped.map(heldBy))] }
+}
+
+/** The last check before a change. A provisioner can create a volume on the node at any time during the rollout. */
+export async function mustLoseNoData(
+  step: Step,
+  { spec, node }: { readonly spec: RolloutSpec; readonly node: BatchNode },
+): Promise<void> {
+  if (!isErased(node)) return
+  const volumes = await readLocalVolumes(step)
+  if (volumes.kind === 'forbidden') throw failure('NotAllowed', volumes.why)
+  const name = batchNodeName(node)
+  const labels = (await step.connections.cluster.node(name, step.attempt.signal))?.labels ?? null
+  const held: HeldData = { name, etcdMember: node.etcdMember, volumes: volumes.on({ name, labels }) }
+  const { refusals } = dataVerdict([held], spec.acceptDataLoss)
+  if (refusals.length > 0) throw failure('PreflightFailed', refusals.join('; '))
+}
+
+/** True if the machine has a local volume, or if noderoll may not check this. */
+export async function mayHoldData(step: Step, member: Member): Promise<boolean> {
+  const volumes = await readLocalVolumes(step)
+  return volumes.kind === 'forbidden' || volumes.on(hostOf(member)).length > 0
+}
+
+function hostOf(member: Member): VolumeHost {
+  return { name: nameOf(member), labels: member.node?.labels ?? null }
+}
+
+type LocalVolumes =
+  | { readonly kind: 'read'; on(host: VolumeHost): VolumeRecord[] }
+  | { readonly kind: 'forbidden'; readonly why: string }
+
+async function readLocalVolumes({ connections: { cluster }, attempt: { signal } }: Step): Promise<LocalVolumes> {
+  try {
+    const volumes = await cluster.volumes(signal)
+    const pods: PodRecord[] = []
+    for (const namespace of new Set(volumes.filter(hasUnknownNode).flatMap(({ claim }) => claim?.namespace ?? []))) {
+      const all = await cluster.selectedPods({ namespace, matchLabels: {}, matchExpressions: [] }, signal)
+      pods.push(...all.filter(({ claims }) => claims.length > 0))
+    }
+    return { kind: 'read', on: (host) => volumesOn(host, volumes, pods) }
+  } catch (error) {
+    if (!(error instanceof PortError) || !error.notAllowed) throw error
+    const fix = 'Allow noderoll to list persistentvolumes (deploy/rbac.yaml)'
+    return {
+      kind: 'forbidden',
+      why: `noderoll cannot check whether the change erases local volumes: ${error.message}. ${fix}`,
+    }
+  }
+}

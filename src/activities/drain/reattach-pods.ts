@@ -1,0 +1,55 @@
+import { DETACHED_PODS, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
+import { type PodRecord, podName } from '../../core/pods.js'
+import { portErrorKind } from '../../ports/errors.js'
+import type { LeaseStep, Step } from '../run/define-step.js'
+
+export async function detachedPods({ connections, attempt }: Step): Promise<PodRecord[]> {
+  const pods = await connections.cluster.selectedPods(DETACHED_PODS, attempt.signal)
+  return pods.filter((pod) => isDetached(pod) && !pod.terminating)
+}
+
+/** Returns all detached pods of the cluster to their ReplicaSets. A refusal must not keep the Lease, so it only warns. */
+export async function reattachAll(step: LeaseStep): Promise<string[]> {
+  try {
+    return await reattach(step, await detachedPods(step))
+  } catch (error) {
+    return [`noderoll could not look for pods with the label noderoll.io/detached: ${refusalOf(error)}`]
+  }
+}
+
+/** Returns a warning for each pod that stays detached. */
+async function reattach(step: LeaseStep, pods: readonly PodRecord[]): Promise<string[]> {
+  const warnings: string[] = []
+  for (const pod of pods) {
+    const why = await reattachOne(step, pod).catch(refusalOf)
+    if (why !== null)
+      warnings.push(
+        `pod ${podName(pod)} still runs outside its Deployment: ${why}. Delete this pod when its successor is Ready`,
+      )
+  }
+  return warnings
+}
+
+async function reattachOne(step: LeaseStep, pod: PodRecord): Promise<string | null> {
+  const {
+    connections: { cluster },
+    attempt,
+  } = step
+  const hasOwner = await cluster.replicaSetExists(pod.namespace, replicaSetOf(pod) ?? '', attempt.signal)
+  await step.mustHoldLease()
+  attempt.mayStillAct()
+  if (hasOwner) {
+    await cluster.patchPod(pod, reattachChange(pod), attempt.signal)
+    return null
+  }
+  // Kubernetes would have deleted the pod together with its ReplicaSet.
+  const answer = await cluster.evict(pod, null, attempt.signal)
+  return 'why' in answer
+    ? `its ReplicaSet no longer exists, and the API server refused the eviction (${answer.why})`
+    : null
+}
+
+function refusalOf(error: unknown): string {
+  if (portErrorKind(error) !== 'refused') throw error
+  return (error as Error).message
+}

@@ -1,0 +1,59 @@
+import { selectsPod } from '../../core/disruption-budgets.js'
+import type { PodsLeft } from '../../core/drain/filters.js'
+import {
+  lastEvictionsChange,
+  ownerOf,
+  returningOf,
+  sayProtectedReturn,
+  toleratesCordon,
+} from '../../core/drain/returning.js'
+import type { NodeRecord } from '../../core/model.js'
+import { changeNode } from '../node/change-node.js'
+import type { Step } from '../run/define-step.js'
+
+interface ReturningPods {
+  /** Call this before the evictions. Returns the node with its current marks. */
+  record(left: PodsLeft, node: NodeRecord): Promise<NodeRecord>
+  /** Call this if the node was schedulable for a moment, because any pod may have arrived then. */
+  forget(): void
+}
+
+/**
+ * Finds controllers that put new pods on the cordoned node. Stores them on the node, so that a later attempt and the
+ * check before the stop also let their next pods stay.
+ */
+export function returningPods(step: Step, token: string, isRepeated: boolean): ReturningPods {
+  let foundAtStart: ReadonlySet<string> | null = isRepeated ? new Set() : null
+  /** The UID of each controller's first pod that arrived after the cordon. */
+  const firstArrivals = new Map<string, string>()
+  return {
+    forget: () => firstArrivals.clear(),
+    record: async ({ evict, wait }, node) => {
+      const present = [...evict, ...wait].map(({ pod }) => pod).filter(({ terminating }) => !terminating)
+      foundAtStart ??= new Set(present.map(({ uid }) => uid))
+      const owners = new Set<string | null>()
+      for (const { pod } of evict) {
+        const owner = ownerOf(pod)
+        if (owner === null || foundAtStart.has(pod.uid) || returningOf(node.marks.attempt)?.[owner]) continue
+        const first = firstArrivals.get(owner) ?? pod.uid
+        firstArrivals.set(owner, first)
+        // Without the toleration, the scheduler may only have been late. A second arrival shows a fixed nodeName.
+        if (toleratesCordon(pod) || !present.some(({ uid }) => uid === first)) owners.add(owner)
+      }
+      if (owners.size === 0) return node
+      const last = present.filter((pod) => owners.has(ownerOf(pod)))
+      const changed = await changeNode(step, node.name, (now) => ({ change: lastEvictionsChange(now, token, last) }))
+      return changed?.node ?? node
+    },
+  }
+}
+
+/** Pods that stay end without an eviction, so the API server cannot enforce their budgets. Returns the reasons to wait. */
+export async function whyReturnedAreNeeded({ connections, attempt }: Step, { stay }: PodsLeft): Promise<string[]> {
+  const ready = stay.flatMap(({ pod, hasReturned }) => (hasReturned && pod.ready ? [pod] : []))
+  if (ready.length === 0) return []
+  const budgets = await connections.cluster.budgets(null, attempt.signal)
+  return budgets
+    .filter((budget) => ready.filter((pod) => selectsPod(budget, pod)).length > budget.disruptionsAllowed)
+    .map(sayProtectedReturn)
+}

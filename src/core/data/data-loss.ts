@@ -1,0 +1,71 @@
+import type { VolumeRecord } from '../drain/volumes.js'
+import { isMarked } from '../model.js'
+import { sayNames } from '../progress.js'
+import type { AcceptedLoss } from '../spec.js'
+import { isErased } from '../strategies/rules.js'
+import type { Work } from '../work.js'
+import { sayVolume } from './local-volumes.js'
+
+const NO_LOSS: AcceptedLoss = { volumes: [], storageClasses: [], etcdMembers: false }
+
+/** The data on the disks of one machine. */
+export interface HeldData {
+  readonly name: string
+  readonly etcdMember: boolean
+  readonly volumes: readonly VolumeRecord[]
+}
+
+export interface DataVerdict {
+  readonly refusals: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+export function erasesDisks({ how, member: { machine, node } }: Pick<Work, 'how' | 'member'>): boolean {
+  if (!isErased(machine) || how === 'return') return false
+  // noderoll only starts a stopped machine that is up to date.
+  return how === 'roll' || (machine.behind ?? []).length > 0 || (node !== null && isMarked(node.marks))
+}
+
+/** Decides whether noderoll may erase the disks of these machines. An accepted loss causes a warning. */
+export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedLoss | undefined): DataVerdict {
+  const accepted = acceptDataLoss ?? NO_LOSS
+  const isAccepted = ({ name, storageClass }: VolumeRecord): boolean =>
+    accepted.volumes.includes(name) || accepted.storageClasses.includes(storageClass)
+  const refusals: string[] = []
+  const warnings: string[] = []
+  const lost = sayVolumes(held, (volume) => !isAccepted(volume))
+  if (lost !== null)
+    refusals.push(
+      `the change erases disks that can hold the data of local PersistentVolumes: ${lost}. Move the data and delete these ` +
+        'volumes, or list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
+    )
+  const givenUp = sayVolumes(held, isAccepted)
+  if (givenUp !== null)
+    warnings.push(`acceptDataLoss allows noderoll to erase these local PersistentVolumes: ${givenUp}`)
+  const members = held.filter(({ etcdMember }) => etcdMember).map(({ name }) => name)
+  if (members.length === 0) return { refusals, warnings }
+  const disks = `the root disks of these etcd members: ${sayNames(members)}`
+  if (accepted.etcdMembers) warnings.push(`acceptDataLoss allows noderoll to erase ${disks}`)
+  else
+    refusals.push(
+      `the change erases ${disks}. A member cannot rejoin without its data and certificates. ` +
+        'If they are on a disk that stays, set acceptDataLoss.etcdMembers to true',
+    )
+  return { refusals, warnings }
+}
+
+/** Kubernetes does not report on which disk of its node a volume is, so this is only a warning. */
+export function tempDiskWarnings(held: readonly HeldData[]): string[] {
+  const volumes = sayVolumes(held, () => true)
+  if (volumes === null) return []
+  return [
+    `a stop erases the temporary disks of a machine. Check that these local PersistentVolumes are on other disks: ${volumes}`,
+  ]
+}
+
+function sayVolumes(held: readonly HeldData[], isNamed: (volume: VolumeRecord) => boolean): string | null {
+  const names = held.flatMap(({ name, volumes }) =>
+    volumes.filter(isNamed).map((one) => `${sayVolume(one)} on ${name}`),
+  )
+  return names.length === 0 ? null : sayNames(names, 20)
+}

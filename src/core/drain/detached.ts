@@ -1,0 +1,51 @@
+import type { NodeChange } from '../model.js'
+import type { PodRecord } from '../pods.js'
+import type { PodSelector } from '../spec.js'
+
+/** A ReplicaSet selects its pods by this label, but a Service or a disruption budget normally does not. */
+const HASH = 'pod-template-hash'
+/** This label replaces `HASH`, and keeps its value. */
+const DETACHED = 'noderoll.io/detached'
+const REPLICA_SET = 'noderoll.io/replica-set'
+const READY_BEFORE = 'noderoll.io/ready-before'
+
+export const DETACHED_PODS: PodSelector = {
+  namespace: null,
+  matchLabels: {},
+  matchExpressions: [{ key: DETACHED, operator: 'Exists', values: [] }],
+}
+
+export type PodChange = Pick<NodeChange, 'labels' | 'annotations'>
+
+/** True if noderoll has taken the pod from its ReplicaSet. The pod keeps serving until its successor is Ready. */
+export function isDetached({ labels, annotations }: PodRecord): boolean {
+  return DETACHED in labels && REPLICA_SET in annotations && !(HASH in labels)
+}
+
+/** Returns the name of the pod's ReplicaSet, or null if the pod does not come from a Deployment. */
+export function replicaSetOf(pod: PodRecord): string | null {
+  const { controller, labels, annotations } = pod
+  if (isDetached(pod)) return annotations[REPLICA_SET] ?? null
+  return controller?.kind === 'ReplicaSet' && HASH in labels ? controller.name : null
+}
+
+/** Returns how many Ready pods the Deployment had when noderoll detached this pod. */
+export function readyBefore({ annotations }: PodRecord): number {
+  return Number(annotations[READY_BEFORE]) || 1
+}
+
+/** The same patch stores all data for the undo, so a crash cannot leave a pod that noderoll does not recognize. */
+export function detachChange(pod: PodRecord, readyPods: number): PodChange {
+  return {
+    labels: { [HASH]: null, [DETACHED]: pod.labels[HASH] ?? '' },
+    annotations: { [REPLICA_SET]: replicaSetOf(pod), [READY_BEFORE]: String(readyPods) },
+  }
+}
+
+/** The ReplicaSet then adopts the pod and deletes one surplus pod. It prefers a pod that is not Ready. */
+export function reattachChange({ labels }: PodRecord): PodChange {
+  return {
+    labels: { [HASH]: labels[DETACHED] ?? '', [DETACHED]: null },
+    annotations: { [REPLICA_SET]: null, [READY_BEFORE]: null },
+  }
+}

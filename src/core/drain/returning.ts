@@ -1,0 +1,61 @@
+import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
+import type { AttemptMark, NodeChange, NodeRecord } from '../model.js'
+import { type PodRecord, podName, tolerates } from '../pods.js'
+
+/** noderoll cannot read a much longer annotation. */
+const LONGEST_MARK = 7_000
+
+export function ownerOf({ namespace, controller }: PodRecord): string | null {
+  return controller === null ? null : `${controller.kind} ${namespace}/${controller.name}`
+}
+
+export function toleratesCordon(pod: PodRecord): boolean {
+  return tolerates(pod, 'node.kubernetes.io/unschedulable:NoSchedule')
+}
+
+/** True if the pod's controller keeps putting pods on the cordoned node, so that another eviction would not help. */
+export function hasReturned(pod: PodRecord, returning: Returning): boolean {
+  return returning?.[ownerOf(pod) ?? '']?.includes(pod.uid) === false
+}
+
+/** Records that these pods are the last ones of their controllers that the batch evicts from the node. */
+export function lastEvictionsChange(
+  { marks: { attempt } }: NodeRecord,
+  token: string,
+  pods: readonly PodRecord[],
+): NodeChange | null {
+  if (attempt?.token !== token) return null
+  const returning: Record<string, readonly string[]> = {}
+  for (const pod of pods) {
+    const owner = ownerOf(pod)
+    if (owner !== null) returning[owner] = [...(returning[owner] ?? []), pod.uid]
+  }
+  const next: MarkAfterDrain = { ...attempt, returning: { ...returning, ...returningOf(attempt) } }
+  const mark = attemptAnnotation(next)
+  return mark.length > LONGEST_MARK ? null : { annotations: { [MARK_KEYS.attempt]: mark } }
+}
+
+export function sayReturning(owner: string, node: string): string {
+  return (
+    `${owner} put pods on ${node} despite the cordon. noderoll stopped evicting its new pods, so they can be down during the change. ` +
+    'Remove their nodeName or their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip'
+  )
+}
+
+export function sayProtectedReturn(budget: Pick<PodRecord, 'namespace' | 'name'>): string {
+  return (
+    `evicted pods have returned to the cordoned node, and budget ${podName(budget)} does not allow their disruption. ` +
+    'Remove their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip'
+  )
+}
+
+/** Controllers that put pods on the node despite the cordon, each with the UIDs of the last pods to evict. */
+export type Returning = Readonly<Record<string, readonly string[]>> | undefined
+
+interface MarkAfterDrain extends AttemptMark {
+  readonly returning?: Returning
+}
+
+export function returningOf(attempt: MarkAfterDrain | null | undefined): Returning {
+  return attempt?.returning
+}

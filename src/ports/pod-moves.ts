@@ -1,0 +1,17 @@
+import type { PodChange } from '../core/drain/detached.js'
+import type { DeploymentRecord } from '../core/drain/start-first.js'
+import type { PodRecord } from '../core/pods.js'
+import type { PodSelector } from '../core/spec.js'
+import type { Deadline } from './deadline.js'
+
+/** The Kubernetes requests for `drain.startFirst`. */
+export interface PodMoves {
+  selectedPods(selector: PodSelector, signal: Deadline): Promise<PodRecord[]>
+  /** Changes the pod with this UID, if it still exists. `dryRun` only tries the permission. */
+  patchPod(pod: PodRecord, change: PodChange | 'dryRun', signal: Deadline): Promise<void>
+  /** False also for a ReplicaSet that is being deleted, because it adopts no pods. */
+  replicaSetExists(namespace: string, name: string, signal: Deadline): Promise<boolean>
+  /** Returns the Deployment that has created this ReplicaSet, or null. The ReplicaSet itself may no longer exist. */
+  deploymentOf(namespace: string, replicaSet: string, signal: Deadline): Promise<DeploymentRecord | null>
+  accessModesOf(namespace: string, claim: string, signal: Deadline): Promise<readonly string[]>
+}
