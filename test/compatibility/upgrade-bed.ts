@@ -1,0 +1,103 @@
+import { readFile } from 'node:fs/promises'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import type { WorkflowHandle } from '@temporalio/client'
+import { beforeEach, expect, onTestFinished } from 'vitest'
+import { parseAllDocuments } from 'yaml'
+import type { RolloutRequest } from '../../src/spec/schema.js'
+import { isCordoned } from '../support/rollout/batch-nodes.js'
+import { type CommandWorker, startCommandWorker } from '../support/rollout/command-worker.js'
+import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { marksOf, type RolloutBed } from '../support/rollout/rollout-bed.js'
+import { compiled } from '../support/run/compiled.js'
+import { workflowBundle } from '../support/temporal/bundle.js'
+import { installRelease, isInHistory, type Release, ROOT } from './releases.js'
+
+export const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
+
+/** Time limits that also last while a worker starts on a slow machine. */
+export const PATIENT = {
+  batchTimeout: '20m',
+  machineTimeout: '4m',
+  releaseTimeout: '4m',
+  drain: { timeout: '4m' },
+  preflight: { timeout: '4m' },
+  verify: { timeout: '4m', settle: 0 },
+} satisfies Partial<RolloutRequest>
+
+export const RESIZE = { ...PATIENT, pools: { worker: { offering: 'large', maxUnavailable: 2 } } }
+
+/** Groups tests that run programs of a release, in a cluster with the current deploy/records.yaml. */
+export function describeUpgrade(title: string, release: Release, tests: (bed: RolloutBed) => void): void {
+  describeRollout(`${title} ${release}`, {}, (bed) => {
+    beforeEach(async ({ skip }) => {
+      if (!(await isInHistory(release))) skip(`the git history does not contain ${release}; run git fetch --unshallow`)
+      const [configMap] = parseAllDocuments(await readFile(join(ROOT, 'deploy/records.yaml'), 'utf8'))
+      await bed.kube.api.ok('PATCH', RECORD, configMap?.toJS())
+    })
+    tests(bed)
+  })
+}
+
+export function connectionFlags({ address, namespace, taskQueue }: RolloutBed): string[] {
+  return ['--address', address, '--namespace', namespace, '--task-queue', taskQueue]
+}
+
+/** Runs `noderoll worker` of a version until the test ends. */
+export async function startWorkerOf(
+  bed: RolloutBed,
+  version: Release | 'current',
+  ...flags: string[]
+): Promise<CommandWorker> {
+  const installation =
+    version === 'current'
+      ? { command: await compiled('src/cli/main.ts'), bundle: (await workflowBundle()).codePath }
+      : await installRelease(version)
+  const log = (text: string): boolean => process.stderr.write(`${version}: ${text}`)
+  const worker = await startCommandWorker(installation, [...connectionFlags(bed), ...flags], log)
+  onTestFinished(() => worker.end('SIGKILL'))
+  return worker
+}
+
+function identityOf({ pid }: CommandWorker): string {
+  return `${pid}@${hostname()}`
+}
+
+/** Starts a rollout on a worker of the release. Resolves after `arrange` has used its argument to kill this worker. */
+export async function beginAndKill(
+  bed: RolloutBed,
+  release: Release,
+  spec: RolloutRequest,
+  arrange: (kill: () => void) => unknown,
+): Promise<WorkflowHandle> {
+  const worker = await startWorkerOf(bed, release)
+  const killed = new Promise<void>((resolve) => void arrange(() => resolve(worker.end('SIGKILL'))))
+  const handle = await bed.start(spec)
+  const earlyEnd = await Promise.race([killed, bed.endOf(handle)])
+  expect(earlyEnd, 'the end of the rollout before the kill').toBeUndefined()
+  await bed.workflows.continueWithout(identityOf(worker))
+  return handle
+}
+
+export async function expectReleased(bed: RolloutBed): Promise<void> {
+  expect((await bed.nodes()).filter((node) => isCordoned(node) || marksOf(node).length > 0)).toEqual([])
+  expect([await bed.leaseHolder(), (await bed.record())?.state]).toEqual([null, 'Running'])
+}
+
+export async function expectEachResizedOnce(bed: RolloutBed): Promise<void> {
+  for (const { name, power, offering } of bed.cluster.machines) {
+    const acts = bed.acts().filter((act) => act.endsWith(` ${name}`))
+    expect([power, offering, ...acts]).toEqual([
+      'running',
+      'large',
+      `stop ${name}`,
+      `setOffering ${name}`,
+      `start ${name}`,
+    ])
+  }
+  await expectReleased(bed)
+}
+
+export function doneWith(count: number): object {
+  return { kind: 'completed', result: { outcome: 'done', done: { count } } }
+}
