@@ -9,7 +9,6 @@ import { embeddedControlPlane } from '../test/support/kubernetes/embedded-contro
 import { TEST_ACCESS } from '../test/support/rollout/access.js'
 import { makeBundle } from '../test/support/temporal/make-bundle.js'
 import { startTemporal, type TemporalServer } from '../test/support/temporal/temporal.js'
-import { waitUntil } from '../test/support/wait.js'
 import { SERVER_DEFAULTS } from './server-defaults.js'
 
 const TASK_QUEUE = 'bench'
@@ -114,39 +113,5 @@ export class BenchBed {
 
   execute(type: string, input: unknown, workflowId: string): Promise<unknown> {
     return this.client.workflow.execute(type, { taskQueue: TASK_QUEUE, workflowId, args: [input] })
-  }
-
-  /**
-   * Creates a Deployment and waits until all pods are ready. `graceSeconds` is the termination grace period of the
-   * pods.
-   */
-  async deploy(replicas: number, graceSeconds: number): Promise<void> {
-    const labels = { app: 'bench' }
-    await this.kube.api.ok('POST', '/apis/apps/v1/namespaces/default/deployments', {
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      metadata: { name: 'bench' },
-      spec: {
-        replicas,
-        selector: { matchLabels: labels },
-        template: {
-          metadata: { labels },
-          spec: {
-            terminationGracePeriodSeconds: graceSeconds,
-            automountServiceAccountToken: false,
-            containers: [{ name: 'main', image: 'bench' }],
-          },
-        },
-      },
-    })
-    await this.untilDeployed(replicas)
-  }
-
-  async untilDeployed(replicas: number): Promise<void> {
-    const ready = async () => {
-      const found = await this.kube.api.ok('GET', '/apis/apps/v1/namespaces/default/deployments/bench')
-      return (found as unknown as { status: { readyReplicas?: number } }).status.readyReplicas === replicas
-    }
-    await waitUntil(ready, { for: 'the pods', timeoutMs: 120_000, everyMs: 100 })
   }
 }

@@ -3,16 +3,17 @@ import { promisify } from 'node:util'
 import type { KubeObject } from '../simulation/kube-api.js'
 import { waitUntil } from '../test/support/wait.js'
 import { BenchBed } from './bed.js'
+import { DEPLOYMENTS, deploy } from './deployment.js'
 import { drainDirectly } from './direct.js'
 import { figure } from './figure.js'
+import { sized } from './size.js'
 
 // Compares `kubectl drain` with the drain activity of a rollout. Each of them drains the same node with the same number
 // of pods. The time of the activity includes Temporal's overhead. `floor_seconds` is the shortest possible drain time,
 // measured with all evictions in parallel.
-const PODS = 136
+const PODS = sized({ full: 136, tiny: 2 })
 const GRACE_SECONDS = 1
 const NODE = 'w-1'
-const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments'
 
 interface Drain {
   readonly seconds: number
@@ -62,21 +63,8 @@ async function pods(): Promise<KubeObject[]> {
  * Creates pods that can run only on `NODE`. The drain cordons `NODE`, so the replacements of evicted pods stay pending.
  */
 async function fillNode(): Promise<void> {
-  const labels = { app: 'bench' }
-  const template = {
-    metadata: { labels },
-    spec: {
-      nodeSelector: { 'kubernetes.io/hostname': NODE },
-      terminationGracePeriodSeconds: GRACE_SECONDS,
-      automountServiceAccountToken: false,
-      containers: [{ name: 'main', image: 'bench' }],
-    },
-  }
-  await bed.kube.api.ok('POST', DEPLOYMENTS, {
-    metadata: { name: 'bench' },
-    spec: { replicas: PODS, selector: { matchLabels: labels }, template },
-  })
-  await bed.untilDeployed(PODS)
+  const nodeSelector = { 'kubernetes.io/hostname': NODE }
+  await deploy(bed.kube.api, 'bench', PODS, { nodeSelector, terminationGracePeriodSeconds: GRACE_SECONDS })
 }
 
 async function emptyNode(): Promise<void> {

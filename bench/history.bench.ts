@@ -2,16 +2,17 @@ import type { SimulatedCluster } from '../simulation/cluster.js'
 import type { PlanReport } from '../src/api/activities.js'
 import { BenchBed } from './bed.js'
 import { figure } from './figure.js'
+import { sized } from './size.js'
 
-const NODES = 300
-const PLANNED_NODES = 5_000
+const NODES = sized({ full: 300, tiny: 3 })
+const PLANNED_NODES = sized({ full: 5_000, tiny: 5 })
 
 const planned = await planOfMany()
 figure('history', 'plan_5000_seconds', planned.seconds, 's')
 figure('history', 'plan_5000_events', planned.events, 'events')
 figure('history', 'plan_5000_max_payload_bytes', planned.bytes, 'bytes')
 
-const bed = await BenchBed.open()
+const bed = await BenchBed.open('embedded')
 const cluster = await bed.startCluster({ workers: NODES, kubelets: { leaseRenewMs: 20_000 } })
 
 let mostEvents = 0

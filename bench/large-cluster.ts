@@ -1,15 +1,24 @@
 import { randomUUID } from 'node:crypto'
 import { SimulatedCloud } from '../simulation/cloud/cloud.js'
-import type { SimulatedMachine } from '../simulation/cloud/cloud-state.js'
+import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.js'
+import type { KubeObject } from '../simulation/kube-api.js'
 import type { ControlPlane } from '../test/support/kubernetes/control-plane.js'
+import { waitUntil } from '../test/support/wait.js'
+import { conditions, readyPod, readyWorkload, realNode, sizeOf } from './large-objects.js'
+import { storeInEtcd } from './store-in-etcd.js'
 
 const NODES = '/api/v1/nodes'
-const PODS = '/api/v1/pods'
-const AT_ONCE = 24
+const PODS = '/api/v1/namespaces/default/pods'
+const APPS = '/apis/apps/v1/namespaces/default'
+const REPLICAS = 10
+/** This many nodes in a row share no workload, so that a rollout can drain them together. */
+export const INDEPENDENT_NODES = 5
+/** The cluster grows in steps of this many nodes. Each step has its own Deployments. */
+export const NODES_PER_STEP = REPLICAS * INDEPENDENT_NODES
 
 /**
- * Creates Nodes and pods of realistic size on a control plane without controllers. Also does the work of kubelets:
- * updates Nodes when their machines stop or start, and removes deleted pods.
+ * Creates Nodes, Deployments and pods on a control plane without controllers. Also does the work of kubelets and
+ * controllers: updates Nodes when their machines stop or start, and replaces evicted pods.
  */
 export class LargeCluster {
   readonly cloud = new SimulatedCloud()
@@ -18,6 +27,9 @@ export class LargeCluster {
   readonly #kube: ControlPlane
   readonly #ended = new AbortController()
   readonly #state = new Map<string, string>()
+  readonly #replaced = new Set<string>()
+  /** The nodes that get new pods. Like the scheduler, this prefers the empty nodes that have just restarted. */
+  #emptiest = ['w-1']
 
   constructor(name: string, kube: ControlPlane) {
     this.name = name
@@ -27,7 +39,6 @@ export class LargeCluster {
   async start(): Promise<void> {
     await this.cloud.start()
     this.cloud.machineChanges.subscribe((machine) => void this.#follow(machine))
-    void this.#endPods()
   }
 
   async close(): Promise<void> {
@@ -37,19 +48,48 @@ export class LargeCluster {
 
   /** Increases the number of nodes to `nodes`. Each new node gets `podsPerNode` pods. */
   async growTo(nodes: number, podsPerNode: number): Promise<void> {
-    const added: SimulatedMachine[] = []
-    while (this.machines.length < nodes) {
-      const name = `w-${this.machines.length + 1}`
-      const machine = this.cloud.addMachine({ cluster: this.name, name, type: 'worker', offering: 'large' })
-      this.#state.set(machine.id, machine.power)
-      this.machines.push(machine)
-      added.push(machine)
+    while (this.machines.length < nodes) await this.#grow(podsPerNode)
+  }
+
+  /** Gives a running machine another size, so that the next rollout changes it. */
+  async makeOutOfDate(machine: SimulatedMachine, offering: string): Promise<void> {
+    machine.offering = offering
+    await this.#report(machine, sizeOf(this.#offeringOf(machine)))
+    void this.#replaceEvictedPods(machine.name)
+  }
+
+  async #grow(podsPerNode: number): Promise<void> {
+    const before = this.machines.length
+    const added = Array.from({ length: NODES_PER_STEP }, (_, index) =>
+      this.cloud.addMachine({ cluster: this.name, name: `w-${before + index + 1}`, type: 'worker', offering: 'large' }),
+    )
+    for (const { id, power } of added) this.#state.set(id, power)
+    this.machines.push(...added)
+    const apps = Array.from({ length: podsPerNode * INDEPENDENT_NODES }, (_, index) => `app-${before}-${index}`)
+    const pods = added.flatMap(({ name }, node) =>
+      apps.filter((_, app) => (app - node) % INDEPENDENT_NODES === 0).map((app) => readyPod(app, name)),
+    )
+    const nodes = added.map((machine) => realNode(machine, this.#offeringOf(machine)))
+    await storeInEtcd(this.#kube, NODES, 'minions', nodes)
+    for (const kind of ['Deployment', 'ReplicaSet'] as const) {
+      const plural = `${kind.toLowerCase()}s`
+      const workloads = apps.map((app) => readyWorkload(kind, app, REPLICAS))
+      await storeInEtcd(this.#kube, `${APPS}/${plural}`, `${plural}/default`, workloads)
     }
-    await inParallel(added, async (machine) => {
-      await this.#kube.api.ok('POST', NODES, realNode(machine))
-      for (let n = 1; n <= podsPerNode; n++)
-        await this.#kube.api.ok('POST', '/api/v1/namespaces/default/pods', realPod(machine.name, n))
+    await storeInEtcd(this.#kube, PODS, 'pods/default', pods)
+    await waitUntil(() => this.#kube.api.ok('GET', `${PODS}/${pods.at(-1)?.metadata.name}?resourceVersion=0`), {
+      for: 'the cache of the API server',
     })
+  }
+
+  #offeringOf(machine: SimulatedMachine): SimulatedOffering {
+    const offering = this.cloud.state.offerings.find(({ name }) => name === machine.offering)
+    if (offering === undefined) throw new Error(`the simulated cloud has no offering ${machine.offering}`)
+    return offering
+  }
+
+  async #report({ name }: SimulatedMachine, status: object): Promise<void> {
+    await this.#kube.api.ok('PATCH', `${NODES}/${name}/status`, { status })
   }
 
   /** Updates the status of a Node after its machine has stopped or started, as a kubelet would. */
@@ -58,121 +98,30 @@ export class LargeCluster {
     this.#state.set(machine.id, machine.power)
     const isUp = machine.power === 'running'
     if (before === undefined || before === machine.power || (!isUp && before !== 'running')) return
-    const status = {
-      conditions: conditions(isUp),
-      ...(isUp ? { nodeInfo: { ...NODE_INFO, bootID: randomUUID() } } : {}),
-    }
-    await this.#kube.api.ok('PATCH', `${NODES}/${machine.name}/status`, { status })
+    const booted = isUp ? { nodeInfo: { bootID: randomUUID() }, ...sizeOf(this.#offeringOf(machine)) } : {}
+    await this.#report(machine, { conditions: conditions(isUp), ...booted })
+    if (isUp) this.#emptiest = [...this.#emptiest, machine.name].slice(-INDEPENDENT_NODES)
   }
 
-  async #endPods(): Promise<void> {
+  async #replaceEvictedPods(node: string): Promise<void> {
     const { signal } = this.#ended
+    const path = `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}&resourceVersion=0`
     while (!signal.aborted) {
       try {
-        const { metadata } = await this.#kube.api.ok('GET', `${PODS}?limit=1`)
-        for await (const { object } of this.#kube.api.watch(
-          `${PODS}?resourceVersion=${metadata.resourceVersion}`,
-          signal,
-        )) {
-          const { name, namespace, deletionTimestamp } = object.metadata
-          if (deletionTimestamp === undefined) continue
-          const path = `/api/v1/namespaces/${namespace}/pods/${name}?gracePeriodSeconds=0`
-          await this.#kube.api.call('DELETE', path)
-        }
+        for await (const { object } of this.#kube.api.watch(path, signal)) await this.#replaceIfEvicted(object)
       } catch (error) {
-        if (!signal.aborted) console.error(error)
+        if (!signal.aborted) throw error
       }
     }
   }
-}
 
-async function inParallel<T>(items: readonly T[], act: (item: T) => Promise<void>): Promise<void> {
-  const left = [...items]
-  const work = async () => {
-    for (let item = left.pop(); item !== undefined; item = left.pop()) await act(item)
-  }
-  await Promise.all(Array.from({ length: AT_ONCE }, work))
-}
-
-const NODE_INFO = {
-  machineID: '',
-  systemUUID: '',
-  kernelVersion: '6.8.0-1021-cloud',
-  osImage: 'Ubuntu 24.04.2 LTS',
-  containerRuntimeVersion: 'containerd://2.1.0',
-  kubeletVersion: 'v1.36.0',
-  kubeProxyVersion: '',
-  operatingSystem: 'linux',
-  architecture: 'amd64',
-}
-
-const CAPACITY = { cpu: '4', memory: '16384000Ki', pods: '110', 'ephemeral-storage': '64000000Ki' }
-
-function conditions(isReady: boolean): unknown {
-  const at = new Date().toISOString()
-  const times = { lastHeartbeatTime: at, lastTransitionTime: at }
-  const pressures = ['Memory', 'Disk', 'PID'].map((resource) => ({
-    type: `${resource}Pressure`,
-    status: 'False',
-    reason: `KubeletHasNo${resource}Pressure`,
-    message: `kubelet has no ${resource.toLowerCase()} pressure`,
-    ...times,
-  }))
-  const reason = isReady ? 'KubeletReady' : 'KubeletNotReady'
-  const ready = { type: 'Ready', status: isReady ? 'True' : 'False', reason, message: reason, ...times }
-  return [...pressures, ready]
-}
-
-/**
- * Makes a Node of 15 to 20 kB, the usual size in managed clusters: 50 images, and the labels and annotations of
- * several controllers.
- */
-function realNode({ name, providerId, ip }: SimulatedMachine): unknown {
-  const digest = '0123456789abcdef'.repeat(4)
-  const labels = Object.fromEntries(
-    Array.from({ length: 18 }, (_, n) => [`node.example.com/label-${n}`, `value-${n}-of-${name}`]),
-  )
-  const annotations = Object.fromEntries(
-    Array.from({ length: 8 }, (_, n) => [`controller-${n}.example.com/state`, JSON.stringify({ name, digest })]),
-  )
-  const images = Array.from({ length: 50 }, (_, n) => ({
-    names: [
-      `registry.example.com/team-${n}/image-${n}@sha256:${digest}`,
-      `registry.example.com/team-${n}/image-${n}:v1.${n}`,
-    ],
-    sizeBytes: 100_000_000 + n,
-  }))
-  return {
-    metadata: { name, labels: { ...labels, 'kubernetes.io/hostname': name }, annotations },
-    spec: { providerID: providerId },
-    status: {
-      addresses: [{ type: 'InternalIP', address: ip }],
-      capacity: CAPACITY,
-      allocatable: CAPACITY,
-      nodeInfo: { ...NODE_INFO, bootID: randomUUID() },
-      conditions: conditions(true),
-      images,
-    },
-  }
-}
-
-function realPod(nodeName: string, n: number): unknown {
-  const owner = {
-    apiVersion: 'apps/v1',
-    kind: 'ReplicaSet',
-    name: `app-${n}`,
-    uid: `app-${n}`,
-    controller: true,
-  }
-  return {
-    metadata: { name: `${nodeName}-app-${n}`, labels: { app: `app-${n}` }, ownerReferences: [owner] },
-    spec: {
-      nodeName,
-      terminationGracePeriodSeconds: 1,
-      tolerations: [{ operator: 'Exists' }],
-      containers: [
-        { name: 'main', image: `registry.example.com/app-${n}:v1`, env: [{ name: 'NODE', value: nodeName }] },
-      ],
-    },
+  async #replaceIfEvicted({ metadata }: KubeObject): Promise<void> {
+    if (metadata.deletionTimestamp === undefined || this.#replaced.has(metadata.name)) return
+    this.#replaced.add(metadata.name)
+    const { api } = this.#kube
+    const pod = readyPod(metadata.labels?.app ?? '', this.#emptiest[this.#replaced.size % this.#emptiest.length] ?? '')
+    await api.ok('POST', PODS, pod)
+    await api.ok('PATCH', `${PODS}/${pod.metadata.name}/status`, { status: pod.status })
+    await api.call('DELETE', `${PODS}/${metadata.name}?gracePeriodSeconds=0`)
   }
 }

@@ -3,20 +3,23 @@ import { once } from 'node:events'
 import type { SimulatedCluster } from '../simulation/cluster.js'
 import { waitUntil } from '../test/support/wait.js'
 import { BenchBed } from './bed.js'
+import { DEPLOYMENTS, deploy } from './deployment.js'
 import { restartDirectly } from './direct.js'
 import { figure } from './figure.js'
 import { physicalSeconds } from './physical.js'
 import { replaceAll } from './scale-set.js'
+import { sized } from './size.js'
 
-const WORKERS = 20
-const PODS_PER_NODE = 10
+const WORKERS = sized({ full: 20, tiny: 2 })
+const PODS_PER_NODE = sized({ full: 10, tiny: 1 })
 const GRACE_SECONDS = 1
-const DELAYS = { stopMs: 1_000, changeMs: 0, startMs: 1_000, bootMs: 3_000 }
+const STEP_MS = sized({ full: 1_000, tiny: 10 })
+const DELAYS = { stopMs: STEP_MS, changeMs: 0, startMs: STEP_MS, bootMs: 3 * STEP_MS }
 const NO_DELAYS = { stopMs: 0, changeMs: 0, startMs: 0, bootMs: 0 }
 
 const bed = await BenchBed.open()
 const cluster = await bed.startCluster({ workers: WORKERS, delays: DELAYS })
-await bed.deploy(WORKERS * PODS_PER_NODE, GRACE_SECONDS)
+await addPods()
 
 const slow = await bed.roll(await bed.spec(cluster, { pools: { worker: { offering: 'medium' } } }), 'overhead')
 expectDone(slow.result.done.count)
@@ -35,7 +38,7 @@ figure('overhead', 'kubectl_loop', loopSeconds, 's')
 figure('overhead', 'kubectl_loop_over_physical', loopSeconds / physicalOf(cluster), 'ratio')
 
 Object.assign(cluster.cloud.state.delays, NO_DELAYS)
-await bed.kube.api.ok('DELETE', '/apis/apps/v1/namespaces/default/deployments/bench')
+await bed.kube.api.ok('DELETE', `${DEPLOYMENTS}/bench`)
 await waitUntil(async () => (await bed.kube.api.list('/api/v1/pods')).length === 0, {
   for: 'the deletion of all pods',
   timeoutMs: 120_000,
@@ -47,16 +50,19 @@ figure('overhead', 'direct_seconds_per_node', (await directly('large')) / WORKER
 await cluster.close({ deleteNodes: true })
 
 // Replace the instances of a scale set one at a time: create one, drain an old one, delete it.
-const times = { createMs: 1_000, deleteMs: 1_000 }
-const bootSeconds = Array.from({ length: WORKERS }, () => 3)
-const whenReady = () => bed.deploy(WORKERS * PODS_PER_NODE, GRACE_SECONDS)
-const options = { workers: WORKERS, surge: 1, delays: times, bootSeconds, whenReady }
+const times = { createMs: STEP_MS, deleteMs: STEP_MS }
+const bootSeconds = Array.from({ length: WORKERS }, () => DELAYS.bootMs / 1000)
+const options = { workers: WORKERS, surge: 1, delays: times, bootSeconds, whenReady: addPods }
 const replacing = await replaceAll(bed, options, 'replace')
-const shortest = WORKERS * ((times.createMs + times.deleteMs) / 1000 + 3 + GRACE_SECONDS)
+const shortest = WORKERS * ((times.createMs + times.deleteMs + DELAYS.bootMs) / 1000 + GRACE_SECONDS)
 figure('overhead', 'replace_wall', replacing, 's')
 figure('overhead', 'replace_physical', shortest, 's')
 figure('overhead', 'replace_wall_over_physical', replacing / shortest, 'ratio')
 await bed.close()
+
+function addPods(): Promise<void> {
+  return deploy(bed.kube.api, 'bench', WORKERS * PODS_PER_NODE, { terminationGracePeriodSeconds: GRACE_SECONDS })
+}
 
 function physicalOf({ cloud }: SimulatedCluster): number {
   return physicalSeconds(cloud.log.acts(), cloud.state.delays, GRACE_SECONDS)

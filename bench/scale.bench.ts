@@ -5,20 +5,22 @@ import { startControlPlane } from '../test/support/kubernetes/control-plane.js'
 import { startTemporal } from '../test/support/temporal/temporal.js'
 import { CountingRelay } from './counting-relay.js'
 import { figure } from './figure.js'
-import { LargeCluster } from './large-cluster.js'
-import { MeasuredWorker } from './measured-worker.js'
+import { INDEPENDENT_NODES, LargeCluster, NODES_PER_STEP } from './large-cluster.js'
+import { type MeasuredWorker, startMeasuredWorker } from './measured-worker.js'
 import { SERVER_DEFAULTS } from './server-defaults.js'
+import { sized } from './size.js'
 
-const SIZES = (process.argv[2] ?? '100,1000,5000').split(',').map(Number)
-const PODS_PER_NODE = 10
-const NODES_PER_BATCH = 5
-const BATCHES = 4
+// Measures whether the cost of a node depends on the size of the cluster. docs/scale.md describes the setup.
+const SIZES = sized({ full: process.argv[2] ?? '100,5000', tiny: '50' })
+  .split(',')
+  .map(Number)
+const PODS_PER_NODE = sized({ full: 20, tiny: 2 })
+const BATCHES = sized({ full: 4, tiny: 1 })
 const TASK_QUEUE = 'bench'
 
-console.error(
-  'A real etcd and kube-apiserver without any controller (no node lifecycle, no taint eviction) and without kubelets: ' +
-    'the Node objects are written in bulk, and nothing reports about them but what a batch does.',
-)
+if (!SIZES.every((size, index) => size % NODES_PER_STEP === 0 && size > (SIZES[index - 1] ?? 0))) {
+  throw new Error(`the sizes must be ascending multiples of ${NODES_PER_STEP}, such as 100,1000`)
+}
 const [kube, temporal] = await Promise.all([
   startControlPlane({
     name: 'scale',
@@ -42,13 +44,13 @@ for (const size of SIZES) {
   const began = performance.now()
   await cluster.growTo(size, PODS_PER_NODE)
   figure('scale', `load_seconds_${size}`, (performance.now() - began) / 1000, 's')
-  const worker = await MeasuredWorker.start(temporal.address, TASK_QUEUE, kube.access.folder)
+  const worker = await startMeasuredWorker(temporal.address, TASK_QUEUE)
   const last = size === SIZES.at(-1)
   if (last) figure('scale', 'rss_mb_idle', worker.peakMb(), 'MB')
   await planSeconds(worker, last ? '' : `_${size}`)
-  await perBatch(size)
-  if (last) figure('scale', 'rss_mb', worker.peakMb(), 'MB')
-  await worker.stop()
+  await perNode(size)
+  figure('scale', last ? 'rss_mb' : `rss_mb_${size}`, worker.peakMb(), 'MB')
+  await worker.end('SIGTERM')
 }
 
 await connection.close()
@@ -87,20 +89,20 @@ function median(values: readonly number[]): number {
 }
 
 /**
- * Measures the requests, bytes and seconds for one batch. To exclude the fixed cost of a rollout, compares a rollout of
+ * Measures the requests, bytes and seconds for one node. To exclude the fixed cost of a rollout, compares a rollout of
  * several batches with a rollout of one batch.
  */
-async function perBatch(size: number): Promise<void> {
+async function perNode(size: number): Promise<void> {
   // Do not measure the first rollout. It sends more requests, because the new worker must first list all Kubernetes
   // objects that it needs.
   await roll(size, 1, 'first')
   const one = await roll(size, 1, 'one')
   const several = await roll(size, 1 + BATCHES, 'several')
-  const each = (of: keyof Cost) => (several[of] - one[of]) / BATCHES
-  figure('scale', `requests_per_batch_${size}`, each('requests'), 'requests')
-  figure('scale', `bytes_per_batch_${size}`, each('bytes'), 'bytes')
-  figure('scale', `cloud_requests_per_batch_${size}`, each('cloud'), 'requests')
-  figure('scale', `seconds_per_batch_${size}`, each('seconds'), 's')
+  const each = (of: keyof Cost) => (several[of] - one[of]) / (BATCHES * INDEPENDENT_NODES)
+  figure('scale', `requests_per_node_${size}`, each('requests'), 'requests')
+  figure('scale', `bytes_per_node_${size}`, each('bytes'), 'bytes')
+  figure('scale', `cloud_requests_per_node_${size}`, each('cloud'), 'requests')
+  figure('scale', `seconds_per_node_${size}`, each('seconds'), 's')
 }
 
 interface Cost {
@@ -112,11 +114,10 @@ interface Cost {
 
 async function roll(size: number, batches: number, name: string): Promise<Cost> {
   const workflowId = `roll-${size}-${name}`
-  const nodes = batches * NODES_PER_BATCH
-  // Select nodes that still have pods. Drained nodes stay empty, because no controller in this cluster replaces evicted
-  // pods.
-  for (const machine of cluster.machines.slice(-nodes - rolled, rolled === 0 ? undefined : -rolled))
-    machine.offering = 'small'
+  const nodes = batches * INDEPENDENT_NODES
+  // Select nodes that still have their original pods, so that each drain has the same work.
+  const selected = cluster.machines.slice(size - rolled - nodes, size - rolled)
+  for (const machine of selected) await cluster.makeOutOfDate(machine, 'small')
   rolled += nodes
   const mark = await kube.audit.mark()
   const bytes = relay.bytesReceived
@@ -125,7 +126,7 @@ async function roll(size: number, batches: number, name: string): Promise<Cost> 
   const result = (await client.workflow.execute('clusterRollout', {
     taskQueue: TASK_QUEUE,
     workflowId,
-    args: [spec({ offering: 'large', maxUnavailable: NODES_PER_BATCH })],
+    args: [spec({ offering: 'large', maxUnavailable: INDEPENDENT_NODES })],
   })) as RolloutResult
   const seconds = (performance.now() - began) / 1000
   if (result.done.count !== nodes) throw new Error(`${result.done.count} of ${nodes} were rolled`)

@@ -3,16 +3,18 @@ import { startHosts } from '../test/support/ssh/start-hosts.js'
 import { type Services, updateWithAnsible } from './ansible.js'
 import { BenchBed } from './bed.js'
 import { figure } from './figure.js'
+import { sized } from './size.js'
 
 // Updates the services of nine hosts. At most one host of each role is down at the same time. Compares the duration
 // with the same update by `ansible-playbook`.
-const ROLES: Services = {
+const ALL_ROLES: Services = {
   etcd: ['etcd'],
   masters: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
   nodes: ['containerd', 'kubelet', 'kube-proxy'],
 }
+const ROLES = sized<Services>({ full: ALL_ROLES, tiny: { nodes: ['kube-proxy'] } })
 /** Size of each program in bytes. The etcd program has about this size. */
-const BYTES = 20_000_000
+const BYTES = sized({ full: 20_000_000, tiny: 0 })
 const HEALTH = { delay: 0, interval: 0.1, period: 0 }
 
 const names = Object.keys(ROLES).flatMap((role) => [1, 2, 3].map((number) => `${role}-${number}`))
@@ -55,7 +57,11 @@ async function mostDown(sinceMicroseconds: number): Promise<number> {
 const now = () => Number(process.hrtime.bigint() / 1000n)
 
 const bed = await BenchBed.open('embedded')
-const cluster = await bed.startCluster({ workers: 3, etcd: 3, control: 3, displayName: (name) => name })
+const cluster = await bed.startCluster({
+  workers: 3,
+  ...sized({ full: { etcd: 3, control: 3 }, tiny: {} }),
+  displayName: (name) => name,
+})
 const lists = Object.keys(ROLES).map((role) => [
   role,
   hosts.hosts
