@@ -50,6 +50,8 @@ export interface Machine extends Size {
   readonly serial?: readonly (number | string)[]
   /** True if the pods can stay on the node during its change. noderoll then cordons the node, but does not drain it. */
   readonly keepsPods?: true
+  /** True if a stop erases a temporary disk of the machine. */
+  readonly hasTempDisk?: true
 }
 
 export function hasOffering({ offering, offeringId }: Machine, nameOrId: string): boolean {

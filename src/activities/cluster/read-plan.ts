@@ -6,6 +6,8 @@ import { expectedSeconds, type PlanGroup, planRollout, whyInPlan } from '../../c
 import { inBatches } from '../../core/plan-batches.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
 import { budgetsInPlan } from '../batch/budgets.js'
+import { checkData } from '../data/data-loss.js'
+import { startFirstWarnings } from '../drain/check-start-first.js'
 import { defineStep } from '../run/define-step.js'
 import { allRefusals } from './check-settings.js'
 import { readFacts } from './facts.js'
@@ -28,6 +30,8 @@ export const readPlan = defineStep<'readPlan'>(
       node !== null && takesDown({ how }) && !machine.keepsPods ? [node.name] : [],
     )
     const budgets = await budgetsInPlan(step, drained)
+    const data = await checkData(step, spec, facts, works)
+    const notStartedFirst = await startFirstWarnings(step, spec, drained)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
     const order = named(plan.groups)
@@ -52,7 +56,7 @@ export const readPlan = defineStep<'readPlan'>(
           ({ name }) => `machine ${name} is stopped, has no Node and belongs to no pool. noderoll does not change it`,
         ),
       ]),
-      warnings: bounded(budgets.warnings),
+      warnings: bounded([...data.warnings, ...notStartedFirst, ...budgets.warnings]),
       refusals: bounded(await allRefusals(step, spec, facts, verdict)),
       pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
     }

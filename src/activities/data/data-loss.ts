@@ -49,9 +49,7 @@ export async function checkData(
   works: readonly Work[],
 ): Promise<DataVerdict> {
   const erased = works.filter(erasesDisks)
-  const stopped = works.filter(
-    (work) => work.how === 'roll' && 'hasTempDisk' in work.member.machine && !erasesDisks(work),
-  )
+  const stopped = works.filter((work) => work.how === 'roll' && work.member.machine.hasTempDisk && !erasesDisks(work))
   if (erased.length + stopped.length === 0) return { refusals: [], warnings: [] }
   const volumes = await readLocalVolumes(step)
   if (volumes.kind === 'forbidden')

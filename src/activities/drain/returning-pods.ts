@@ -50,10 +50,14 @@ export function returningPods(step: Step, token: string, isRepeated: boolean): R
 
 /** Pods that stay end without an eviction, so the API server cannot enforce their budgets. Returns the reasons to wait. */
 export async function whyReturnedAreNeeded({ connections, attempt }: Step, { stay }: PodsLeft): Promise<string[]> {
-  const ready = stay.flatMap(({ pod, hasReturned }) => (hasReturned && pod.ready ? [pod] : []))
-  if (ready.length === 0) return []
+  const returned = stay.flatMap(({ pod, hasReturned }) => (hasReturned ? [pod] : []))
+  if (!returned.some(({ ready }) => ready)) return []
   const budgets = await connections.cluster.budgets(null, attempt.signal)
   return budgets
-    .filter((budget) => ready.filter((pod) => selectsPod(budget, pod)).length > budget.disruptionsAllowed)
+    .filter((budget) => {
+      // Also count starting pods: they may be Ready in the status of the budget, which is newer.
+      const pods = returned.filter((pod) => selectsPod(budget, pod))
+      return pods.some(({ ready }) => ready) && pods.length > budget.disruptionsAllowed
+    })
     .map(sayProtectedReturn)
 }
