@@ -34,7 +34,7 @@ const PROVIDER_PACKAGES = {
 
 /** The files that list all strategies. */
 const STRATEGY_TABLES =
-  '^src/(core/strategies/rules|workflows/strategies/acting|activities/strategies/once-per-rollout|activities/create)\\.ts$'
+  '^src/(core/strategies/rules|workflows/strategies/table|activities/strategies/once-per-rollout|activities/create)\\.ts$'
 const STRATEGY_INTERFACES = '^src/(core|workflows)/strategies/strategy\\.ts$'
 
 const quote = (name) => name.replace(/[/.]/g, '\\$&')
@@ -105,8 +105,15 @@ module.exports = {
         'Only the files of a strategy, ports, providers and the tables of strategies may import files of this strategy. ' +
         'Other code must use the interfaces, so that a new strategy needs no changes there.',
       severity: 'error',
-      from: { path: '^src/', pathNot: `^src/(ports|providers|[a-z]+/strategies)/|${STRATEGY_TABLES}` },
+      from: { path: '^src/', pathNot: `^src/(ports|providers|[a-z]+/(strategies|released))/|${STRATEGY_TABLES}` },
       to: { path: '^src/[a-z]+/strategies/', pathNot: `${STRATEGY_TABLES}|${STRATEGY_INTERFACES}` },
+    },
+    {
+      name: 'released-apart',
+      comment: 'The code for rollouts of released versions is frozen. Only the two entry points may import it.',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/([a-z]+/released/|workflows/cluster-rollout\\.ts|activities/create\\.ts)' },
+      to: { path: '^src/[a-z]+/released/' },
     },
     {
       name: 'known-folders',

@@ -113,6 +113,31 @@ subjects:
     name: noderoll
     namespace: noderoll
 ---
+# After a restart of services, a renewal of its Lease proves that the kubelet still reaches the API server.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: noderoll-node-leases
+  namespace: kube-node-lease
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: noderoll-node-leases
+  namespace: kube-node-lease
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: noderoll-node-leases
+subjects:
+  - kind: ServiceAccount
+    name: noderoll
+    namespace: noderoll
+---
 # Needed only for `drain.onBlocked: force`, which deletes pods despite their PodDisruptionBudget. To grant it, create a
 # ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,6 +1,6 @@
 import type { RolloutActivities } from '../api/activities.js'
 import type { World } from '../ports/connections.js'
-import { nextBatch } from './batch/next-batch.js'
+import { chooseNodes } from './batch/choose-nodes.js'
 import { preflightBatch } from './batch/preflight-batch.js'
 import { beginRollout, letGo } from './cluster/begin-rollout.js'
 import { checkSettings } from './cluster/check-settings.js'
@@ -14,20 +14,24 @@ import { drainNode } from './drain/drain-node.js'
 import { prepareHosts } from './machine/prepare-hosts.js'
 import { resizeMachine } from './machine/resize-machine.js'
 import { restoreMachine } from './machine/restore-machine.js'
-import { startMachine } from './machine/start-machine.js'
 import { stopMachine } from './machine/stop-machine.js'
 import { cordonNodes } from './node/cordon-nodes.js'
 import { failNode } from './node/fail-node.js'
 import { quarantineNode } from './node/quarantine-node.js'
+import { uncordonNode } from './node/uncordon-node.js'
 import { undoNodes } from './node/undo-nodes.js'
-import { verifyNode } from './node/verify-node.js'
+import { startMachineOfAnyVersion } from './released/change-and-start.js'
+import { verifyNode } from './released/verify-node.js'
 import { addMachine } from './strategies/replace/add-machine.js'
+import { findSpares } from './strategies/replace/find-spares.js'
+import { readPeers } from './strategies/replace/read-peers.js'
 import { removeMachine } from './strategies/replace/remove-machine.js'
 import { confirmServices } from './strategies/services/confirm-services.js'
 import { installServices } from './strategies/services/install-services.js'
 import { restoreServices } from './strategies/services/restore-services.js'
 import { revertServices } from './strategies/services/revert-services.js'
 import { updateServices } from './strategies/services/update-services.js'
+import { verifyHealth } from './verify/verify-health.js'
 
 export function createActivities(world: World): RolloutActivities {
   return {
@@ -39,13 +43,13 @@ export function createActivities(world: World): RolloutActivities {
     storeSettings: storeSettings(world),
     prepareHosts: prepareHosts(world),
     letGo: letGo(world),
-    nextBatch: nextBatch(world),
+    chooseNodes: chooseNodes(world),
     preflightBatch: preflightBatch(world),
     cordonNodes: cordonNodes(world),
     drainNode: drainNode(world),
     stopMachine: stopMachine(world),
     resizeMachine: resizeMachine(world),
-    startMachine: startMachine(world),
+    startMachine: startMachineOfAnyVersion(world),
     restoreMachine: restoreMachine(world),
     addMachine: addMachine(world),
     removeMachine: removeMachine(world),
@@ -54,7 +58,10 @@ export function createActivities(world: World): RolloutActivities {
     revertServices: revertServices(world),
     updateServices: updateServices(world),
     restoreServices: restoreServices(world),
-    verifyNode: verifyNode(world),
+    readPeers: readPeers(world),
+    findSpares: findSpares(world),
+    verifyHealth: verifyHealth(world),
+    uncordonNode: uncordonNode(world),
     undoNodes: undoNodes(world),
     quarantineNode: quarantineNode(world),
     failNode: failNode(world),
@@ -62,5 +69,8 @@ export function createActivities(world: World): RolloutActivities {
     lookForRelease: lookForRelease(world),
     readPlan: readPlan(world),
     readStatus: readStatus(world),
+    // Only rollouts of released versions use these names.
+    nextBatch: chooseNodes(world),
+    verifyNode: verifyNode(world),
   }
 }

@@ -1,4 +1,4 @@
-import type { Baseline, Batch, BatchJob, PoolCounts, Position, RunningNode, Skip } from '../core/batch.js'
+import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '../core/batch.js'
 import type { Undo } from '../core/marks/undo.js'
 import type { PoolSettings } from '../core/model.js'
 import type { NextBatch } from '../core/next-batch.js'
@@ -6,26 +6,11 @@ import type { PlanInBatches } from '../core/plan-batches.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Ending } from '../core/release.js'
 import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
+import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { ServiceActivities } from './service-activities.js'
+import type { VerifyActivities, VerifyJob } from './verify-activities.js'
 
-/** Identifies a rollout. `workflowId` and `firstRunId` stay the same after a continue-as-new or a workflow reset. */
-export interface RolloutId {
-  readonly workflowId: string
-  readonly firstRunId: string
-}
-
-export interface InCluster {
-  readonly target: Target
-  readonly rollout: RolloutId
-}
-
-export interface WithSpec {
-  readonly spec: RolloutSpec
-  readonly rollout: RolloutId
-}
-
-/** The input of every activity that works on a single node. */
-export type NodeJob = InCluster & BatchJob
+export type { InCluster, NodeJob, RolloutId, WithSpec }
 
 export type Cordoned =
   | { readonly kind: 'cordoned'; readonly machineId: string; readonly baseline: Baseline }
@@ -51,6 +36,8 @@ export type Stopped =
   | { readonly kind: 'alreadyDone' }
   /** After the drain, new pods arrived or the node was uncordoned (B03). The workflow must drain the node again. */
   | { readonly kind: 'notDrained'; readonly why: string }
+  /** Another node has failed or an operator has cancelled, so the activity sent no further request. */
+  | { readonly kind: 'notAdmitted'; readonly why: string }
 
 export type Started = { readonly kind: 'running' } | { readonly kind: 'noCapacity'; readonly why: string }
 
@@ -168,10 +155,15 @@ interface AtPosition {
 export type InFleet = Pick<WithSpec, 'spec'> & Required<AtPosition>
 
 /** The activity must begin to change the machine within `notAfterSeconds` (CKS-19). */
-type ChangeJob = NodeJob & { readonly spec: RolloutSpec; readonly notAfterSeconds: number }
+type ChangeJob = NodeJob & {
+  readonly spec: RolloutSpec
+  readonly notAfterSeconds: number
+  /** True if the workflow answers the query `admission`. Older noderoll versions do not set this field. */
+  readonly asksAdmission?: true
+}
 
 /** The activities of a worker. Each one throws an `ApplicationFailure` with a type from `failures.ts`. */
-export interface RolloutActivities extends ServiceActivities<NodeJob, ChangeJob, Stopped> {
+export interface RolloutActivities extends VerifyActivities, ServiceActivities<NodeJob, ChangeJob, Stopped> {
   checkSpec(input: {
     readonly spec: unknown
   }): Promise<{ readonly spec: RolloutSpec; readonly searchAttributes: boolean }>
@@ -189,6 +181,8 @@ export interface RolloutActivities extends ServiceActivities<NodeJob, ChangeJob,
   prepareHosts(input: WithSpec): Promise<void>
   /** Releases the Lease. If `putBack` is true, first undoes the rollout's changes to the ConfigMap `noderoll`. */
   letGo(input: InCluster & { readonly putBack: boolean }): Promise<void>
+  chooseNodes(input: WithSpec & AtPosition): Promise<NextBatch>
+  /** Only rollouts of older noderoll versions use this name of `chooseNodes`. */
   nextBatch(input: WithSpec & AtPosition): Promise<NextBatch>
   preflightBatch(input: WithSpec & AtPosition & { readonly batch: Batch }): Promise<void>
   /**
@@ -203,19 +197,17 @@ export interface RolloutActivities extends ServiceActivities<NodeJob, ChangeJob,
     input: NodeJob & { readonly policy: DrainPolicy; readonly limitSeconds: number; readonly isRepeated?: true },
   ): Promise<Drained>
   stopMachine(input: ChangeJob): Promise<Stopped>
-  /** Only rollouts of older noderoll versions use this activity. */
   resizeMachine(input: NodeJob & { readonly offering: string | null }): Promise<void>
-  /**
-   * If `change` is set, changes the machine before the start. The change and the start may each take `withinSeconds`.
-   * Older noderoll versions do not set `change`.
-   */
+  /** Only rollouts of older noderoll versions set `change`, which resizes the machine first. */
   startMachine(
     input: NodeJob & { readonly change?: { readonly offering: string | null; readonly withinSeconds: number } },
   ): Promise<Started>
-  restoreMachine(input: NodeJob): Promise<Started & { readonly wasDown: boolean }>
+  /** `notRestored`: why the machine does not have its old settings. The activity has tried to start it anyway. */
+  restoreMachine(input: NodeJob): Promise<Started & { readonly wasDown: boolean; readonly notRestored?: string }>
   /** Adds a machine to the group of this node, and waits until enough nodes are Ready. */
   addMachine(input: NodeJob & InFleet): Promise<void>
-  removeMachine(input: ChangeJob): Promise<Stopped>
+  /** Deletes the machine only while `spare` still passes its checks. */
+  removeMachine(input: ChangeJob & { readonly spare?: VerifyJob }): Promise<Stopped>
   /** Updates the services of a host one after the other. Waits until each service is healthy. */
   updateServices(input: ChangeJob): Promise<Stopped>
   /**
@@ -223,10 +215,7 @@ export interface RolloutActivities extends ServiceActivities<NodeJob, ChangeJob,
    * services run with their new files.
    */
   restoreServices(input: NodeJob): Promise<{ readonly isUpdated: boolean }>
-  /**
-   * If `thenChoose` is set, also chooses the next batch when the node is back in service. This saves a call of
-   * `nextBatch`. The workflow sets `thenChoose` only if no other node is in progress.
-   */
+  /** Verifies and uncordons. Only rollouts of older noderoll versions use it, and only their workers choose. */
   verifyNode(
     input: NodeJob & {
       readonly limits: Limits

@@ -75,3 +75,9 @@ export function rootOf(error: unknown): unknown {
   const cause = error instanceof ActivityFailure && error.cause !== undefined ? error.cause : error
   return cause instanceof TimeoutFailure && cause.cause instanceof ApplicationFailure ? cause.cause : cause
 }
+
+/** True if Temporal would have repeated the activity after this error. */
+export function isTemporaryFailure(error: unknown): boolean {
+  const root = rootOf(error)
+  return !(root instanceof ApplicationFailure && root.nonRetryable)
+}

@@ -1,5 +1,6 @@
 import { defineSearchAttributeKey } from '@temporalio/common'
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow'
+import type { Admission } from '../core/admission/rule.js'
 import type { Progress } from '../core/progress.js'
 import type { PlanReport } from './activities.js'
 
@@ -17,6 +18,9 @@ export const pauseSignal = defineSignal('pause')
 export const resumeSignal = defineSignal('resume')
 /** Activities send this signal to report why they wait. The query `progress` returns these reasons. */
 export const waitingSignal = defineSignal<[{ subject: string; why: readonly string[] }]>('waiting')
+
+/** Activities send this query before they repeat a request that takes a node out of service. */
+export const admissionQuery = defineQuery<Admission>('admission')
 
 export const progressQuery = defineQuery<Progress>('progress')
 /**

@@ -5,6 +5,7 @@ import type { GlobalOptions } from './options.js'
 interface WorkerOptions extends GlobalOptions {
   readonly writeBundle?: string
   readonly activitiesPerSecond?: string
+  readonly activitySlots?: string
 }
 
 export function addWorker(program: Command): void {
@@ -13,6 +14,7 @@ export function addWorker(program: Command): void {
     .description('Run a noderoll worker until SIGTERM or SIGINT')
     .option('--write-bundle <file>', 'Write the workflow code to this file, then exit')
     .option('--activities-per-second <n>', 'Limit the activities per second of all workers together')
+    .option('--activity-slots <n>', 'Limit the drains and checks that this worker runs at once')
     .action(async (_, command: Command) => {
       const options = command.optsWithGlobals<WorkerOptions>()
       if (options.writeBundle !== undefined) {

@@ -35,6 +35,7 @@ export function whyUnfitForPods(
   const why = node.taints
     .filter(counts)
     .map((taint) => `the taint ${taint} prevents new pods; remove the taint, or add its key to verify.startupTaints`)
+  if (node.hasNoRuntime) why.push('the kubelet cannot reach the container runtime; read the logs of both on the host')
   if (before !== undefined && machine !== null && reportsOldSize(node, machine, before)) {
     why.push(
       `the node still reports its old size (${saySize(node)}), but its machine has ${saySize(machine)}; check the machine's size at the provider, then restart the kubelet`,

@@ -14,6 +14,7 @@ export type Step =
   | 'removeMachine'
   | 'update'
   | 'verify'
+  | 'uncordon'
   | 'done'
   | 'putBack'
   | 'left'

@@ -68,6 +68,8 @@ export interface Cluster extends PodMoves {
   patchNode(name: string, resourceVersion: string, change: NodeChange, signal: Deadline): Promise<NodeRecord>
   /** Calls `onChange` when the watch starts, and after each change of the node. */
   watchNode(name: string, onChange: () => void): Watching
+  /** Returns the `renewTime` of the node's Lease, which its kubelet changes every 10 s. Null if there is none. */
+  leaseRenewal(nodeName: string, signal: Deadline): Promise<string | null>
 
   podsOn(nodeName: string, signal: Deadline): Promise<PodRecord[]>
   /**

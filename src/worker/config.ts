@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
+import { DEFAULT_SLOTS, MOST_SLOTS } from '../activities/run/slots.js'
 import {
   type ConnectionOptions,
   type ConnectionSettings,
@@ -31,6 +32,8 @@ export interface WorkerConfig {
   readonly place: PodPlace | null
   /** Maximum number of activities that start per second in the whole task queue (ADR 14). Null means no limit. */
   readonly activitiesPerSecond: number | null
+  /** Maximum number of steps that this worker runs at the same time. Steps that bring a node back do not count. */
+  readonly activitySlots: number
   /** The files, URLs and other resources that specs may use, from the access file. */
   readonly access: Access
   /** Every setting and its source, for the log. Secrets appear as `(secret)`. */
@@ -72,7 +75,7 @@ function isMetricsAddress(text: string): boolean {
 }
 
 export interface WorkerSources extends Sources {
-  readonly options: ConnectionOptions & { readonly activitiesPerSecond?: string }
+  readonly options: ConnectionOptions & { readonly activitiesPerSecond?: string; readonly activitySlots?: string }
 }
 
 /** Reads the connection settings and the worker's own settings. Reports all mistakes, not only the first one. */
@@ -83,6 +86,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
   const problems = [connection, own].flatMap((part) => (part.ok ? [] : part.problems))
   const place = placeOf(env, problems)
   const rate = rateOf(sources.options.activitiesPerSecond, env, problems)
+  const slots = slotsOf(sources.options.activitySlots, env, problems)
   const access = readAccessFile(env.NODEROLL_ACCESS_FILE, problems)
   const providers = [...Object.values(MACHINES), ...Object.values(CONTROL_PLANES)]
   // Providers for the same cloud read the same environment variables. Check and show each variable only once.
@@ -98,6 +102,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
     workflowBundle: own.value.NODEROLL_WORKFLOW_BUNDLE ?? null,
     place,
     activitiesPerSecond: rate?.value ?? null,
+    activitySlots: slots.value,
     access,
   }
   const shown = (name: string, value: string | number, variable: string) => ({
@@ -113,6 +118,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
     shown('node', place?.node ?? 'unknown', 'NODEROLL_NODE_NAME'),
     shown('workflow bundle', config.workflowBundle ?? 'built-in', 'NODEROLL_WORKFLOW_BUNDLE'),
     { name: 'activities per second', value: String(rate?.value ?? 'unlimited'), from: rate?.from ?? 'default' },
+    { name: 'activity slots', value: String(slots.value), from: slots.from },
     shown('access file', env.NODEROLL_ACCESS_FILE ?? 'none', 'NODEROLL_ACCESS_FILE'),
     // Log the settings of all providers, so that operators can find a mistake before a rollout uses the provider.
     ...environments.flatMap((found) => found.described),
@@ -153,4 +159,17 @@ function rateOf(typed: string | undefined, env: Variables, problems: Problem[]):
   const what = `${value || 'an empty value'} is not a valid rate`
   problems.push({ where, what, fix: `write a number of at least ${LOWEST_RATE}` })
   return null
+}
+
+const SLOTS = 'NODEROLL_ACTIVITY_SLOTS'
+
+function slotsOf(typed: string | undefined, env: Variables, problems: Problem[]): Setting<number> {
+  const value = typed ?? env[SLOTS]
+  if (value === undefined) return { value: DEFAULT_SLOTS, from: 'default' }
+  if (!/^[1-9]\d*$/.test(value) || Number(value) > MOST_SLOTS) {
+    const where = typed === undefined ? SLOTS : '--activity-slots'
+    const what = `${value || 'an empty value'} is not a valid number of slots`
+    problems.push({ where, what, fix: `write a whole number from 1 to ${MOST_SLOTS}` })
+  }
+  return { value: Number(value), from: typed === undefined ? SLOTS : 'command line' }
 }

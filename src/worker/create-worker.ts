@@ -1,5 +1,6 @@
 import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker'
 import { createActivities } from '../activities/create.js'
+import { DEFAULT_SLOTS, MOST_SLOTS, withSlots } from '../activities/run/slots.js'
 import { SEARCH_ATTRIBUTES } from '../api/messages.js'
 import { HEARTBEAT_HELD_SECONDS } from '../api/timing.js'
 import type { Access } from '../core/access.js'
@@ -26,6 +27,7 @@ export interface WorkerSettings {
    * Temporal uses the value of the worker that polled last.
    */
   readonly activitiesPerSecond?: number | null
+  readonly activitySlots?: number | undefined
   /** `host:port` of the Temporal server that `connection` uses. */
   readonly address: string
   readonly place?: PodPlace | null
@@ -44,7 +46,9 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     connection,
     namespace,
     taskQueue,
-    activities: createActivities(world),
+    activities: withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS),
+    // The SDK's own limit treats all steps alike. Keep it far away, so that it never delays the start of a machine.
+    maxConcurrentActivityTaskExecutions: 4 * MOST_SLOTS,
     // Close the Kubernetes watches when the worker stops, even after an error.
     plugins: [{ name: 'noderoll.world', runWorker: (running, next) => next(running).finally(world.close) }],
     identity: workerIdentity(settings.place ?? null),

@@ -45,6 +45,7 @@ export async function runWorker(config: WorkerConfig): Promise<void> {
       place,
       access,
       activitiesPerSecond,
+      activitySlots: config.activitySlots,
       ...(workflowBundle === null ? {} : { workflowBundle: { codePath: workflowBundle } }),
     }).catch((error: unknown) => {
       throw unreachable(error) ?? error

@@ -52,7 +52,7 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
  */
 async function putBack({ target, limits }: RolloutSpec, rollout: RolloutId, refusal: unknown): Promise<void> {
   try {
-    await letGo({ target, rollout, putBack: true }, limits.releaseSeconds)
+    await releaseLease({ target, rollout, putBack: true }, limits.releaseSeconds)
   } catch (error) {
     if (!(error instanceof ActivityFailure) || isCancellation(refusal)) throw error
     const { message } = failedOf(refusal, 'the start of the rollout')
@@ -67,7 +67,10 @@ async function putBack({ target, limits }: RolloutSpec, rollout: RolloutId, refu
 }
 
 /** Releases the Lease of a rollout that changed no node. With `putBack`, first restores the stored cluster state. */
-export async function letGo(input: InCluster & { readonly putBack: boolean }, budgetSeconds?: number): Promise<void> {
+export async function releaseLease(
+  input: InCluster & { readonly putBack: boolean },
+  budgetSeconds?: number,
+): Promise<void> {
   const summary = input.putBack ? 'restore the cluster state, release the Lease' : 'release the Lease'
   await CancellationScope.nonCancellable(() => step('letGo', { summary, budgetSeconds }, input))
 }

@@ -5,6 +5,7 @@ import {
   CancelledFailure,
   condition,
   isCancellation,
+  patched,
 } from '@temporalio/workflow'
 import type { Released, RolloutId } from '../api/activities.js'
 import { failedOf, RELEASE_COMMAND } from '../api/failures.js'
@@ -12,44 +13,55 @@ import type { RolloutResult } from '../api/results.js'
 import { averageSeconds } from '../core/node-times.js'
 import { skippedIn } from '../core/progress.js'
 import type { RolloutSpec } from '../core/spec.js'
-import { begin, letGo, thisRollout } from './begin.js'
-import { Control, type NextRun } from './control.js'
+import { withActivityErrors } from './activity-errors.js'
+import { begin, releaseLease, thisRollout } from './begin.js'
+import { Control } from './control.js'
+import { type NextRun, readNextRun } from './next-run.js'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from './outcome.js'
-import { plainly } from './plainly.js'
+import { rollBatches } from './released/roll-batches.js'
 import { handleRequests } from './requests.js'
-import { rollBatches } from './roll-batches.js'
+import { rollNodes } from './scheduler.js'
 import { step } from './steps.js'
 
 /**
  * Rolls the nodes of one cluster. `request` is the spec (docs/spec.md). Fails with a `FailureType`. After
  * continue-as-new, the second argument contains the checked spec and the state of the rollout.
  */
-export const clusterRollout = plainly(async (request: unknown, next: NextRun | null = null): Promise<RolloutResult> => {
-  const { spec, ...carried } = next ?? {}
-  const control = new Control(spec?.target.cluster ?? clusterIn(request), carried)
-  handleRequests(control)
-  control.enter('starting')
-  const rollout = thisRollout()
-  try {
-    const result = await roll(spec ?? (await begin(request, rollout, control)), rollout, control)
-    await end(control)
-    return result
-  } catch (error) {
-    // Rethrow continue-as-new and bugs. They do not end the rollout.
-    if (!(error instanceof TemporalFailure)) throw error
-    if (control.phase === 'starting') control.lastError = failedOf(error, 'the start of the rollout').message
-    await end(control)
-    throw error
-  }
-})
+export const clusterRollout = withActivityErrors(
+  async (request: unknown, next: NextRun | null = null): Promise<RolloutResult> => {
+    // A run that a released version has begun keeps its old loop until its nodes in progress are done.
+    const loop = patched('runbook') ? rollNodes : rollBatches
+    const { spec, state } = next === null ? { spec: null, state: {} } : readNextRun(next)
+    const control = new Control(spec?.target.cluster ?? clusterIn(request), state)
+    handleRequests(control)
+    control.enter('starting')
+    const rollout = thisRollout()
+    try {
+      const result = await roll(spec ?? (await begin(request, rollout, control)), rollout, control, loop)
+      await end(control)
+      return result
+    } catch (error) {
+      // Rethrow continue-as-new and bugs. They do not end the rollout.
+      if (!(error instanceof TemporalFailure)) throw error
+      if (control.phase === 'starting') control.lastError = failedOf(error, 'the start of the rollout').message
+      await end(control)
+      throw error
+    }
+  },
+)
 
-async function roll(spec: RolloutSpec, rollout: RolloutId, control: Control): Promise<RolloutResult> {
+async function roll(
+  spec: RolloutSpec,
+  rollout: RolloutId,
+  control: Control,
+  loop: typeof rollNodes,
+): Promise<RolloutResult> {
   if (!spec.rollout) {
-    await letGo({ target: spec.target, rollout, putBack: false }, spec.limits.releaseSeconds)
+    await releaseLease({ target: spec.target, rollout, putBack: false }, spec.limits.releaseSeconds)
     const report = await countOutOfDate(spec, rollout, control)
     return { ...resultOf(spec, { kind: 'done' }, control, report), outcome: 'stored' }
   }
-  const ending = await rollBatches(spec, rollout, control)
+  const ending = await loop(spec, rollout, control)
   const released = await release(spec, rollout, control, ending)
   const result = resultOf(spec, ending, control, 'why' in released ? null : released)
   if (ending.kind === 'failed') throw rolloutFailure(result, ending.failures, skippedIn(control.view))

@@ -1,4 +1,4 @@
-import { condition, setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
+import { setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
 import type { NodeJob, PlanReport } from '../api/activities.js'
 import { SEARCH_ATTRIBUTES } from '../api/messages.js'
 import {
@@ -12,6 +12,8 @@ import {
   START_POSITION,
   takesDown,
 } from '../core/batch.js'
+import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../core/loop-guard.js'
+import type { Peers } from '../core/new-node.js'
 import { type NodeTimes, withNodeTime } from '../core/node-times.js'
 import {
   bounded,
@@ -22,14 +24,10 @@ import {
   type Step,
   skippedIn,
 } from '../core/progress.js'
-import type { RolloutSpec } from '../core/spec.js'
 import { NodeSteps } from './node-steps.js'
 
 /** The state from the previous run. Older noderoll versions do not set all fields. */
-type Carried = Partial<ReturnType<Control['carried']>>
-
-/** Input of the next run after continue-as-new. */
-export type NextRun = Carried & { readonly spec?: RolloutSpec }
+export type Carried = Partial<ReturnType<Control['carried']>>
 
 interface CancelState {
   readonly kind: Progress['cancelRequested']
@@ -48,8 +46,11 @@ export class Control {
   view: FleetView = { counts: [], skipped: [], notes: [] }
   plan: PlanReport | null = null
   nodeTimes: NodeTimes = {}
+  turns: Turns = NO_TURNS
+  /** For each group whose machines noderoll replaces: its old nodes, and the ids of its verified new machines. */
+  groups: Record<string, { readonly peers: Peers; verified: string[] }> = {}
   private startedAtMs = Date.now()
-  private pausedMs = 0
+  pausedMs = 0
   /** True if noderoll's search attributes are registered. A workflow that sets unregistered ones hangs forever. */
   searchAttributes = false
 
@@ -78,26 +79,27 @@ export class Control {
       view: this.view,
       plan: this.plan,
       nodeTimes: this.nodeTimes,
+      turns: this.turns,
+      groups: this.groups,
       startedAtMs: this.startedAtMs,
       pausedMs: this.pausedMs,
       searchAttributes: this.searchAttributes,
     }
   }
 
-  /** True if an operator has cancelled or paused the rollout. */
-  get isAskedToStop(): boolean {
-    return this.paused || this.cancel.kind !== 'no'
+  /** Shows that the rollout rests until `wait` ends. The estimated end leaves this time out. */
+  async showHold(why: string, wait: () => Promise<unknown>): Promise<void> {
+    this.enter(this.paused ? 'paused' : 'waiting')
+    this.nodes.waitsFor = [why]
+    this.show()
+    const since = Date.now()
+    await wait()
+    this.pausedMs += Date.now() - since
   }
 
-  /** Waits while the rollout is paused. Returns false if it was cancelled (CKS-20). */
-  async mayGoOn(): Promise<boolean> {
-    if (this.paused && this.cancel.kind === 'no') {
-      this.enter('paused')
-      const since = Date.now()
-      await condition(() => !this.paused || this.cancel.kind !== 'no')
-      this.pausedMs += Date.now() - since
-    }
-    return this.cancel.kind === 'no'
+  countTurn(kind: TurnKind, node: BatchNode): void {
+    const poolSize = this.view.counts.find(({ pool }) => pool === node.pool)?.machines ?? 0
+    this.turns = withTurn(this.turns, kind, node, poolSize)
   }
 
   enter(phase: Phase): void {

@@ -39,17 +39,6 @@ export type Ending =
   | { readonly kind: 'cancelled'; readonly natively: boolean }
   | { readonly kind: 'failed'; readonly failures: readonly BatchFailure[] }
 
-export function failedWith(failure: BatchFailure): Ending {
-  return { kind: 'failed', failures: [failure] }
-}
-
-/** Combines the results of several nodes. A failure takes precedence over a cancellation. */
-export function oneEnding(ends: readonly Ending[]): Ending {
-  const failures = ends.flatMap((end) => (end.kind === 'failed' ? end.failures : []))
-  if (failures.length > 0) return { kind: 'failed', failures }
-  return ends.find(({ kind }) => kind === 'cancelled') ?? { kind: 'done' }
-}
-
 /** Returns why the rollout stopped and which nodes it skipped, as text for `lastError` (CKS-21, CKS-25), or null. */
 export function lastErrorOf(ending: Ending, { cancel, view }: Control): string | null {
   const failures = ending.kind === 'failed' ? ending.failures : []

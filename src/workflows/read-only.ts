@@ -1,15 +1,15 @@
 import type { ClusterStatus, PlanReport } from '../api/activities.js'
-import { plainly } from './plainly.js'
+import { withActivityErrors } from './activity-errors.js'
 import { step } from './steps.js'
 
 /** Returns the changes that `clusterRollout` would make with this spec. Takes no Lease and writes nothing. */
-export const planRollout = plainly(async (request: unknown): Promise<PlanReport> => {
+export const planRollout = withActivityErrors(async (request: unknown): Promise<PlanReport> => {
   const { spec } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
   return step('readPlan', { summary: spec.target.cluster }, { spec })
 })
 
 /** Returns the state and settings of a cluster, and its out-of-date nodes (CKS-06). Takes no Lease, writes nothing. */
-export const clusterStatus = plainly(async (request: unknown): Promise<ClusterStatus> => {
+export const clusterStatus = withActivityErrors(async (request: unknown): Promise<ClusterStatus> => {
   const { target, page } = await step('checkTarget', { summary: 'check the request' }, { request })
   return step('readStatus', { summary: target.cluster }, { target, page })
 })

@@ -1,8 +1,8 @@
 import { CancellationScope } from '@temporalio/workflow'
 import type { Released } from '../api/activities.js'
 import { failedOf } from '../api/failures.js'
-import { afterTakeover, letGo, thisRollout } from './begin.js'
-import { plainly } from './plainly.js'
+import { withActivityErrors } from './activity-errors.js'
+import { afterTakeover, releaseLease, thisRollout } from './begin.js'
 import { step } from './steps.js'
 
 /** Time limit for the final cleanup of the cluster, in seconds. */
@@ -12,7 +12,7 @@ const RELEASE_SECONDS = 24 * 3600
  * Cleans up after a terminated rollout: uncordons each node if this is safe, and releases the Lease (CKS-24). With
  * `takeOver`, the operator confirms that the holder of the Lease no longer exists.
  */
-export const releaseCluster = plainly(async (request: unknown): Promise<Released> => {
+export const releaseCluster = withActivityErrors(async (request: unknown): Promise<Released> => {
   const rollout = thisRollout()
   const { target, takeOver } = await step('checkTarget', { summary: 'check the request' }, { request })
   const summary = target.cluster
@@ -22,7 +22,8 @@ export const releaseCluster = plainly(async (request: unknown): Promise<Released
   const { tookOver } = await lease.catch(async (error) => {
     // `ClusterBusy` means that another rollout holds the Lease. After any other error, this workflow may hold the
     // Lease, so release it.
-    if (failedOf(error, 'taking the Lease').type !== 'ClusterBusy') await letGo({ target, rollout, putBack: false })
+    if (failedOf(error, 'taking the Lease').type !== 'ClusterBusy')
+      await releaseLease({ target, rollout, putBack: false })
     throw error
   })
   // Release the Lease even after a cancellation. After a takeover, wait first, because the previous holder of the Lease

@@ -2,7 +2,7 @@ import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio
 import { ActivityCancellationType, proxyActivities } from '@temporalio/workflow'
 import type { RolloutActivities } from '../api/activities.js'
 import { rootOf, saidAt } from '../api/failures.js'
-import { HEARTBEAT_SECONDS } from '../api/timing.js'
+import { HEARTBEAT_SECONDS, LONGEST_BACKOFF_SECONDS, type WorkLimit } from '../api/timing.js'
 import { LONGEST_RETRY_AFTER_SECONDS } from '../core/retry-after.js'
 
 /** Time limit of a step with a few requests. It is long enough for a short outage of the API server. */
@@ -23,11 +23,18 @@ const MOST_OUTAGES = 500
  */
 const LONGEST_SILENCE_MS = (LONGEST_RETRY_AFTER_SECONDS + 30) * 1000
 
+/**
+ * An activity counts its own working time, and ends by itself. Temporal ends it only after this much more time, so that
+ * a worker outage costs it nothing.
+ */
+const LONGEST_OUTAGE_SECONDS = 14 * 24 * 3600
+
 export interface StepOptions {
   /** One line for the timeline in Temporal's Web UI, for example the name of a node and why it is rolled. */
   readonly summary: string
-  /** Time limit for all attempts together, in seconds. */
+  /** How long all attempts together may work, in seconds. */
   readonly budgetSeconds?: number | undefined
+  readonly reportsWork?: true
 }
 
 type Input<K extends keyof RolloutActivities> = Parameters<RolloutActivities[K]>[0]
@@ -40,25 +47,44 @@ type Output<K extends keyof RolloutActivities> = Awaited<ReturnType<RolloutActiv
  */
 export async function step<K extends keyof RolloutActivities>(
   name: K,
-  { summary, budgetSeconds = SHORT_SECONDS }: StepOptions,
+  { summary, budgetSeconds = SHORT_SECONDS, reportsWork }: StepOptions,
   input: Input<K> | (() => Input<K>),
 ): Promise<Output<K>> {
+  const limit: WorkLimit = { seconds: Math.max(1, Math.ceil(budgetSeconds)), ...(reportsWork && { reportsWork }) }
   const activities = proxyActivities<RolloutActivities>({
     summary,
-    scheduleToCloseTimeout: `${Math.max(1, Math.ceil(budgetSeconds))} seconds`,
+    startToCloseTimeout: `${limit.seconds} seconds`,
+    scheduleToCloseTimeout: `${limit.seconds + LONGEST_OUTAGE_SECONDS} seconds`,
     heartbeatTimeout: `${HEARTBEAT_SECONDS} seconds`,
     // A cancelled step waits until its activity has stopped. Otherwise, a drain could evict pods after the uncordon.
     cancellationType: ActivityCancellationType.WAIT_CANCELLATION_COMPLETED,
-    retry: { initialInterval: '1 second', backoffCoefficient: 2, maximumInterval: '15 seconds' },
+    retry: {
+      initialInterval: '1 second',
+      backoffCoefficient: 2,
+      maximumInterval: `${LONGEST_BACKOFF_SECONDS} seconds`,
+    },
   })
-  const activity = activities[name] as unknown as (input: Input<K>) => Promise<Output<K>>
+  const activity = activities[name] as unknown as (input: Input<K>, limit: WorkLimit) => Promise<Output<K>>
   for (let outages = 0; ; outages++) {
     try {
-      return await activity(typeof input === 'function' ? input() : input)
+      return await activity(typeof input === 'function' ? input() : input, limit)
     } catch (error) {
       if (!hadNoWorker(error) || outages === MOST_OUTAGES) throw error
     }
   }
+}
+
+/** Like `step`, but also returns how long the activity has worked. */
+export async function timedStep<K extends keyof RolloutActivities>(
+  name: K,
+  options: StepOptions,
+  input: Input<K>,
+): Promise<{ readonly output: Output<K>; readonly workedSeconds: number }> {
+  const startedAtMs = Date.now()
+  const output = await step(name, { ...options, reportsWork: true }, input)
+  // Workers of older noderoll versions do not report their work.
+  const reported = (output as { readonly workedSeconds?: number } | undefined)?.workedSeconds
+  return { output, workedSeconds: reported ?? (Date.now() - startedAtMs) / 1000 }
 }
 
 /** True if the step failed only because no worker with access to the cluster was running. */

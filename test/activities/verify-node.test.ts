@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { verifyNode } from '../../src/activities/node/verify-node.js'
+import { verifyHealth } from '../../src/activities/verify/verify-health.js'
 import type { Limits } from '../../src/core/spec.js'
 import type { World } from '../../src/ports/connections.js'
 import { PortError } from '../../src/ports/errors.js'
@@ -72,7 +72,7 @@ async function verify(provider: OneMachine, limits: Partial<Limits>, askedSecond
     scheduledTimestampMs: Date.now() - askedSecondsAgo * 1000,
     scheduleToCloseTimeoutMs: 3_600_000,
   })
-  return await environment.run(verifyNode(provider.world), {
+  return await environment.run(verifyHealth(provider.world), {
     ...job,
     baseline: { ...job.baseline, bootId: 'before' },
     settings: someSettings({}),

@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { ArmCloud } from '../../simulation/arm/arm-cloud.js'
-import { restart } from '../../src/workflows/strategies/restart.js'
 import { signal, theMachine } from '../providers/machines-contract.js'
 import { type Exchange, exchangeOf, faultsOf, isDescribed, validatorIn } from '../simulation/arm/oav.js'
 import { fields, recording } from '../simulation/arm/recordings.js'
 import { installOav, installPythonClient } from '../simulation/arm/tools.js'
 import { CODES } from '../support/azure/error-codes.js'
-import { jobFor, runner, SPEC, steps, worldOf } from '../support/azure/saga.js'
+import { restartHere } from '../support/azure/restart-here.js'
+import { jobFor, runner, steps, worldOf } from '../support/azure/saga.js'
 import { addVm, GROUP, machinesOn, REGION, startArm } from '../support/azure/stand-in.js'
 
 vi.mock('../../src/workflows/steps.js', async () => {
@@ -79,18 +79,8 @@ describe('the simulated Azure Resource Manager, checked with tools from Microsof
       addVm(arm, name)
       arm.faults.add({ vm: name, call: where === 'poll' ? 'operation' : 'start', count: 1, effect })
       steps.run = runner(worldOf(machines))
-      const context = {
-        spec: SPEC,
-        fleet: () => ({ spec: SPEC, position: { maxUnavailable: {} }, running: [] }),
-        enter: () => undefined,
-        secondsToBegin: () => 60,
-        mayBegin: () => true,
-        startChanges: () => true,
-        drainAgain: async () => undefined,
-      }
       const job = jobFor(await theMachine(machines, name), { ...wants, offerings: [wants.offering] })
-      const acted = await restart.act(job, context)
-      if (acted.kind === 'failed') await restart.settle(job, context)
+      await restartHere(job)
       arm.faults.clear()
     }
   }

@@ -11,14 +11,17 @@ import { timeLimit, waitFor } from '../run/wait.js'
 export const preflightBatch = defineStep<'preflightBatch'>(
   { does: 'start the change of', refusedAs: 'PreflightFailed' },
   async ({ spec, batch, running }, step) => {
-    const { preflightSeconds } = spec.limits
+    const { preflightSeconds, batchSeconds } = spec.limits
     const what = 'the cluster was not ready for this change'
     await waitFor<true>(step.attempt, {
       // Check at most once a second, because nodes change often and each check reads all machines.
       leastSeconds: 1,
       watch: (wake) => [step.connections.cluster.watchRecentNodes(wake)],
       partlyWatched: batch.type !== 'worker',
-      limit: timeLimit(preflightSeconds, 'preflight.timeout', 'PreflightFailed', what),
+      limit:
+        preflightSeconds <= batchSeconds
+          ? timeLimit(preflightSeconds, 'preflight.timeout', 'PreflightFailed', what)
+          : timeLimit(batchSeconds, 'batchTimeout', 'BatchTimedOut', what),
       look: async () => {
         const facts = await preflightFacts(step, spec, batch)
         const why = holdups(batch, facts, { ...spec, running })

@@ -1,24 +1,30 @@
 import { failure } from '../../api/failures.js'
+import type { WorkLimit } from '../../api/timing.js'
 import type { RolloutSpec, Target } from '../../core/spec.js'
 import type { World } from '../../ports/connections.js'
 import { parseRollout, parseTarget, targetIn } from '../../spec/parse.js'
 import type { Parsed } from '../../spec/read.js'
 import { sayProblems } from '../../spec/say-problems.js'
+import { attempting } from '../run/attempt.js'
 
 /**
  * Checks a spec and adds defaults. Temporal records the result, so a new noderoll version cannot reject the spec of a
  * running rollout.
  */
 export function checkSpec(world: World) {
-  return async ({ spec }: { spec: unknown }): Promise<{ spec: RolloutSpec; searchAttributes: boolean }> => ({
-    spec: valid(world, spec, parseRollout(spec)),
-    searchAttributes: world.executions.searchAttributes,
-  })
+  return (
+    { spec }: { spec: unknown },
+    limit?: WorkLimit,
+  ): Promise<{ spec: RolloutSpec; searchAttributes: boolean }> => {
+    const { searchAttributes } = world.executions
+    return attempting('', async () => ({ spec: valid(world, spec, parseRollout(spec)), searchAttributes }), limit)
+  }
 }
 
 /** Like `checkSpec`, but for the requests of `releaseCluster` and `clusterStatus`. */
 export function checkTarget(world: World) {
-  return async ({ request }: { request: unknown }) => valid(world, request, parseTarget(request))
+  return ({ request }: { request: unknown }, limit?: WorkLimit) =>
+    attempting('', async () => valid(world, request, parseTarget(request)), limit)
 }
 
 /** Returns the parsed spec. Throws `InvalidSpec` with all mistakes and how to correct them. */

@@ -78,6 +78,7 @@ export async function ensureMachine(
       look: async () => {
         const seen = await look(within)
         if ('why' in seen) why = seen.why
+        if ('why' in seen && seconds <= 0) throw overdue()
         return seen
       },
     }),

@@ -8,7 +8,7 @@ import { type NodeEvent, normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { ensureMachine, type MachineAct } from './machine-act.js'
 
-/** Changes a stopped machine. Only rollouts of older noderoll versions use this step. Now `startMachine` does this. */
+/** Gives a stopped machine its new settings. */
 export const resizeMachine = defineStep<'resizeMachine'>(
   {
     does: 'change the machine of',

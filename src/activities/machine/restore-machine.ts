@@ -1,7 +1,9 @@
 import type { NodeJob } from '../../api/activities.js'
+import { failedOf } from '../../api/failures.js'
 import { isInGroups } from '../../core/affinity-groups.js'
 import { batchNodeName } from '../../core/batch.js'
 import type { Machine } from '../../core/model.js'
+import { isTemporary } from '../../ports/errors.js'
 import { warning } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { ensureMachine, type MachineAct } from './machine-act.js'
@@ -10,7 +12,8 @@ import { ensureStarted, startedEvent } from './start-machine.js'
 
 /**
  * After a failed change, restores the machine's previous offering (VM size) and affinity groups, then starts the
- * machine (K2). Does not shrink a disk that has grown, and does not change a running machine.
+ * machine (K2). Does not shrink a disk that has grown, and does not change a running machine. If the provider refuses
+ * the previous settings, starts the machine with the settings that it has.
  */
 export const restoreMachine = defineStep<'restoreMachine'>(
   {
@@ -25,18 +28,22 @@ export const restoreMachine = defineStep<'restoreMachine'>(
     },
   },
   async (job, step) => {
-    let wasDown = !step.attempt.isFirst
+    let wasDown = false
     const settled = await untilSettled(step, job, async ({ power }) => {
       wasDown ||= power !== 'running'
     })
-    await restoreSettings(step, job, settled)
+    // An earlier attempt may have restored and started the machine.
+    wasDown ||= !step.attempt.isFirst && hasOldSettings(job, settled)
+    const restored = await restoreSettings(step, job, settled)
     const started = await ensureStarted(step, job)
-    if (started.kind === 'running') return { ...started, wasDown }
+    if (started.kind === 'running' || 'notRestored' in restored) return { ...started, wasDown, ...restored }
     // The provider had no capacity to start the machine. If the machine still has the new offering, restore the
     // previous offering and start it again.
-    if (!(await restoreSettings(step, job, await untilSettled(step, job)))) return { ...started, wasDown }
+    const now = await untilSettled(step, job)
+    if (!needsRestore(job, now)) return { ...started, wasDown }
+    const again = await restoreSettings(step, job, now)
     const attempt = { ...step.attempt, before: {} }
-    return { ...(await ensureStarted({ ...step, attempt }, job)), wasDown }
+    return { ...(await ensureStarted({ ...step, attempt }, job)), wasDown, ...again }
   },
 )
 
@@ -52,13 +59,26 @@ function untilSettled(step: Step, { node }: NodeJob, seen?: MachineAct['seen']):
   })
 }
 
-/** Restores the settings of a stopped machine. Returns false if there was nothing to restore. */
-async function restoreSettings(step: Step, { node }: NodeJob, now: Machine): Promise<boolean> {
-  const { offering, affinityGroups } = node.was
+function hasOldSettings({ node: { was } }: NodeJob, now: Machine): boolean {
+  return now.offering === was.offering && isInGroups(now, was.affinityGroups)
+}
+
+function needsRestore(job: NodeJob, now: Machine): boolean {
   // The provider keeps no earlier version of a group's model, so noderoll cannot restore the previous settings.
-  if (node.group !== undefined) return false
-  const isAsBefore = now.offering === offering && isInGroups(now, affinityGroups)
-  if (now.power === 'running' || isAsBefore) return false
-  await changeSettings(step, node, { offering, rootDiskGiB: null, affinityGroups })
-  return true
+  return job.node.group === undefined && now.power !== 'running' && !hasOldSettings(job, now)
+}
+
+/** Restores the settings of a stopped machine. Uses at most half of the time limit, and leaves the rest for the start. */
+async function restoreSettings(step: Step, job: NodeJob, now: Machine): Promise<{ readonly notRestored?: string }> {
+  if (!needsRestore(job, now)) return {}
+  const { offering, affinityGroups } = job.node.was
+  const attempt = { ...step.attempt, givenSeconds: step.attempt.givenSeconds / 2 }
+  try {
+    await changeSettings({ ...step, attempt }, job.node, { offering, rootDiskGiB: null, affinityGroups })
+    return {}
+  } catch (error) {
+    attempt.mayStillAct()
+    if (isTemporary(error) && attempt.sinceScheduledMs() < attempt.givenSeconds * 500) throw error
+    return { notRestored: failedOf(error, 'the provider refused').message }
+  }
 }

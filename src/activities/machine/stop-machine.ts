@@ -18,6 +18,7 @@ import { normal, warning } from '../node/node-events.js'
 import type { Attempt } from '../run/attempt.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
+import { admissionCheck, NotAdmitted } from './ask-admission.js'
 import { ensureMachine } from './machine-act.js'
 
 type StopInput = Parameters<RolloutActivities['stopMachine']>[0]
@@ -46,6 +47,7 @@ export const stopMachine = defineStep<'stopMachine', 'needsLease'>(
     const { node, spec } = input
     if (node.node === null && (await isDone(step, input))) return { kind: 'alreadyDone' }
     const check = safetyCheck(input)
+    const askAdmission = admissionCheck(input)
     let isMarked = false
     let wasSeenOff = false
     // True while it is certain that the provider accepted no stop request. Starts as false in a retry, because an
@@ -79,6 +81,8 @@ export const stopMachine = defineStep<'stopMachine', 'needsLease'>(
           const now = { ...step, attempt }
           const seen = await check(now)
           if ('why' in seen) return seen.why
+          const unknown = await askAdmission(attempt)
+          if (unknown.length > 0) return unknown
           mustHaveTime(input, attempt)
           if (!isMarked) isUntouched = await markActing(now, input, seen.done, true)
           isMarked = true
@@ -104,10 +108,11 @@ async function isDone({ connections, attempt }: Step, { node }: StopInput): Prom
 /** Thrown if the node is no longer drained: another client uncordoned it, or new pods run on it. */
 class NotDrained extends Error {}
 
-/** Converts the errors `AlreadyDone` and `NotDrained` to the result of the step. Throws all other errors again. */
+/** Converts the errors `AlreadyDone`, `NotDrained` and `NotAdmitted` to the result of the step. Throws all others. */
 export function whyNotStopped(error: unknown): Stopped {
   if (error instanceof AlreadyDone) return { kind: 'alreadyDone' }
   if (error instanceof NotDrained) return { kind: 'notDrained', why: error.message }
+  if (error instanceof NotAdmitted) return { kind: 'notAdmitted', why: error.message }
   throw error
 }
 
@@ -192,7 +197,7 @@ export async function mustBeEmpty(
   if (pods.length > 0) throw new NotDrained(`new pods started on node ${node.name} after its drain: ${pods.join(', ')}`)
 }
 
-/** Throws if the batch has too little time left to change a machine (CKS-19), for example after a worker outage. */
+/** Throws if the batch has too little time left to change a machine (CKS-19). */
 export function mustHaveTime({ notAfterSeconds, spec }: StopInput, attempt: Attempt): void {
   const secondsToBegin = notAfterSeconds - attempt.sinceScheduledMs() / 1000
   if (secondsToBegin >= 0) return

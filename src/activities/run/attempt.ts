@@ -1,8 +1,11 @@
 import { Context } from '@temporalio/activity'
+import { ApplicationFailure, CancelledFailure } from '@temporalio/common'
 import { failure } from '../../api/failures.js'
-import { HEARTBEAT_HELD_SECONDS, HEARTBEAT_SECONDS } from '../../api/timing.js'
+import { HEARTBEAT_HELD_SECONDS, HEARTBEAT_SECONDS, type WorkLimit } from '../../api/timing.js'
 import { type Deadline, follow } from '../../ports/deadline.js'
 import type { Operation } from '../../ports/machines.js'
+import { isReportDue, mostOf, reportWait, type WaitReport } from './wait-report.js'
+import { asFinal, retryPauseMs, startClock } from './work-clock.js'
 
 /** Data that an attempt passes to the next attempt of the same activity with its heartbeats. */
 export interface HeartbeatDetails {
@@ -14,6 +17,14 @@ export interface HeartbeatDetails {
   /** One sentence for each pod that was deleted despite its disruption budget. */
   readonly forced?: readonly string[]
   readonly waitsFor?: readonly string[]
+  readonly lastReport?: WaitReport
+  /** How much of the time limit the attempts so far have used. */
+  readonly workedMs?: number
+  /** The number of the last attempt that ended by itself, not with its worker. */
+  readonly endedAttempt?: number
+  /** How many attempts returned the step to the task queue before they did anything. */
+  readonly postponed?: number
+  readonly isPostponementShown?: boolean
 }
 
 /** One attempt of a Temporal activity. */
@@ -26,7 +37,7 @@ export interface Attempt {
   readonly before: HeartbeatDetails
   /** Time limit for all attempts of this activity together. */
   readonly givenSeconds: number
-  /** Milliseconds since Temporal scheduled the first attempt. Server and worker need synchronised clocks (NTP). */
+  /** How many milliseconds of `givenSeconds` all attempts together have used. */
   sinceScheduledMs(): number
   /** Adds these details to all later heartbeats, and sends a heartbeat immediately. */
   note(details: HeartbeatDetails): void
@@ -36,9 +47,8 @@ export interface Attempt {
   waitsFor(why: readonly string[]): Promise<void>
 }
 
-/** noderoll does not report waits that are shorter than this time, to keep the workflow history small. */
-const QUIET_MS = 5_000
-const REPORT_AGAIN_MS = 30_000
+/** A step fails after this many attempts in a row have died with their worker. The step may be the cause. */
+const MOST_LOST_ATTEMPTS = 500
 
 /** Time between two heartbeats. It is short, so that only a stalled process causes a long gap. */
 const BEAT_MS = 1_000
@@ -53,12 +63,17 @@ const LONGEST_GAP_MS = (HEARTBEAT_SECONDS - HEARTBEAT_HELD_SECONDS) * 1000
  * After a long gap between two heartbeats, the attempt sends no more requests, because Temporal may have started
  * another attempt.
  */
-export async function attempting<T>(subject: string, step: (attempt: Attempt) => Promise<T>): Promise<T> {
+export async function attempting<T>(
+  subject: string,
+  step: (attempt: Attempt) => Promise<T>,
+  limit?: WorkLimit,
+): Promise<T> {
   const context = Context.current()
   const { info } = context
   const ended = new AbortController()
   const before: HeartbeatDetails = info.heartbeatDetails ?? {}
-  let details = before
+  const { givenSeconds, workedMs } = startClock(info, limit, before.workedMs ?? 0)
+  let details: HeartbeatDetails = before.isPostponementShown ? { ...before, isPostponementShown: false } : before
   let lastBeat = performance.now()
   const checkGap = () => {
     if (performance.now() - lastBeat > LONGEST_GAP_MS)
@@ -67,26 +82,23 @@ export async function attempting<T>(subject: string, step: (attempt: Attempt) =>
   const beat = () => {
     checkGap()
     lastBeat = performance.now()
+    // The time of a stall is no work.
+    if (!ended.signal.aborted) details = { ...details, workedMs: workedMs() }
     context.heartbeat(details)
   }
   const timer = setInterval(beat, BEAT_MS)
   const unfollow = follow(context.cancellationSignal, ended)
-  const startedAt = performance.now()
   const beforeMs = info.currentAttemptScheduledTimestampMs - info.scheduledTimestampMs
-  let reportedAt = Number.NEGATIVE_INFINITY
-  let reported = ''
   let reasons: readonly string[] = []
   const attempt: Attempt = {
     // This signal has no time limit yet. `inTime` adds one.
     signal: ended.signal as Deadline,
     runId: info.workflowExecution?.runId ?? '',
     // Also check `beforeMs`, because `temporal activity reset` sets the number of the attempt to 1 again.
-    isFirst: info.attempt === 1 && beforeMs <= 0,
+    isFirst: info.attempt === 1 ? beforeMs <= 0 : info.attempt === (before.postponed ?? 0) + 1,
     before,
-    givenSeconds: info.scheduleToCloseTimeoutMs / 1000,
-    // Use the larger value. `Date.now()` may be behind the Temporal server's clock, and `beforeMs` does not include the
-    // time that this attempt spent in the task queue.
-    sinceScheduledMs: () => Math.max(Date.now() - info.scheduledTimestampMs, beforeMs + performance.now() - startedAt),
+    givenSeconds,
+    sinceScheduledMs: workedMs,
     note: (added) => {
       details = { ...details, ...added }
       beat()
@@ -98,22 +110,30 @@ export async function attempting<T>(subject: string, step: (attempt: Attempt) =>
     waitsFor: async (why) => {
       reasons = mostOf(why)
       details = { ...details, waitsFor: why }
-      const text = why.join('\n')
-      const now = performance.now()
-      if (text === reported || now - startedAt < QUIET_MS || now - reportedAt < REPORT_AGAIN_MS) return
-      reported = text
-      reportedAt = now
-      await signalWorkflow(context, subject, reasons)
+      const report = { text: reasons.join('\n'), atMs: workedMs() }
+      if (!isReportDue(report, details.lastReport)) return
+      details = { ...details, lastReport: report }
+      await reportWait(subject, reasons)
     },
   }
   // If this attempt was scheduled more than a second ago, it may have timed out already. A heartbeat shows this.
   const isNew = Math.abs(Date.now() - info.currentAttemptScheduledTimestampMs) < BEAT_MS
   if (!isNew) beat()
+  // If the activity hangs, it must fail early enough, so that its error reaches Temporal before the activity times out.
+  const usableMs = 1000 * (givenSeconds - Math.min(givenSeconds / 20, 2.5))
   try {
-    const { givenSeconds } = attempt
-    // If the activity hangs, it must fail early enough, so that its error reaches Temporal before the activity times out.
-    const seconds = givenSeconds - Math.min(givenSeconds / 20, 2.5) - attempt.sinceScheduledMs() / 1000
-    return await inTime(attempt, seconds, () => overdue(givenSeconds, reasons), step)
+    const isOver = workedMs() >= usableMs || info.attempt - (before.endedAttempt ?? 0) > MOST_LOST_ATTEMPTS
+    if (limit !== undefined && isOver) throw overdue(givenSeconds, mostOf(before.waitsFor ?? []))
+    if (before.isPostponementShown) await reportWait(subject, [])
+    return await inTime(attempt, (usableMs - workedMs()) / 1000, () => overdue(givenSeconds, reasons), step)
+  } catch (error) {
+    const isFinal = error instanceof ApplicationFailure && error.nonRetryable
+    if (limit === undefined || isFinal || error instanceof CancelledFailure || ended.signal.aborted) throw error
+    // The pause before a retry counts as work, because the step waits for the cluster or the provider.
+    const atRetryMs = workedMs() + retryPauseMs(error, info.attempt)
+    if (atRetryMs >= usableMs) throw asFinal(error)
+    context.heartbeat({ ...details, workedMs: atRetryMs, endedAttempt: info.attempt })
+    throw error
   } finally {
     clearInterval(timer)
     unfollow()
@@ -126,26 +146,6 @@ function overdue(givenSeconds: number, reasons: readonly string[]): Error {
     'Unreachable',
     `the step did not end within ${givenSeconds} s${last}. Check that the cluster and the provider respond, then start the rollout again`,
   )
-}
-
-/** Maximum number of reasons in one signal. The limit keeps the workflow history small. */
-const MOST_REASONS = 10
-
-function mostOf(why: readonly string[]): readonly string[] {
-  const left = why.length - MOST_REASONS
-  return left <= 0 ? why : [...why.slice(0, MOST_REASONS), `and ${left} more`]
-}
-
-/** Logs an error instead of throwing it, because a lost report must not fail the activity. */
-async function signalWorkflow(context: Context, subject: string, why: readonly string[]): Promise<void> {
-  const execution = context.info.workflowExecution
-  if (execution === undefined) return
-  try {
-    const handle = context.client.workflow.getHandle(execution.workflowId, execution.runId)
-    await handle.signal('waiting', { subject, why })
-  } catch (error) {
-    context.log.debug('Could not report to the workflow what this activity waits for', { error: String(error) })
-  }
 }
 
 /** Maximum delay of a Node.js timer (24 days). */

@@ -2,6 +2,7 @@ import { activityInfo, log } from '@temporalio/activity'
 import { ApplicationFailure, CancelledFailure } from '@temporalio/common'
 import type { NodeJob, RolloutActivities, WithSpec } from '../../api/activities.js'
 import { type FailureType, failure, notYet } from '../../api/failures.js'
+import type { WorkLimit } from '../../api/timing.js'
 import { type Batch, batchNodeName } from '../../core/batch.js'
 import { isSameRollout, sayHolder } from '../../core/holder.js'
 import { type Step as ShownStep, sayNames } from '../../core/progress.js'
@@ -9,6 +10,7 @@ import type { Connections, World } from '../../ports/connections.js'
 import { PortError } from '../../ports/errors.js'
 import { type EventTarget, type NodeEvent, tellNode, warning } from '../node/node-events.js'
 import { type Attempt, attempting } from './attempt.js'
+import { postpone } from './postpone.js'
 
 /** The context that `defineStep` passes to an activity. */
 export interface Step {
@@ -63,8 +65,8 @@ export function defineStep<
 >(
   { does, refusedAs, logAs, events }: StepRules<I, O>,
   run: (input: I, step: Needs extends 'needsLease' ? LeaseStep : Step) => Promise<O>,
-): (world: World) => (input: I) => Promise<O> {
-  return (world) => async (input) => {
+): (world: World) => (input: I, limit?: WorkLimit) => Promise<O> {
+  return (world) => async (input, limit) => {
     const { spec, target = spec.target, rollout, node, jobs, batch, baseline, reason } = input as AnyInput
     const { server, namespace } = world.executions
     const holder = rollout === undefined ? '' : sayHolder({ server, namespace, ...rollout })
@@ -78,24 +80,34 @@ export function defineStep<
     const logEnd = (end: unknown) => {
       if (logAs !== undefined) logEnds(logAs, target.cluster, names, end, reason)
     }
-    try {
-      const connections = await world.connect(target)
+    const asFailure = (error: unknown): never => {
+      throw error instanceof PortError ? portFailure(error, refusedAs) : error
+    }
+    const connecting = world.connect(target)
+    const runAttempt = async (attempt: Attempt): Promise<O> => {
+      const connections = await connecting
       tell = (about, event) => tellNode(connections.cluster, holder, about, event)
-      const output = await attempting(node === undefined ? target.cluster : batchNodeName(node), async (attempt) => {
-        if (attempt.isFirst) report(events?.began?.(input))
-        const mustHoldLease = async () => {
-          const { value } = await connections.records.lease(attempt.signal)
-          if (!isSameRollout(value.holder, holder)) throw leaseLost(value.holder)
-        }
-        const step: LeaseStep = { world, connections, attempt, holder, tell, mustHoldLease }
-        return run(input, step)
-      })
+      if (attempt.isFirst) report(events?.began?.(input))
+      const mustHoldLease = async () => {
+        const { value } = await connections.records.lease(attempt.signal)
+        if (!isSameRollout(value.holder, holder)) throw leaseLost(value.holder)
+      }
+      const step: LeaseStep = { world, connections, attempt, holder, tell, mustHoldLease }
+      const output = await run(input, step)
+      return limit?.reportsWork ? { ...output, workedSeconds: attempt.sinceScheduledMs() / 1000 } : output
+    }
+    try {
+      // `runAttempt` throws all other errors of the connection, so that they count against the time limit.
+      await connecting.catch((error: unknown) =>
+        error instanceof PortError && error.onlyHere ? postpone(node, portFailure(error, refusedAs)) : null,
+      )
+      const subject = node === undefined ? target.cluster : batchNodeName(node)
+      const output = await attempting(subject, (attempt) => runAttempt(attempt).catch(asFailure), limit)
       report(events?.ended?.(output, input))
       logEnd(output)
       return output
-    } catch (error) {
+    } catch (failed) {
       const what = `could not ${does} ${names.length === 0 ? target.cluster : sayNames(names)}`
-      const failed = error instanceof PortError ? portFailure(error, refusedAs) : error
       if (failed instanceof CancelledFailure) logEnd({ kind: 'cancelled' })
       if (!(failed instanceof ApplicationFailure)) throw failed
       failed.message = `${what}: ${failed.message}`

@@ -9,7 +9,7 @@ import type { StrategyRules } from './strategy.js'
 
 export { differences }
 
-/** To add a strategy, add a line here and in `src/workflows/strategies/acting.ts`. */
+/** To add a strategy, add a line here and in `src/workflows/strategies/table.ts`. */
 const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = { restart, reimage, replace, services }
 
 /** The default is `restart`, because some providers and older noderoll versions do not set `strategy`. */

@@ -17,6 +17,7 @@ import { CLAIM, readAttachment, readVolume } from './volume-record.js'
 import { Watch } from './watch.js'
 
 const ANY = z.object({ metadata: METADATA })
+const NODE_LEASE = z.object({ spec: z.object({ renewTime: z.string().nullish() }).nullish() })
 const IDENTIFIED = z.object({ metadata: METADATA.extend({ uid: z.string().min(1) }) })
 
 /** A drain lists the pods again at this interval, in case its watch has missed a change. */
@@ -61,6 +62,11 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
         },
         tell: onChange,
       })
+    },
+    leaseRenewal: async (nodeName, signal) => {
+      const path = objectPath('/apis/coordination.k8s.io/v1', 'leases', 'kube-node-lease', nodeName)
+      const lease = await find(api, { doing: `read the Lease of node ${nodeName}`, path }, NODE_LEASE, signal)
+      return lease?.spec?.renewTime ?? null
     },
 
     podsOn: async (nodeName, signal) => {

@@ -22,7 +22,7 @@ export const NODE = z.object({
   status: z
     .object({
       conditions: z.array(CONDITION).nullish(),
-      nodeInfo: z.object({ bootID: TEXT, systemUUID: TEXT }).nullish(),
+      nodeInfo: z.object({ bootID: TEXT, systemUUID: TEXT, containerRuntimeVersion: TEXT }).nullish(),
       capacity: z.record(z.string(), z.union([z.string(), z.number()])).nullish(),
     })
     .nullish(),
@@ -60,6 +60,8 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     bootId: status?.nodeInfo?.bootID ?? null,
     ready,
     ...(ready === 'unknown' && said?.lastTransitionTime ? { unknownSince: said.lastTransitionTime } : {}),
+    // The kubelet reports, for example, `containerd://Unknown` long before it sets the node to NotReady.
+    ...(status?.nodeInfo?.containerRuntimeVersion?.endsWith('://Unknown') ? { hasNoRuntime: true as const } : {}),
     unschedulable: spec?.unschedulable === true,
     taints: taints
       .filter(({ effect }) => effect === 'NoSchedule' || effect === 'NoExecute')

@@ -1,12 +1,12 @@
 import { restart } from './restart.js'
 import type { Strategy } from './strategy.js'
 
-/** Has the same steps as `restart`. For this strategy, `startMachine` also creates the root disk again. */
+/** Has the same steps as `restart`. For this strategy, `resizeMachine` also creates the root disk again. */
 export const reimage: Strategy = {
-  act: restart.act,
+  ...restart,
   /** Starts the machine. Its node stays cordoned, because the machine may still have its old root disk. */
-  async settle(job, context) {
-    const settled = await restart.settle(job, context)
-    return settled.kind === 'broken' ? settled : { kind: 'broken', why: 'the machine may still have its old root disk' }
+  async compensate(node, failed) {
+    const started = await restart.compensate(node, failed)
+    return started.kind === 'broken' ? started : { kind: 'broken', why: 'the machine may still have its old root disk' }
   },
 }

@@ -1,62 +1,69 @@
-import { uuid4 } from '@temporalio/workflow'
-import type { InFleet, NodeJob } from '../../api/activities.js'
-import { failedOf } from '../../api/failures.js'
-import { type BatchNode, batchNodeName, NO_BASELINE } from '../../core/batch.js'
+import { condition } from '@temporalio/workflow'
+import type { VerifyJob } from '../../api/verify-activities.js'
+import { takesDown } from '../../core/batch.js'
+import { NO_SETTINGS } from '../../core/model.js'
+import { baselineOfNewNode, type Peers } from '../../core/new-node.js'
 import { smallerSurge } from '../../core/strategies/replace/surge-bounds.js'
-import { type BatchContext, isStopping } from '../batch-context.js'
-import type { Ending } from '../outcome.js'
+import type { RollingNode } from '../node/rolling-node.js'
+import { asStepOf, StepFailed } from '../node/step-failed.js'
+import { takeDown } from '../node/take-down.js'
+import { verify } from '../node/verify.js'
+import { Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
-import { interruptible } from '../together.js'
-import type { ActContext, Acted, Strategy } from './strategy.js'
-import { takeDown } from './take-down.js'
-
-const DELETE = { step: 'removeMachine', does: 'deletion', done: 'deleted' } as const
+import type { Strategy } from './strategy.js'
 
 /**
- * Deletes the drained machine (VMSS-03). If noderoll did not add a replacement before the drain, adds one after the
- * deletion and waits until its node is Ready (VMSS-02).
+ * Deletes the machine, and lets its group create a new one. With surge, the new node is verified before the old node is
+ * cordoned (VMSS-03). Without surge, it is added and verified after the deletion (VMSS-02).
  */
 export const replace: Strategy = {
-  prepare,
-  act,
-  settle: async () => ({ kind: 'broken', why: 'noderoll cannot restore a machine after its deletion has begun' }),
+  async prepare(node) {
+    node.enter('addMachine')
+    await node.rollout.whileAdmitted('begin', () => readPeers(node))
+    await (node.job.node.surge ? addSpare(node) : untilFirstIsVerified(node))
+  },
+  takeDown: (node) => takeDown(node, 'removeMachine'),
+  async bringUp(node) {
+    if (!node.job.node.surge) await addMachine(node)
+  },
+  async toVerify(node) {
+    if (!takesDown(node.job.node)) return [node.check()]
+    return node.job.node.surge ? [] : findSpares(node)
+  },
+  async compensate({ job }) {
+    const deleted = 'noderoll cannot restore a machine after its deletion has begun'
+    return { kind: 'broken', why: takesDown(job.node) ? deleted : 'fix the node, or change the model of its group' }
+  },
 }
 
-/**
- * Adds a machine, so that its node can run the pods of the old node (VMSS-03). If the provider has no capacity,
- * noderoll replaces the old node later, with a smaller surge (VMSS-11).
- */
-async function prepare(node: BatchNode, context: BatchContext): Promise<Ending | null> {
-  if (!node.surge) return null
-  const { spec, rollout, control, failing } = context
-  const job: NodeJob = { target: spec.target, rollout, token: uuid4(), node, baseline: NO_BASELINE }
-  control.step(job, 'addMachine')
-  const surge = () => control.position.maxSurge?.[node.pool]
-  const before = surge()
-  const fleet = { spec, position: control.position, running: control.running }
-  const added = await interruptible(() => addMachineFor(job, fleet), {
-    milliseconds: null,
-    summary: '',
-    cancelNow: () => isStopping(context) || surge() !== before,
-  })
-  if (added.kind === 'ended') return null
-  control.step(job, 'left')
-  if (added.kind === 'interrupted')
-    return added.why === 'cancelled' ? { kind: 'cancelled', natively: true } : { kind: 'done' }
-  const name = batchNodeName(node)
-  const failed = failedOf(added.error, `adding a machine for ${name}`)
-  const isFull = failed.type === 'CapacityUnavailable'
-  // Reduce the surge only if it has not changed since noderoll began to add this machine.
-  if (isFull && (surge() !== before || limitSurge(node.pool, context, failed.message))) return { kind: 'done' }
-  failing.push(name)
-  return {
-    kind: 'failed',
-    failures: [{ ...failed, node: name, step: 'addMachine', outcome: 'untouched', machine: null }],
+/** If the provider has no capacity for a spare, noderoll replaces the node later, with a smaller surge (VMSS-11). */
+async function addSpare(node: RollingNode): Promise<void> {
+  const { rollout } = node
+  const { pool, group = '' } = node.job.node
+  const surge = rollout.control.position.maxSurge?.[pool]
+  const isSameSurge = (): boolean => rollout.control.position.maxSurge?.[pool] === surge
+  try {
+    await rollout.whileAdmitted('begin', () => addMachine(node), isSameSurge)
+  } catch (error) {
+    const isFull = error instanceof StepFailed && error.failed.type === 'CapacityUnavailable'
+    throw isFull && (!isSameSurge() || reduceSurge(node, error.message)) ? new Withdrawn(error.message) : error
   }
+  await rollout.whileAdmitted('begin', async () => verify(node, await findSpares(node)))
+  node.spare = rollout.spares.take(group)
+}
+
+/** A bad model must cost at most one node. So only the first node is deleted before a new node has been verified. */
+async function untilFirstIsVerified({ name, job, rollout }: RollingNode): Promise<void> {
+  const { machineId, group = '' } = job.node
+  const { control, spares } = rollout
+  const mayGo = (): boolean => spares.verifiedIn(group).length > 0 || control.running[0]?.machineId === machineId
+  control.nodes.hear(name, ['the first new node must pass its verification'])
+  await rollout.whileAdmitted('begin', () => condition(mayGo))
 }
 
 /** Reduces the surge of a pool. Returns false if the spec does not allow a smaller one. */
-function limitSurge(pool: string, { spec, control }: BatchContext, why: string): boolean {
+function reduceSurge({ job, rollout: { spec, control } }: RollingNode, why: string): boolean {
+  const { pool } = job.node
   const limits = spec.pools.find(({ name }) => name === pool) ?? { name: pool }
   const next = smallerSurge(limits, control.position, control.view.counts)
   if (next === null) return false
@@ -66,25 +73,33 @@ function limitSurge(pool: string, { spec, control }: BatchContext, why: string):
   return true
 }
 
-async function act(job: NodeJob, context: ActContext): Promise<Acted> {
-  const removed = await takeDown(job, context, DELETE, (options, input) => step('removeMachine', options, input))
-  if (removed !== 'stopped') return removed
-  if (job.node.surge) return { kind: 'replaced' }
-  context.enter(job, 'addMachine')
-  try {
-    await addMachineFor(job, context.fleet())
-    return { kind: 'replaced' }
-  } catch (error) {
-    const failed = failedOf(error, `adding a machine for ${batchNodeName(job.node)}`)
-    return { kind: 'failed', begun: 'yes', step: 'addMachine', failed }
-  }
+function addMachine(node: RollingNode): Promise<void> {
+  const { fleet } = node.rollout
+  const { machineSeconds, verifySeconds } = fleet.spec.limits
+  const budgetSeconds = machineSeconds + verifySeconds + SLACK_SECONDS
+  const options = { summary: `replacement for ${node.name}`, budgetSeconds }
+  return node.run('addMachine', step('addMachine', options, { ...node.job, ...fleet }))
 }
 
-async function addMachineFor(job: NodeJob, fleet: InFleet): Promise<void> {
-  const { machineSeconds, verifySeconds } = fleet.spec.limits
-  const options = {
-    summary: `replacement for ${batchNodeName(job.node)}`,
-    budgetSeconds: machineSeconds + verifySeconds + SLACK_SECONDS,
-  }
-  await step('addMachine', options, { ...job, ...fleet })
+function readPeers({ name, job, rollout: { spec, spares } }: RollingNode): Promise<Peers> {
+  const { group = '' } = job.node
+  const options = { summary: `the old nodes of ${group}` }
+  return spares.peersOf(group, () => asStepOf(name, 'preflight', step('readPeers', options, { ...job, spec })))
+}
+
+/** Returns a verification for each new node of the group that has not passed one yet. */
+async function findSpares(node: RollingNode): Promise<VerifyJob[]> {
+  const { job, rollout } = node
+  const peers = await readPeers(node)
+  const inProgress = rollout.control.running.map(({ machineId }) => machineId)
+  const known = [...rollout.spares.verifiedIn(job.node.group ?? ''), ...inProgress]
+  const options = { summary: `replacement for ${node.name}` }
+  const spares = await node.run('verify', step('findSpares', options, { ...job, spec: rollout.spec, known }))
+  return spares.map(({ uid, ...spare }) => ({
+    // If the model has changed again since, noderoll replaces the new machine later. It still serves as a spare.
+    ...node.check({ ...NO_SETTINGS, anyModel: true }),
+    node: { ...job.node, ...spare, how: 'return' },
+    baseline: baselineOfNewNode(uid, peers),
+    peers,
+  }))
 }

@@ -1,65 +1,76 @@
-import type { NodeJob } from '../../api/activities.js'
-import { type Failed, failedOf } from '../../api/failures.js'
-import { batchNodeName, offeringsToTry } from '../../core/batch.js'
-import type { Step } from '../../core/progress.js'
+import type { Started } from '../../api/activities.js'
+import { offeringsToTry } from '../../core/batch.js'
+import { NO_SETTINGS } from '../../core/model.js'
+import type { RollingNode } from '../node/rolling-node.js'
+import { failureOf, StepFailed } from '../node/step-failed.js'
+import { takeDown } from '../node/take-down.js'
+import type { FailedStep } from '../outcome.js'
 import { step } from '../steps.js'
-import type { ActContext, Acted, Settled, Strategy } from './strategy.js'
-import { takeDown } from './take-down.js'
-
-const STOP = { step: 'stop', does: 'stop', done: 'stopped' } as const
+import type { Compensated, Strategy } from './strategy.js'
 
 /** Stops the machine, changes it and starts it again (CKS-17). Never changes a running machine. */
-export const restart: Strategy = { act, settle }
-
-async function act(job: NodeJob, context: ActContext): Promise<Acted> {
-  const name = batchNodeName(job.node)
-  const stopped = await takeDown(job, context, STOP, (options, input) => step('stopMachine', options, input))
-  if (stopped !== 'stopped') return stopped
-  const startChanges = context.startChanges()
-  const { machineSeconds } = context.spec.limits
-  const noCapacity: string[] = []
-  for (const offering of offeringsToTry(job.node)) {
-    const summary = `${name}${offering === null ? '' : ` → ${offering}`}`
-    const options = { summary, budgetSeconds: startChanges ? machineSeconds * 2 : machineSeconds }
-    let at: Step = 'start'
-    try {
-      if (!startChanges) {
-        at = 'resize'
-        context.enter(job, at)
-        await step('resizeMachine', options, { ...job, offering })
-        at = 'start'
-      }
-      context.enter(job, at)
-      const change = startChanges ? { change: { offering, withinSeconds: machineSeconds } } : {}
-      const started = await step('startMachine', options, { ...job, ...change })
-      if (started.kind === 'running') return { kind: 'done' }
-      noCapacity.push(started.why)
-    } catch (error) {
-      const failed = failedOf(error, `the change of ${name}`)
-      if (failed.type !== 'CapacityUnavailable') return { kind: 'failed', begun: 'yes', step: at, failed }
-      noCapacity.push(failed.message)
-    }
-  }
-  const failed: Failed = { type: 'CapacityUnavailable', message: noCapacity.join('; ') }
-  return { kind: 'failed', begun: 'yes', step: 'start', failed }
+export const restart: Strategy = {
+  takeDown: (node) => takeDown(node, 'stopMachine'),
+  bringUp: resizeAndStart,
+  toVerify: async (node) => [node.check()],
+  compensate,
 }
 
-/** Restores the old offering (VM size) and affinity groups of a stopped machine, then starts the machine. */
-async function settle(job: NodeJob, context: ActContext): Promise<Settled> {
-  const name = batchNodeName(job.node)
-  const before = job.node.was.offering
-  context.enter(job, 'restore')
+/** Tries the offerings (VM sizes) of the pool in order, until the provider has capacity for one (CKS-01). */
+async function resizeAndStart(node: RollingNode, job = node.job): Promise<void> {
+  if (node.reached === 'alreadyChanged') return
+  let noCapacity: FailedStep | null = null
+  const reasons: string[] = []
+  for (const offering of offeringsToTry(job.node)) {
+    const summary = offering === null ? node.name : `${node.name} → ${offering}`
+    const options = { summary, budgetSeconds: node.rollout.spec.limits.machineSeconds }
+    try {
+      await node.run('resize', step('resizeMachine', options, { ...job, offering }))
+      const started: Started = await node.run('start', step('startMachine', options, job))
+      if (started.kind === 'running') return
+      noCapacity = node.failure('start', 'CapacityUnavailable', started.why).failed
+    } catch (error) {
+      noCapacity = failureOf(error)
+      if (noCapacity.type !== 'CapacityUnavailable') throw error
+    }
+    reasons.push(noCapacity.message)
+  }
+  if (noCapacity !== null) throw new StepFailed({ ...noCapacity, message: reasons.join('; ') })
+}
+
+/** Starts a stopped machine, with its old offering and affinity groups if the provider allows that. */
+async function compensate(node: RollingNode, failed: FailedStep): Promise<Compensated> {
+  const { offering, affinityGroups } = node.job.node.was
+  const options = { summary: `${node.name} → ${offering}`, budgetSeconds: node.rollout.spec.limits.machineSeconds * 2 }
+  const restored = await node.run('restore', step('restoreMachine', options, node.job))
+  const broken = (why: string): Compensated => ({ kind: 'broken', why })
+  if (restored.notRestored !== undefined) {
+    const then = restored.kind === 'running' ? 'so it started' : `and could not start (${restored.why})`
+    return broken(
+      `noderoll could not restore the old settings (${restored.notRestored}), ${then} the machine with the settings that it has`,
+    )
+  }
+  if (restored.kind === 'noCapacity') {
+    const why = `could not start the machine again with its old offering ${offering}: ${restored.why}`
+    return broken((await startsWithNewOffering(node, failed)) ? `${why}; noderoll started it with a new offering` : why)
+  }
+  if (!restored.wasDown) return broken('the machine is running, so noderoll did not restore the old settings')
+  // Do not check the disk size: the change may have enlarged the disk, and a disk cannot shrink.
+  const before = { offerings: [offering], rootDiskGiB: null, affinityGroups, anyModel: true as const }
+  return { kind: 'asBefore', check: node.check(before) }
+}
+
+/** The last way to start the machine, if another setting failed before noderoll had tried the new offerings. */
+async function startsWithNewOffering(node: RollingNode, failed: FailedStep): Promise<boolean> {
+  const { node: planned } = node.job
+  const offerings = planned.wants.offerings?.filter((offering) => offering !== planned.was.offering) ?? []
+  const isUntried = failed.step === 'resize' && failed.type !== 'CapacityUnavailable' && planned.group === undefined
+  if (!isUntried || offerings.length === 0) return false
   try {
-    const budgetSeconds = context.spec.limits.machineSeconds * 2
-    const started = await step('restoreMachine', { summary: `${name} → ${before}`, budgetSeconds }, job)
-    if (started.kind === 'noCapacity')
-      return {
-        kind: 'broken',
-        why: `could not start the machine again with its old offering ${before}: ${started.why}`,
-      }
-    if (started.wasDown) return { kind: 'asBefore' }
-    return { kind: 'broken', why: 'the machine is running, so noderoll did not restore the old settings' }
+    await resizeAndStart(node, { ...node.job, node: { ...planned, wants: { ...NO_SETTINGS, offerings } } })
+    return true
   } catch (error) {
-    return { kind: 'broken', why: failedOf(error, `restoring ${name}`).message }
+    node.rollout.control.warn([failureOf(error).message])
+    return false
   }
 }

@@ -1,31 +1,31 @@
-import { failedOf } from '../../api/failures.js'
-import { batchNodeName } from '../../core/batch.js'
-import { step } from '../steps.js'
+import type { VerifyJob } from '../../api/verify-activities.js'
+import { NO_SETTINGS, type PoolSettings } from '../../core/model.js'
+import type { RollingNode } from '../node/rolling-node.js'
+import { takeDown } from '../node/take-down.js'
+import { type StepOptions, step } from '../steps.js'
 import type { Strategy } from './strategy.js'
-import { takeDown } from './take-down.js'
-
-const UPDATE = { step: 'update', does: 'update', done: 'updated' } as const
 
 /** Installs the prepared files, and restarts the services of a host one after the other (KTRW-04). */
 export const services: Strategy = {
-  async act(job, context) {
-    const updated = await takeDown(job, context, UPDATE, (options, input) =>
-      step('updateServices', { ...options, summary: `${options.summary}: ${job.node.why}` }, input),
-    )
-    return updated === 'stopped' ? { kind: 'done', isSettled: job.node.node === null } : updated
+  takeDown: (node) => takeDown(node, 'installServices', `${node.name}: ${node.job.node.why}`),
+  toVerify: async (node) => [checkOf(node, node.job.node.wants)],
+  confirm: (node) => node.run('verify', step('confirmServices', optionsOf(node), node.job)),
+  /** Restores the old files of all services, also of those that passed their own health check. */
+  async compensate(node, failed) {
+    const { restored } = await node.run('restore', step('revertServices', optionsOf(node), node.job))
+    if (restored.length === 0 && failed.step === 'verify')
+      return { kind: 'broken', why: 'the host has no older files that noderoll could restore' }
+    return { kind: 'asBefore', check: checkOf(node, { ...NO_SETTINGS, anyModel: true }) }
   },
-  /** Restores the old files of the services that did not become healthy. */
-  async settle(job, context) {
-    const name = batchNodeName(job.node)
-    context.enter(job, 'restore')
-    try {
-      const options = { summary: name, budgetSeconds: context.spec.limits.machineSeconds }
-      const { isUpdated } = await step('restoreServices', options, job)
-      return isUpdated
-        ? { kind: 'broken', why: 'its services run with the new files, so noderoll did not restore the old files' }
-        : { kind: 'asBefore' }
-    } catch (error) {
-      return { kind: 'broken', why: failedOf(error, `restoring the services of ${name}`).message }
-    }
-  },
+}
+
+function checkOf(node: RollingNode, settings: PoolSettings): VerifyJob {
+  const check = node.check(settings)
+  if (node.job.node.node !== null) return { ...check, needsKubeletReport: true }
+  // Without a Node, only the services can fail, and each has already stayed healthy for its own time.
+  return { ...check, limits: { ...check.limits, settleSeconds: 0 } }
+}
+
+function optionsOf({ name, rollout }: RollingNode): StepOptions {
+  return { summary: name, budgetSeconds: rollout.spec.limits.machineSeconds }
 }

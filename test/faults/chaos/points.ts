@@ -1,17 +1,20 @@
 import { type KillPoint, PHASES } from '../../support/rollout/kill-point.js'
 
-/** The activities of a rollout, in order. `preflightBatch` is missing, because it runs only if a batch must wait. */
+/** The activities of a rollout, in order. */
 const STEPS = [
   'checkSettings',
   'takeLease',
   'beginRollout',
   'storeSettings',
-  'nextBatch',
+  'chooseNodes',
+  'preflightBatch',
   'cordonNodes',
   'drainNode',
   'stopMachine',
+  'resizeMachine',
   'startMachine',
-  'verifyNode',
+  'verifyHealth',
+  'uncordonNode',
   'release',
 ] as const
 

@@ -1,12 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { ArmCallName } from '../../../simulation/arm/arm-calls.js'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import type { NodeJob } from '../../../src/api/activities.js'
-import { restart } from '../../../src/workflows/strategies/restart.js'
-import type { ActContext } from '../../../src/workflows/strategies/strategy.js'
 import { signal, theMachine } from '../../providers/machines-contract.js'
 import { CODES, type CodeRow } from '../../support/azure/error-codes.js'
-import { jobFor, runner, SPEC, steps, worldOf } from '../../support/azure/saga.js'
+import { restartHere } from '../../support/azure/restart-here.js'
+import { jobFor, runner, steps, worldOf } from '../../support/azure/saga.js'
 import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.js'
 
 /** Runs the activities of a machine change in this process, without Temporal. */
@@ -22,16 +20,6 @@ const NEW = 'Standard_D4s_v3'
 const STEPS = ['stop', 'resize', 'growDisk', 'setGroup', 'start'] as const
 type StepName = (typeof STEPS)[number]
 const ACTS = ['deallocate', 'updateVm', 'updateDisk', 'updateVm', 'start']
-
-const CONTEXT: ActContext = {
-  spec: SPEC,
-  fleet: () => ({ spec: SPEC, position: { maxUnavailable: {} }, running: [] }),
-  enter: () => undefined,
-  secondsToBegin: () => 60,
-  mayBegin: () => true,
-  startChanges: () => true,
-  drainAgain: async () => undefined,
-}
 
 describe('a change of an Azure VM', () => {
   let arm: ArmCloud
@@ -54,7 +42,7 @@ describe('a change of an Azure VM', () => {
     const job = jobFor(await theMachine(machines, name), wants)
     strike(name, row)
 
-    const outcome = await roll(job)
+    const outcome = await restartHere(job)
 
     const acts = (effective: boolean) =>
       arm.log
@@ -96,14 +84,6 @@ describe('a change of an Azure VM', () => {
       off()
       then()
     })
-  }
-
-  async function roll(job: NodeJob): Promise<string> {
-    const acted = await restart.act(job, CONTEXT)
-    if (acted.kind !== 'failed') return acted.kind
-    if (acted.begun === 'unknown' && acted.step === 'stop') return `${acted.failed.type} at stop`
-    const settled = await restart.settle(job, CONTEXT)
-    return `${acted.failed.type} at ${acted.step}, ${settled.kind}`
   }
 })
 

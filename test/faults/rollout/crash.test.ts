@@ -211,7 +211,7 @@ describeRollout('a rollout whose worker or workflow is interrupted', { proxy: tr
     const event = await waitUntil(() => afterActivity(handle, 'cordonNodes', 1), {
       for: 'the cordon of batch 1',
     })
-    await waitUntil(() => afterActivity(handle, 'verifyNode', 1), {
+    await waitUntil(() => afterActivity(handle, 'verifyHealth', 1), {
       for: 'batch 1 to end',
     })
 
@@ -256,7 +256,7 @@ describeRollout('a rollout whose worker or workflow is interrupted', { proxy: tr
 
   /** Returns the event id of the workflow task that planned this batch. */
   function startOfBatch(handle: WorkflowHandle, number: number): Promise<number | undefined> {
-    return afterActivity(handle, number === 1 ? 'readPlan' : 'verifyNode', number === 1 ? 1 : number - 1)
+    return afterActivity(handle, number === 1 ? 'readPlan' : 'verifyHealth', number === 1 ? 1 : number - 1)
   }
 
   /** Returns the event id of the workflow task that completed after the n-th activity of this type. */

@@ -11,7 +11,7 @@ const POINTS = [
   { activity: 'stopMachine', phase: 'in', afterMs: 80 },
   { activity: 'startMachine', phase: 'in', afterMs: 80 },
   { activity: 'startMachine', phase: 'in', afterMs: 200 },
-  { activity: 'verifyNode', phase: 'in', afterMs: 80 },
+  { activity: 'verifyHealth', phase: 'in', afterMs: 80 },
 ] as const
 
 describeRollout('a reimage of scale set instances during crashes', {}, (bed) => {

@@ -6,7 +6,7 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
 import { rollWithKills } from './roll-with-kills.js'
 
-const STEPS = ['nextBatch', 'addMachine', 'cordonNodes', 'drainNode', 'removeMachine', 'release']
+const STEPS = ['chooseNodes', 'addMachine', 'cordonNodes', 'drainNode', 'removeMachine', 'release']
 const LIMITS = { machineTimeout: '120s', batchTimeout: '300s' }
 
 interface Replaced {

@@ -6,7 +6,7 @@ import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'
 
-const STEPS = ['nextBatch', 'addMachine', 'preflightBatch', 'cordonNodes', 'drainNode', 'removeMachine', 'release']
+const STEPS = ['chooseNodes', 'addMachine', 'preflightBatch', 'cordonNodes', 'drainNode', 'removeMachine', 'release']
 
 describeRollout('a replacement of five scale set instances that is disturbed', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)

@@ -274,7 +274,7 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
     await waitUntil(
       async () =>
         (await handle.fetchHistory()).events?.some(
-          (event) => event.activityTaskScheduledEventAttributes?.activityType?.name === 'verifyNode',
+          (event) => event.activityTaskScheduledEventAttributes?.activityType?.name === 'verifyHealth',
         ),
       { for: 'the verify' },
     )

@@ -61,7 +61,8 @@ export const steps: { run: Run } = {
 
 /** Replaces the function `step` of src/workflows/steps.ts. */
 export function stepHere(name: string, _options: unknown, input: unknown): Promise<unknown> {
-  return steps.run(name, typeof input === 'function' ? input() : input)
+  // There is no workflow that could answer the query `admission`.
+  return steps.run(name, { ...(typeof input === 'function' ? input() : input), asksAdmission: undefined })
 }
 
 /** Returns a function that runs a step and retries it as a worker does, but without pauses between the attempts. */

@@ -1,6 +1,5 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import type { History } from '@temporalio/common/lib/proto-utils.js'
-import type { Verified } from '../../../src/api/activities.js'
 import { batchNodeName } from '../../../src/core/batch.js'
 import type { NextBatch } from '../../../src/core/next-batch.js'
 
@@ -69,19 +68,15 @@ export async function batchesOf(
 ): Promise<{ readonly nodes: readonly string[]; readonly recovery: boolean; readonly notes: readonly string[] }[]> {
   const { events } = await handle.fetchHistory()
   const asked = new Set<string>()
-  const verified = new Set<string>()
   const answers: NextBatch[] = []
   for (const event of events ?? []) {
     const scheduled = event.activityTaskScheduledEventAttributes
-    if (scheduled?.activityType?.name === 'nextBatch') asked.add(String(event.eventId))
-    if (scheduled?.activityType?.name === 'verifyNode') verified.add(String(event.eventId))
+    if (scheduled?.activityType?.name === 'chooseNodes') asked.add(String(event.eventId))
     const completed = event.activityTaskCompletedEventAttributes
     const step = String(completed?.scheduledEventId)
-    if (!completed || !(asked.has(step) || verified.has(step))) continue
+    if (!completed || !asked.has(step)) continue
     const result = JSON.parse(Buffer.from(completed.result?.payloads?.[0]?.data ?? []).toString())
-    // The step `verifyNode` can also choose the next batch.
-    const next: NextBatch | undefined = asked.has(step) ? result : (result as Verified).next?.choice
-    if (next !== undefined) answers.push(next)
+    answers.push(result)
   }
   return answers.flatMap((next) =>
     next.kind === 'batch'

@@ -115,6 +115,7 @@ export class StubWorker {
       storeSettings: nothing,
       prepareHosts: nothing,
       letGo: nothing,
+      chooseNodes: async ({ spec, position }) => this.nextBatch(spec.target.cluster, position),
       nextBatch: async ({ spec, position }) => this.nextBatch(spec.target.cluster, position),
       preflightBatch: nothing,
       cordonNodes: async ({ batch }) =>
@@ -134,10 +135,14 @@ export class StubWorker {
       restoreServices: async () => ({ isUpdated: false }),
       startMachine: async () => ({ kind: 'running' }),
       restoreMachine: async () => ({ kind: 'running', wasDown: true }),
-      verifyNode: async (job) => {
+      readPeers: async () => ({ taints: [], daemonSets: [] }),
+      findSpares: async () => [],
+      uncordonNode: async () => ({ kind: 'done' }),
+      verifyNode: async () => ({ warnings: [] }),
+      verifyHealth: async (job) => {
         const done = this.rolled.get(job.target.cluster) ?? new Set()
         this.rolled.set(job.target.cluster, done.add(batchNodeName(job.node)))
-        return { warnings: [] }
+        return { warnings: [], node: { name: batchNodeName(job.node), bootId: 'boot-2' } }
       },
       undoNodes: async ({ jobs }) =>
         jobs.map(({ node }) => ({

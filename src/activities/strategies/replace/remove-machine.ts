@@ -6,12 +6,14 @@ import { withoutRemoval, withRemoval } from '../../../core/strategies/replace/gr
 import { isNotAccepted } from '../../../ports/errors.js'
 import type { Operation } from '../../../ports/machines.js'
 import { replaceable } from '../../../ports/replaceable-machines.js'
+import { admissionCheck } from '../../machine/ask-admission.js'
 import { markActing, mustBeEmpty, mustHaveTime, takeBackActing, whyNotStopped } from '../../machine/stop-machine.js'
 import { hasJoined, myNode } from '../../node/my-node.js'
 import { normal, warning } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
 import { type Seen, waitFor } from '../../run/wait.js'
 import { adjustGroup, changeGroup } from './adjust-group.js'
+import { checkSpare } from './check-spare.js'
 
 type RemoveInput = Parameters<RolloutActivities['removeMachine']>[0]
 
@@ -20,7 +22,7 @@ const MOST_SENDS = 2
 
 /**
  * Deletes a drained machine (VMSS-06), and waits until the machine and its Node no longer exist. Checks right before
- * the request that the node is still cordoned and empty.
+ * the request that the node is still cordoned and empty, and that its spare is still healthy.
  */
 export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
   {
@@ -34,6 +36,7 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
   },
   async (input, step) => {
     const seconds = input.spec.limits.machineSeconds
+    const askAdmission = admissionCheck(input)
     let sent = 0
     let operation: Operation = null
     return waitFor<Stopped>(step.attempt, {
@@ -60,6 +63,9 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
           )
         const notYet = await whyNotRecorded(input, step)
         if (notYet !== null) return { why: [notYet] }
+        const why = input.spare === undefined ? [] : await checkSpare(step, input.spare)
+        why.push(...(await askAdmission(step.attempt)))
+        if (why.length > 0) return { why }
         operation = await remove(input, step)
         sent++
         return { why: [`the request to delete machine ${machine.name} was sent`], atOnce: true }

@@ -1,9 +1,9 @@
-import type { NodeJob, RolloutActivities, Stopped } from '../../api/activities.js'
-import { type Failed, failedOf } from '../../api/failures.js'
-import { batchNodeName, sayTooLate, takesDown } from '../../core/batch.js'
-import type { Step } from '../../core/progress.js'
+import type { NodeJob, RolloutActivities, Stopped } from '../../../api/activities.js'
+import { type Failed, failedOf } from '../../../api/failures.js'
+import { batchNodeName, sayTooLate, takesDown } from '../../../core/batch.js'
+import type { Step } from '../../../core/progress.js'
+import { SLACK_SECONDS, type StepOptions } from '../../steps.js'
 import { StepFailed } from '../drain-job.js'
-import { SLACK_SECONDS, type StepOptions } from '../steps.js'
 import type { ActContext, Acted } from './strategy.js'
 
 /** How many times noderoll drains a node again because new pods have started on it. After that, the step fails. */

@@ -9,6 +9,10 @@ import type { Strategy } from './strategy.js'
 /** To add a strategy, add a line here and in `src/core/strategies/rules.ts`. */
 const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = { restart, reimage, replace, services }
 
-export function strategyOf({ strategy = 'restart' }: Pick<BatchNode, 'strategy'>): Strategy {
-  return STRATEGIES[strategy]
+const nothing = async (): Promise<void> => undefined
+
+export function strategyOf({ strategy = 'restart', how }: Pick<BatchNode, 'strategy' | 'how'>): Strategy {
+  if (how !== 'return') return STRATEGIES[strategy]
+  // An earlier rollout left this node cordoned, but it needs no change. It only needs the verification (CKS-22).
+  return { ...STRATEGIES[strategy], prepare: nothing, takeDown: nothing, bringUp: nothing }
 }

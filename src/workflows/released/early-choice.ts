@@ -1,6 +1,6 @@
 import { CancellationScope, patched } from '@temporalio/workflow'
-import type { RolloutActivities } from '../api/activities.js'
-import type { NextBatch } from '../core/next-batch.js'
+import type { RolloutActivities } from '../../api/activities.js'
+import type { NextBatch } from '../../core/next-batch.js'
 import { type BatchContext, isStopping } from './batch-context.js'
 
 /** noderoll does not use a choice that is older than this, because more nodes may have failed in the meantime. */

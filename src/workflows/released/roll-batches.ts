@@ -1,32 +1,40 @@
+// This folder is frozen. It holds the loop of the released versions, so that their running rollouts replay. It only
+// finishes the nodes in progress, and then continues as new, where `scheduler.ts` takes over.
 import { ActivityFailure, TemporalFailure } from '@temporalio/common'
-import {
-  allHandlersFinished,
-  CancellationScope,
-  condition,
-  continueAsNew,
-  isCancellation,
-  patched,
-  workflowInfo,
-} from '@temporalio/workflow'
-import type { RolloutId } from '../api/activities.js'
-import { failedOf } from '../api/failures.js'
-import { type Batch, type RunningNode, takesDown } from '../core/batch.js'
-import type { NextBatch } from '../core/next-batch.js'
-import type { RolloutSpec } from '../core/spec.js'
-import { type BatchContext, isStopping } from './batch-context.js'
-import type { Control, NextRun } from './control.js'
+import { CancellationScope, condition, isCancellation, patched, workflowInfo } from '@temporalio/workflow'
+import type { RolloutId } from '../../api/activities.js'
+import { failedOf } from '../../api/failures.js'
+import { type Batch, type RunningNode, takesDown } from '../../core/batch.js'
+import type { NextBatch } from '../../core/next-batch.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import type { Control } from '../control.js'
+import { continueInNewRun } from '../next-run.js'
+import type { BatchFailure, Ending } from '../outcome.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+import { type BatchContext, isAskedToStop, isStopping } from './batch-context.js'
 import { takeChoice } from './early-choice.js'
-import { type BatchFailure, type Ending, failedWith, oneEnding } from './outcome.js'
+import { failedWith, oneEnding } from './endings.js'
+import { changedTooOften, mayGoOn } from './queries.js'
 import { rollBatch } from './roll-batch.js'
 import { rollEach } from './roll-each.js'
-import { SLACK_SECONDS, step } from './steps.js'
 import { strategyOf } from './strategies/acting.js'
 import { breakable } from './together.js'
+
+/** `patched` returns true for this id from the moment at which a worker of this version has replayed the history. */
+const HAND_OVER = 'hand-over'
 
 /** Rolls nodes until none is left, a node fails, or an operator cancels. Always waits for the nodes in progress. */
 export async function rollBatches(spec: RolloutSpec, rollout: RolloutId, control: Control): Promise<Ending> {
   const early = { waitsForOne: false, next: null, position: null, batchNumber: 0 }
-  const context: BatchContext = { spec, rollout, control, overlaps: patched('overlap'), early, failing: [] }
+  const context: BatchContext = {
+    spec,
+    rollout,
+    control,
+    overlaps: patched('overlap'),
+    early,
+    failing: [],
+    changes: new Map(),
+  }
   const open = new OpenBatches(context)
   let ending: Ending
   try {
@@ -53,12 +61,11 @@ async function chooseAndRoll(open: OpenBatches, context: BatchContext): Promise<
     // After a pause, a cancellation or a failure, wait until all batches have ended or the rollout resumes.
     if (!open.isIdle && isStopping(context)) await condition(() => open.isIdle || !isStopping(context))
     if (failing.length > 0) return { kind: 'done' }
-    if (!(await control.mayGoOn())) return { kind: 'cancelled', natively: false }
-    if (isLong(context)) {
+    if (!(await mayGoOn(control))) return { kind: 'cancelled', natively: false }
+    if (isLong(context) || patched(HAND_OVER)) {
       await open.untilIdle()
       if (failing.length > 0) continue
-      await condition(allHandlersFinished)
-      await continueAsNew(null, { ...control.carried(), spec } satisfies NextRun)
+      await continueInNewRun(spec, control)
     }
     if (open.isIdle) control.enter('waiting')
     const { position, running } = control
@@ -78,8 +85,8 @@ async function chooseAndRoll(open: OpenBatches, context: BatchContext): Promise<
     else if (next.kind !== 'batch') return endOfBatches(next)
     // Do not start this batch if a cancellation, a pause or a new `maxUnavailable` arrived while noderoll chose the
     // batch (CKS-20).
-    else if (!control.isAskedToStop && control.position === position) {
-      const endless = control.nodes.changedTooOften(next.batch)
+    else if (!isAskedToStop(control) && control.position === position && !patched(HAND_OVER)) {
+      const endless = changedTooOften(context, next.batch)
       // Older noderoll versions had no limit. With `patched`, Temporal can replay their workflows.
       if (endless !== null && patched('changed-too-often'))
         return fail({ ...endless, step: 'plan', type: 'NodeChanged', outcome: 'untouched' }, context)

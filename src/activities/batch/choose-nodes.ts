@@ -1,15 +1,13 @@
 import type { WithSpec } from '../../api/activities.js'
 import type { Position, RunningNode } from '../../core/batch.js'
 import { nextBatch as decide, type NextBatch } from '../../core/next-batch.js'
-import { holdups } from '../../core/preflight.js'
 import { bounded } from '../../core/progress.js'
 import type { RolloutFacts } from '../../core/work.js'
-import { type ReadNodes, readFacts, withNodesNow } from '../cluster/facts.js'
+import { type ReadNodes, readFacts } from '../cluster/facts.js'
 import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
 import { budgetCheck } from './budgets.js'
-import { withQuorum } from './preflight-batch.js'
 
 type Input = Pick<WithSpec, 'spec'> & { readonly position: Position; readonly running?: readonly RunningNode[] }
 
@@ -17,7 +15,7 @@ type Input = Pick<WithSpec, 'spec'> & { readonly position: Position; readonly ru
  * Chooses the nodes of the next batch. Temporal records each choice in the workflow history, so a new noderoll version
  * can use other rules without breaking running rollouts.
  */
-export const nextBatch = defineStep<'nextBatch', 'needsLease'>(
+export const chooseNodes = defineStep<'chooseNodes', 'needsLease'>(
   { does: 'choose the next nodes of', refusedAs: 'PreflightFailed' },
   (input, step) => {
     const { preflightSeconds } = input.spec.limits
@@ -32,7 +30,7 @@ export const nextBatch = defineStep<'nextBatch', 'needsLease'>(
 )
 
 /** Reads the cluster and chooses the next nodes. Returns the reasons to wait if noderoll cannot choose yet. */
-export async function chooseNow(input: Input, step: Step): Promise<Seen<NextBatch>> {
+async function chooseNow(input: Input, step: Step): Promise<Seen<NextBatch>> {
   // Cached nodes are sufficient here, because each later step reads a node again before it changes the node.
   const seen = await look(input, step, 'recent')
   const next = 'done' in seen ? seen.done : null
@@ -65,12 +63,7 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     skippedCount: skipped.length,
     notes: [...next.view.notes, ...notes],
   }
-  if (next.kind !== 'batch') return { done: { ...next, view } }
-  const { batch } = next
-  const current = batch.type === 'worker' ? facts : await withNodesNow(step, spec.pools, facts)
-  const checked = await withQuorum(step, batch, current)
-  const isReady = holdups(batch, checked, { ...spec, running }).length === 0
-  return { done: { ...next, view, batch: isReady ? { ...batch, checked: true } : batch } }
+  return { done: { ...next, view } }
 }
 
 /** Maximum number of searches for nodes that no disruption budget blocks. Each search reads pods. */

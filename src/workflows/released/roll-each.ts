@@ -1,7 +1,8 @@
 import { CancellationScope, condition } from '@temporalio/workflow'
-import type { Batch, BatchNode } from '../core/batch.js'
+import type { Batch, BatchNode } from '../../core/batch.js'
+import type { Ending } from '../outcome.js'
 import { type BatchContext, isStopping } from './batch-context.js'
-import { type Ending, oneEnding } from './outcome.js'
+import { oneEnding } from './endings.js'
 import { rollBatch } from './roll-batch.js'
 import type { Strategy } from './strategies/strategy.js'
 

@@ -1,7 +1,7 @@
-import type { RolloutId, Verified } from '../api/activities.js'
-import type { Position } from '../core/batch.js'
-import type { RolloutSpec } from '../core/spec.js'
-import type { Control } from './control.js'
+import type { RolloutId, Verified } from '../../api/activities.js'
+import type { Position } from '../../core/batch.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import type { Control } from '../control.js'
 
 /** The next batch that the step `verifyNode` has chosen, and the state of the rollout when this step started. */
 interface EarlyChoice {
@@ -21,6 +21,8 @@ export interface BatchContext {
   readonly early: EarlyChoice
   /** Names of the failed nodes, in order of failure. After the first failure, noderoll stops no other machine. */
   readonly failing: string[]
+  /** How often this run has changed each machine, by machine id. */
+  readonly changes: Map<string, number>
 }
 
 /** The context of a batch. `deadlineMs` is the time at which its `batchTimeout` ends. */
@@ -35,7 +37,11 @@ export function mustStop({ control, failing }: BatchContext): boolean {
 
 /** True if noderoll must not begin to roll more nodes: after a failure, a pause or a cancellation. */
 export function isStopping({ control, failing }: BatchContext): boolean {
-  return control.isAskedToStop || failing.length > 0
+  return isAskedToStop(control) || failing.length > 0
+}
+
+export function isAskedToStop({ paused, cancel }: Control): boolean {
+  return paused || cancel.kind !== 'no'
 }
 
 export function secondsLeft(deadlineMs: number): number {

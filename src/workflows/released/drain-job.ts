@@ -1,12 +1,12 @@
 import { ActivityFailure } from '@temporalio/common'
 import { isCancellation } from '@temporalio/workflow'
-import type { NodeJob } from '../api/activities.js'
-import { type Failed, failedOf } from '../api/failures.js'
-import { batchNodeName, isDrained } from '../core/batch.js'
-import { sayNames } from '../core/progress.js'
+import type { NodeJob } from '../../api/activities.js'
+import { type Failed, failedOf } from '../../api/failures.js'
+import { batchNodeName, isDrained } from '../../core/batch.js'
+import { sayNames } from '../../core/progress.js'
+import type { FailedStep } from '../outcome.js'
+import { SLACK_SECONDS, step } from '../steps.js'
 import { type BatchContext, type NodeContext, secondsLeft } from './batch-context.js'
-import type { FailedStep } from './outcome.js'
-import { SLACK_SECONDS, step } from './steps.js'
 import { together } from './together.js'
 
 /**

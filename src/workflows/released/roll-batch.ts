@@ -1,13 +1,15 @@
 import { CancellationScope, uuid4 } from '@temporalio/workflow'
-import type { NodeJob } from '../api/activities.js'
-import { failedOf } from '../api/failures.js'
-import { type Batch, NO_BASELINE, type RunningNode, sayTooLate, takesDown } from '../core/batch.js'
-import { sayBatch, sayReasons } from '../core/progress.js'
+import type { NodeJob } from '../../api/activities.js'
+import { failedOf } from '../../api/failures.js'
+import { type Batch, NO_BASELINE, type RunningNode, sayTooLate, takesDown } from '../../core/batch.js'
+import { sayBatch, sayReasons } from '../../core/progress.js'
+import type { Ending, FailedStep } from '../outcome.js'
+import { SLACK_SECONDS, step } from '../steps.js'
 import { type BatchContext, mustStop, type NodeContext, secondsLeft } from './batch-context.js'
 import { drainAll, naming, StepFailed } from './drain-job.js'
-import { type Ending, type FailedStep, failedWith, oneEnding } from './outcome.js'
+import { failedWith, oneEnding } from './endings.js'
+import { blockedStep, countChange } from './queries.js'
 import { actAll } from './roll-node.js'
-import { SLACK_SECONDS, step } from './steps.js'
 import { type Interruptible, type Interruption, interruptible } from './together.js'
 import { undo } from './undo.js'
 
@@ -115,9 +117,10 @@ async function preflight(
 async function cordon(
   batch: Batch,
   jobs: readonly NodeJob[],
-  { spec, rollout, control }: BatchContext,
+  context: BatchContext,
   running: readonly RunningNode[],
 ): Promise<NodeJob[]> {
+  const { spec, rollout, control } = context
   for (const job of jobs) control.step(job, 'cordon')
   const names = sayBatch(batch)
   const token = jobs[0]?.token ?? ''
@@ -128,6 +131,7 @@ async function cordon(
     const found = cordoned.find((one) => one.machineId === job.node.machineId)
     if (found?.kind === 'cordoned') ready.push({ ...job, baseline: found.baseline })
     else control.step(job, found?.kind === 'startedMeanwhile' || found?.kind === 'later' ? 'left' : 'done')
+    if (found?.kind === 'upToDate') countChange(context, job.node)
     if (found?.kind === 'later') control.note(found.why)
   }
   return ready
@@ -153,7 +157,7 @@ function whyBroken(drained: Interruptible<readonly NodeJob[]>, batch: Batch, con
     const message = `${names} was not stopped: ${sayTooLate(secondsToBegin, changeReserveSeconds)}`
     return { ...timedOut, step: 'drain', message }
   }
-  const { step: at, waitsFor } = context.control.nodes.blockedStep(batch)
+  const { step: at, waitsFor } = blockedStep(context.control, batch)
   const what = at === 'preflight' ? 'did not pass the preflight' : 'was not drained'
   const why = waitsFor.length === 0 ? '' : `: ${sayReasons(waitsFor)}`
   return { ...timedOut, step: at, message: `${names} ${what} within ${batchSeconds} s (batchTimeout)${why}` }

@@ -3,7 +3,9 @@ import { isCancellation } from '@temporalio/workflow'
 import { failedOf } from '../api/failures.js'
 
 /** If an activity fails, the workflow fails with the activity's message instead of "Activity task failed". */
-export function plainly<A extends unknown[], T>(run: (...input: A) => Promise<T>): (...input: A) => Promise<T> {
+export function withActivityErrors<A extends unknown[], T>(
+  run: (...input: A) => Promise<T>,
+): (...input: A) => Promise<T> {
   return async (...input) => {
     try {
       return await run(...input)

@@ -1,10 +1,10 @@
 import { ActivityFailure } from '@temporalio/common'
-import type { NodeJob, Undone } from '../api/activities.js'
-import { failedOf } from '../api/failures.js'
-import { batchNodeName } from '../core/batch.js'
-import type { Step } from '../core/progress.js'
+import type { NodeJob, Undone } from '../../api/activities.js'
+import { failedOf } from '../../api/failures.js'
+import { batchNodeName } from '../../core/batch.js'
+import type { Step } from '../../core/progress.js'
+import { SLACK_SECONDS, step } from '../steps.js'
 import type { BatchContext } from './batch-context.js'
-import { SLACK_SECONDS, step } from './steps.js'
 
 const STEP_OF_UNDONE: Record<Undone['kind'], Step> = {
   restored: 'putBack',

@@ -1,0 +1,25 @@
+import { failure } from '../../api/failures.js'
+import type { Uncordoned, UncordonJob } from '../../api/verify-activities.js'
+import { returnToService } from '../../core/marks/outcome.js'
+import { defineStep, type Step } from '../run/define-step.js'
+import { changeNode, unlessRefused } from './change-node.js'
+import { normal } from './node-events.js'
+
+/** Returns a verified node to service. A node that was cordoned before the rollout stays cordoned (K3). */
+export const uncordonNode = defineStep<'uncordonNode'>(
+  { does: 'uncordon', refusedAs: 'VerifyFailed', logAs: 'uncordon', events: { failedAs: 'NoderollVerifyFailed' } },
+  uncordon,
+)
+
+export async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned> {
+  const { name, bootId } = job.verified
+  const changed = await changeNode(step, name, (now) =>
+    unlessRefused(returnToService(now, job, bootId, job.startupTaints)),
+  )
+  if (changed === null) throw failure('VerifyFailed', 'the Node was deleted after it passed all checks')
+  const { node, decision } = changed
+  if (decision.kind === 'notReady') return { kind: 'changed' }
+  const end = node.unschedulable ? 'The node stays cordoned, as it was before the rollout' : 'Uncordoned the node'
+  step.tell(node, normal('NoderollGivenBack', end))
+  return { kind: 'done' }
+}

@@ -1,0 +1,26 @@
+import { failure } from '../../../api/failures.js'
+import type { VerifyJob } from '../../../api/verify-activities.js'
+import { batchNodeName } from '../../../core/batch.js'
+import { isBeingDeleted } from '../../../core/model.js'
+import type { Step } from '../../run/define-step.js'
+import { checkCriticalPods, checkNode } from '../../verify/node-checks.js'
+
+/**
+ * Checks a verified spare once more, right before the deletion of the old machine. Returns the reasons to wait. Throws
+ * if the spare no longer exists.
+ */
+export async function checkSpare(step: Step, spare: VerifyJob): Promise<string[]> {
+  const { cluster, machines } = step.connections
+  const { signal } = step.attempt
+  const name = batchNodeName(spare.node)
+  const [machine, node] = await Promise.all([machines.get(spare.node.machineId, signal), cluster.node(name, signal)])
+  if (machine === null || isBeingDeleted(machine))
+    throw failure(
+      'NodeChanged',
+      `another client deleted its spare ${name}, for example an autoscaler. Check the size of the pool, then start the rollout again`,
+    )
+  const why = await checkNode(step, spare, machine, node)
+  if (why.length === 0 && spare.limits.waitsForCriticalPods)
+    why.push(...(await checkCriticalPods(step, spare, await cluster.podsOn(name, signal))))
+  return why.map((one) => `its spare ${name} no longer passes the checks: ${one}`)
+}

@@ -1,0 +1,37 @@
+import { failure } from '../../../api/failures.js'
+import { modelChange } from '../../../core/group-model.js'
+import { nameOf } from '../../../core/model.js'
+import { compareNames } from '../../../core/order.js'
+import { addedMachines } from '../../../core/record.js'
+import { isCordonedByNoderoll, isInService, isOld } from '../../../core/strategies/replace/replace-pool.js'
+import { grouped } from '../../../ports/grouped-machines.js'
+import { readFacts } from '../../cluster/facts.js'
+import { defineStep } from '../../run/define-step.js'
+
+/** Returns the new nodes of a group that this rollout has not verified yet. */
+export const findSpares = defineStep<'findSpares'>(
+  { does: 'find the new node for', refusedAs: 'VerifyFailed' },
+  async ({ spec, node: { group = '', pool }, known }, step) => {
+    const { members, machines, record, pools } = await readFacts(step, spec.pools, 'now')
+    const added = addedMachines(record.value.groups, machines)
+    const joined = members
+      .filter(({ machine }) => machine.group === group && added.has(machine.id) && !known.includes(machine.id))
+      .filter(({ machine, node }) => machine.power === 'running' && node !== null && !isCordonedByNoderoll(node))
+      .sort((a, b) => compareNames(a.machine.id, b.machine.id))
+    // A node that was Ready only for a moment must not escape the verification.
+    const spares = joined.some(isInService) ? joined.filter(isInService) : joined.filter((one) => !isOld(one))
+    const outdated = spares.find(isOld)
+    const asked = pools.find(({ name }) => name === pool)?.asked
+    if (outdated !== undefined && asked !== undefined) {
+      const { model } = await grouped(step.connections.machines).group(group, step.attempt.signal)
+      if (modelChange(asked, model) !== null)
+        throw failure(
+          'NodeChanged',
+          `the new node ${nameOf(outdated)} is out of date (${outdated.machine.behind?.join(', ')}), because another client changed the model of ${group}. Find that client, then start the rollout again`,
+        )
+    }
+    return spares.flatMap(({ machine: { id, name, providerId }, node }) =>
+      node === null ? [] : [{ node: node.name, uid: node.uid, machineId: id, machineName: name, providerId }],
+    )
+  },
+)

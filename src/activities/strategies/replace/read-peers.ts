@@ -1,0 +1,23 @@
+import { peersOf } from '../../../core/new-node.js'
+import { addedMachines } from '../../../core/record.js'
+import { isInService } from '../../../core/strategies/replace/replace-pool.js'
+import { readFacts } from '../../cluster/facts.js'
+import { defineStep } from '../../run/define-step.js'
+
+/** noderoll reads the pods of this many old nodes. */
+const SAMPLE = 5
+
+/** Reads what the old nodes of a group have in common. A new node has no baseline, so noderoll compares it with them. */
+export const readPeers = defineStep<'readPeers'>(
+  { does: 'read the nodes beside', refusedAs: 'PreflightFailed' },
+  async ({ spec, node: { group } }, step) => {
+    const { members, machines, record } = await readFacts(step, spec.pools, 'recent')
+    const added = addedMachines(record.value.groups, machines)
+    const old = members.filter(({ machine }) => machine.group === group && !added.has(machine.id))
+    const healthy = old.filter(isInService)
+    const inGroup = old.length > 0 ? old : members.filter(({ machine }) => machine.group === group)
+    const nodes = (healthy.length > 0 ? healthy : inGroup).flatMap(({ node }) => node ?? [])
+    const pods = nodes.slice(0, SAMPLE).map(({ name }) => step.connections.cluster.podsOn(name, step.attempt.signal))
+    return peersOf(nodes, await Promise.all(pods))
+  },
+)

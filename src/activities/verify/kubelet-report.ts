@@ -1,0 +1,38 @@
+import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
+import { PortError } from '../../ports/errors.js'
+import type { Step } from '../run/define-step.js'
+import type { Seen } from '../run/wait.js'
+
+const NOT_ALLOWED =
+  'noderoll may not read the Leases of nodes, so it waited for the node monitor after each restart of services. ' +
+  'Apply deploy/rbac.yaml again: its Role noderoll-node-leases allows "get" on leases in kube-node-lease'
+
+/**
+ * Returns a check that passes when the kubelet has renewed its Lease since the first call. A Node stays Ready for
+ * almost a minute after its kubelet has lost the API server, so Ready alone proves nothing after a restart of services.
+ * Without a Lease to read, the check waits until Kubernetes would have noticed a silent kubelet.
+ */
+export function kubeletReport(step: Step, warnings: Set<string>): (node: string) => Promise<Seen<true>> {
+  const startedAt = performance.now()
+  let first: string | null | undefined
+  let hasReported = false
+  return async (node) => {
+    if (hasReported) return { done: true }
+    const renewal = await step.connections.cluster.leaseRenewal(node, step.attempt.signal).catch((error: unknown) => {
+      if (!(error instanceof PortError) || !error.notAllowed) throw error
+      warnings.add(NOT_ALLOWED)
+      return null
+    })
+    // Compare two values of the Lease, not a value with the time: the clock of the node may be wrong.
+    first ??= renewal
+    const leftMs = startedAt + NODE_MONITOR_SECONDS * 1000 - performance.now()
+    hasReported = renewal === null ? leftMs <= 0 : renewal !== first
+    if (hasReported) return { done: true }
+    if (renewal === null) {
+      const why = `noderoll cannot read the Lease of the node, so the node must stay Ready for ${NODE_MONITOR_SECONDS} s`
+      return { why: [why], againMs: leftMs }
+    }
+    const advice = 'read its log on the host with journalctl -u kubelet'
+    return { why: [`the kubelet has not reported to the API server since the restart; ${advice}`] }
+  }
+}

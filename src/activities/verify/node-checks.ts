@@ -1,0 +1,53 @@
+import type { VerifyJob } from '../../api/verify-activities.js'
+import type { Machine, NodeRecord } from '../../core/model.js'
+import { missingDaemonSets, whyNoNewPods } from '../../core/new-node.js'
+import { criticalPodsNotReady, type PodRecord } from '../../core/pods.js'
+import { rulesOf } from '../../core/strategies/rules.js'
+import { whyNotBack } from '../../core/verify.js'
+import type { Step } from '../run/define-step.js'
+
+/** False for a machine without a Node. noderoll then checks only the machine, its etcd member and API server. */
+export function needsNode({ node }: VerifyJob): boolean {
+  return node.node !== null || rulesOf(node).hasNode(node.type)
+}
+
+/** Checks a machine, its Node, and its etcd member and API server once (CKS-18). Returns what is wrong. */
+export async function checkNode(
+  { connections: { controlPlane }, attempt: { signal } }: Step,
+  input: VerifyJob,
+  machine: Machine | null,
+  node: NodeRecord | null,
+): Promise<string[]> {
+  const { node: job, baseline, limits, settings, peers } = input
+  // The etcd member and the API server are named after the Node, or after the machine if there is no Node.
+  const name = job.node ?? node?.name ?? job.machineName
+  const [etcd, apiServer] = await Promise.all([
+    job.etcdMember && controlPlane !== null ? controlPlane.members(signal) : null,
+    job.type === 'control' && controlPlane !== null ? controlPlane.apiServer(name, signal) : null,
+  ])
+  const expected = {
+    settings,
+    needsNode: needsNode(input),
+    name,
+    before: baseline.before,
+    bootId: baseline.expectNewBoot ? baseline.bootId : null,
+    startupTaints: limits.startupTaints,
+  }
+  const why = whyNotBack(expected, { machine, node, etcd, apiServer })
+  return peers === undefined ? why : [...why, ...whyNoNewPods(machine, node)]
+}
+
+/** Returns the critical pods that are not Ready. On a new node, also those that its peers have and it has not. */
+export async function checkCriticalPods(
+  { connections: { cluster }, attempt: { signal } }: Step,
+  { peers }: VerifyJob,
+  pods: readonly PodRecord[],
+): Promise<string[]> {
+  const why = criticalPodsNotReady(pods)
+  for (const { namespace, name } of missingDaemonSets(peers?.daemonSets ?? [], pods)) {
+    if (!(await cluster.daemonSetExists(namespace, name, signal))) continue
+    const advice = 'check its node selector, or set verify.criticalPods to ignore'
+    why.push(`the critical DaemonSet ${namespace}/${name} runs on the old nodes, but not on this node; ${advice}`)
+  }
+  return why
+}

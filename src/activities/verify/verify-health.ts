@@ -1,0 +1,128 @@
+import { failure } from '../../api/failures.js'
+import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
+import { isRecreated, keepCordoned } from '../../core/marks/outcome.js'
+import { refuseAnotherMachine } from '../../core/marks/transition.js'
+import type { Machine, NodeRecord } from '../../core/model.js'
+import type { PodRecord } from '../../core/pods.js'
+import { isUpToDate } from '../../core/strategies/rules.js'
+import { renamedNode, rootFsNotGrown } from '../../core/verify.js'
+import type { Kept } from '../../ports/cluster.js'
+import { changeNode, unlessRefused, writerOf } from '../node/change-node.js'
+import { joinedNode } from '../node/my-node.js'
+import { normal } from '../node/node-events.js'
+import { defineStep, type Step } from '../run/define-step.js'
+import { type Seen, timeLimit, waitFor } from '../run/wait.js'
+import { kubeletReport } from './kubelet-report.js'
+import { checkCriticalPods, checkNode, needsNode } from './node-checks.js'
+
+/**
+ * The verification of every strategy. Waits until the machine and its node pass all checks, and keep passing them for
+ * `verify.settle` (CKS-18).
+ */
+export const verifyHealth = defineStep<'verifyHealth'>(
+  { does: 'verify', refusedAs: 'VerifyFailed', logAs: 'verify', events: { failedAs: 'NoderollVerifyFailed' } },
+  untilVerified,
+)
+
+export async function untilVerified(input: VerifyJob, step: Step): Promise<Healthy> {
+  const { node: job, baseline, limits, settings } = input
+  const { cluster, machines } = step.connections
+  const { signal } = step.attempt
+  const warnings = new Set<string>()
+  const kubelet = kubeletReport(step, warnings)
+  let machine: Machine | null = null
+  let healthySince: number | null = null
+  let pods: Kept<PodRecord> | null = null
+  let wake: () => void = () => undefined
+
+  const node = await waitFor<NodeRecord | null>(step.attempt, {
+    slowestSeconds: input.needsKubeletReport ? 1 : 2,
+    // If the Node's name is unknown, noderoll watches all nodes. They change often, so check at most once a second.
+    ...(job.node === null ? { leastSeconds: 1 } : {}),
+    watch: (now) => {
+      wake = now
+      if (!needsNode(input)) return []
+      return [job.node === null ? cluster.watchRecentNodes(now) : cluster.watchNode(job.node, now)]
+    },
+    partlyWatched: job.type !== 'worker',
+    limit: timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed', 'the node did not pass all checks'),
+    look,
+  }).finally(() => pods?.close())
+  if (node === null) return { warnings: [...warnings], node: null }
+  await checkRootFs(node)
+  const { name, bootId } = node
+  const verified = `The node is Ready, and its machine has the configured settings (boot id ${bootId ?? 'unknown'})`
+  step.tell(node, normal('NoderollVerified', verified))
+  return { warnings: [...warnings], node: { name, bootId } }
+
+  async function look(): Promise<Seen<NodeRecord | null>> {
+    // Providers limit the reads of one machine. So read a machine that was right again only for the final verdict.
+    const isLate = healthySince === null && step.attempt.sinceScheduledMs() >= limits.verifySeconds * 1000
+    const readsMachine = !isMachineRight() || isLate
+    if (readsMachine) machine = await machines.get(job.machineId, signal)
+    // If `check` throws, `healthySince` stays null, so the wait of `settleSeconds` starts again.
+    const before = healthySince
+    healthySince = null
+    const checked = await check()
+    if ('why' in checked) return checked
+    healthySince = before ?? performance.now()
+    const leftMs = limits.settleSeconds * 1000 - (performance.now() - healthySince)
+    if (leftMs > 0)
+      return { why: [`the node must stay healthy for ${limits.settleSeconds} s (verify.settle)`], againMs: leftMs }
+    if (readsMachine) return checked
+    machine = null
+    return look()
+  }
+
+  function isMachineRight(): boolean {
+    return machine !== null && isUpToDate(machine, settings)
+  }
+
+  async function check(): Promise<Seen<NodeRecord | null>> {
+    const name = await joinedNode(step, input)
+    // Ask for the report first: only a Node that was read after the report shows the state after the restart.
+    const report = input.needsKubeletReport && name !== null ? await kubelet(name) : null
+    const found = name === null ? null : await cluster.node(name, signal)
+    const node = found === null ? null : await cordonAgain(found)
+    const why = await checkNode(step, input, machine, node)
+    if (why.length > 0) await mustNotBeRenamed(node)
+    else if (node !== null && limits.waitsForCriticalPods) why.push(...(await checkPods(node)))
+    if (report !== null && 'why' in report) return why.length === 0 ? report : { why: [...why, ...report.why] }
+    return why.length === 0 ? { done: node } : { why }
+  }
+
+  async function checkPods({ name }: NodeRecord): Promise<string[]> {
+    const why = await checkCriticalPods(step, input, await (pods?.current(signal) ?? cluster.podsOn(name, signal)))
+    // Start a watch only if a critical pod is not ready. Usually, all critical pods are ready at the first check.
+    if (why.length > 0) pods ??= cluster.keepPodsOn(name, () => wake())
+    return why
+  }
+
+  /** Throws if the machine joined the cluster under a new name, because the old Node would never be Ready. */
+  async function mustNotBeRenamed(node: NodeRecord | null): Promise<void> {
+    const hasBooted = node !== null && node.bootId !== null && node.bootId !== baseline.bootId
+    if (job.node === null || hasBooted) return
+    const renamed = renamedNode(await cluster.recentNodes(signal), job, baseline.systemUuid ?? null)
+    if (renamed === null) return
+    const found = `the machine joined the cluster under a new node name, ${renamed.name}`
+    const fix = `Find out why the host name changed, delete the Node ${job.node}, then start the rollout again`
+    throw failure('VerifyFailed', `${found}. ${fix}`)
+  }
+
+  async function cordonAgain(node: NodeRecord): Promise<NodeRecord> {
+    const another = refuseAnotherMachine(node, job)
+    if (another !== null) throw failure('VerifyFailed', another.why)
+    if (isRecreated(node, baseline))
+      warnings.add(`the Node ${node.name} was deleted and created again while its machine was off`)
+    const decide = (now: NodeRecord) => unlessRefused(keepCordoned(now, input, writerOf(step)))
+    if (decide(node).kind !== 'change') return node
+    return (await changeNode(step, node.name, decide, node))?.node ?? node
+  }
+
+  async function checkRootFs(node: NodeRecord): Promise<void> {
+    const warning = rootFsNotGrown(node, job, baseline)
+    if (warning === null) return
+    warnings.add(warning)
+    await cluster.nodeEvent(node, 'Warning', 'RootFsNotGrown', warning)
+  }
+}

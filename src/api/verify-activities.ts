@@ -1,0 +1,48 @@
+import type { BatchNode } from '../core/batch.js'
+import type { NodeRecord, PoolSettings } from '../core/model.js'
+import type { Peers } from '../core/new-node.js'
+import type { Limits, RolloutSpec } from '../core/spec.js'
+import type { NodeJob } from './jobs.js'
+
+export interface VerifyJob extends NodeJob {
+  readonly limits: Limits
+  /** The settings that the machine must have. */
+  readonly settings: PoolSettings
+  /** True if the node did not reboot, so that only a new report of its kubelet shows its state. */
+  readonly needsKubeletReport?: true
+  /** Only for a new node. */
+  readonly peers?: Peers
+}
+
+export type VerifiedNode = Pick<NodeRecord, 'name' | 'bootId'>
+
+export interface Healthy {
+  readonly warnings: readonly string[]
+  /** Null for a machine without a Node. */
+  readonly node: VerifiedNode | null
+}
+
+export interface UncordonJob extends NodeJob {
+  readonly verified: VerifiedNode
+  readonly startupTaints: readonly string[]
+}
+
+/** `changed`: since its verification, the node has restarted, become not Ready or received a taint. */
+export interface Uncordoned {
+  readonly kind: 'done' | 'changed'
+}
+
+export interface Spare extends Pick<BatchNode, 'node' | 'machineId' | 'machineName' | 'providerId'> {
+  readonly uid: string
+}
+
+type InGroup = NodeJob & { readonly spec: RolloutSpec }
+
+/** The activities that decide whether a node may return to service. */
+export interface VerifyActivities {
+  verifyHealth(input: VerifyJob): Promise<Healthy>
+  uncordonNode(input: UncordonJob): Promise<Uncordoned>
+  readPeers(input: InGroup): Promise<Peers>
+  /** Leaves out the machines with the ids in `known`. */
+  findSpares(input: InGroup & { readonly known: readonly string[] }): Promise<readonly Spare[]>
+}

@@ -1,0 +1,52 @@
+import { allHandlersFinished, condition, continueAsNew, workflowInfo } from '@temporalio/workflow'
+import type { RolloutSpec } from '../core/spec.js'
+import type { Carried, Control } from './control.js'
+
+const VERSION = 2
+
+interface Continued {
+  readonly spec: RolloutSpec
+  readonly state: Carried
+}
+
+/** The input of a run after continue-as-new. Released versions wrote the state and the spec without a version. */
+export type NextRun =
+  | { readonly version: number; readonly spec: string; readonly rollout: Continued }
+  | (Carried & { readonly version?: undefined; readonly spec: RolloutSpec })
+
+/** Continues the rollout in a new run with an empty history. No node may be in progress. */
+export async function continueInNewRun(spec: RolloutSpec, control: Control): Promise<never> {
+  await condition(allHandlersFinished)
+  // Released workers ignore `version`, and would roll without the newer checks. They cannot read a text as `spec`, so
+  // they fail the workflow task before any activity, and Temporal gives the task to another worker.
+  const next = { version: VERSION, spec: 'needs a newer noderoll worker', rollout: { spec, state: control.carried() } }
+  return continueAsNew(null, next satisfies NextRun)
+}
+
+export function readNextRun(next: NextRun): Continued {
+  if (next.version === undefined) {
+    const { spec, ...state } = next
+    return { spec, state }
+  }
+  if (next.version === VERSION) return next.rollout
+  throw new Error(`this worker cannot continue a rollout with state version ${next.version}; upgrade the worker`)
+}
+
+/** Temporal logs a warning if a workflow history has more than 10,240 events. */
+const LONG_HISTORY = 10_000
+/**
+ * History length at which Temporal usually suggests continue-as-new. noderoll waits longer, because each
+ * continue-as-new costs time: all nodes in progress must be finished first.
+ */
+const USUAL_SUGGESTION = 4_096
+/** Temporal logs a warning if a workflow history has more than 10 MB. */
+const LARGE_HISTORY_BYTES = 8_000_000
+/** The number of events that one node in progress usually still adds to the workflow history. */
+const EVENTS_PER_NODE = 80
+
+export function isHistoryLong(nodesInProgress: number): boolean {
+  const { continueAsNewSuggested, historyLength, historySize } = workflowInfo()
+  // An earlier suggestion means that the server has lower limits.
+  if (continueAsNewSuggested && historyLength < USUAL_SUGGESTION) return true
+  return historySize >= LARGE_HISTORY_BYTES || historyLength + EVENTS_PER_NODE * nodesInProgress >= LONG_HISTORY
+}

@@ -1,0 +1,64 @@
+import { uuid4 } from '@temporalio/workflow'
+import type { Cordoned } from '../../api/activities.js'
+import type { Batch } from '../../core/batch.js'
+import { sayBatch } from '../../core/progress.js'
+import type { Rollout } from '../rollout.js'
+import { SLACK_SECONDS, step, timedStep } from '../steps.js'
+import { asStepOf } from './step-failed.js'
+
+/** Nodes that share one preflight and one cordon, because each of these steps reads the whole cluster. */
+export class Cohort {
+  readonly batch: Batch
+  readonly token = uuid4()
+  private readonly rollout: Rollout
+  private checked: Promise<number> | null = null
+  private cordoned: Promise<readonly Cordoned[]> | null = null
+
+  constructor(batch: Batch, rollout: Rollout) {
+    this.batch = batch
+    this.rollout = rollout
+  }
+
+  /** Returns how many seconds the preflight has worked. */
+  preflight(): Promise<number> {
+    const { rollout } = this
+    const summary = sayBatch(this.batch)
+    const options = { summary, budgetSeconds: rollout.spec.limits.preflightSeconds + SLACK_SECONDS }
+    this.checked ??= rollout.whileAdmitted('begin', async () => {
+      const { workedSeconds } = await asStepOf(summary, 'preflight', timedStep('preflightBatch', options, this.input()))
+      // Remove from `progress` what the preflight was waiting for.
+      rollout.control.enter('rolling')
+      return workedSeconds
+    })
+    return this.checked
+  }
+
+  /** Cohorts take turns, because each cordon counts the nodes in service first. */
+  cordon(): Promise<readonly Cordoned[]> {
+    const { rollout, token, batch } = this
+    const summary = sayBatch(batch)
+    this.cordoned ??= rollout.control.inTurn(() => {
+      rollout.mustAdmit('begin')
+      if (batch.again) rollout.control.tryAgain(batch)
+      const input = { ...this.input(), target: rollout.spec.target, token }
+      return rollout.whileAdmitted('takeDown', () =>
+        asStepOf(summary, 'cordon', step('cordonNodes', { summary }, input)),
+      )
+    })
+    return this.cordoned
+  }
+
+  private input() {
+    const { batch } = this
+    const { fleet, id } = this.rollout
+    const running = fleet.running.filter((other) => !batch.nodes.some(({ machineId }) => machineId === other.machineId))
+    return { ...fleet, running, rollout: id, batch }
+  }
+}
+
+/** Nodes that wait for new machines become ready at different times, so each of them goes alone. */
+export function cohortsOf(batch: Batch, rollout: Rollout): Cohort[] {
+  const goAlone = batch.nodes.some(({ surge }) => surge !== undefined)
+  const groups = goAlone ? batch.nodes.map((node) => [node]) : [batch.nodes]
+  return groups.map((nodes) => new Cohort({ ...batch, nodes }, rollout))
+}

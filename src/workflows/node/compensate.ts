@@ -1,0 +1,60 @@
+import type { FailedStep } from '../outcome.js'
+import type { Strategy } from '../strategies/strategy.js'
+import { markFailed } from './mark-failed.js'
+import type { NodeEnd, RollingNode } from './rolling-node.js'
+import { failureOf } from './step-failed.js'
+import { uncordon, verify } from './verify.js'
+
+/** How many times noderoll tries the way back if the provider did not respond, and the machine is still off. */
+const MOST_ROUNDS = 3
+
+interface NotBack {
+  readonly why: string
+  /** True if the provider gave no final answer, so that another try can succeed. */
+  readonly isOpen?: boolean
+}
+
+/** Brings a node whose change has failed to the safest possible state (K2). */
+export async function compensate(node: RollingNode, strategy: Strategy, error: unknown): Promise<NodeEnd> {
+  const { rollout } = node
+  const failed = failureOf(error)
+  // Record the failure first, so that noderoll stops no other machine while it restores this node.
+  rollout.fail({ ...failed, outcome: 'failed' })
+  for (let round = 1; round <= MOST_ROUNDS; round++) {
+    const notBack = await returnAsBefore(node, strategy, failed)
+    node.enter('failed')
+    if (notBack === null) {
+      rollout.fail({ ...failed, outcome: 'asBefore' })
+      break
+    }
+    // This step waits until the provider responds again.
+    const machine = await markFailed(rollout, node.job, { ...failed, message: sayBoth(failed.message, notBack.why) })
+    if (!notBack.isOpen || !machine?.startsWith('stopped')) break
+  }
+  return 'failed'
+}
+
+/** Only a node that passes all checks with its old settings returns to service. Returns null if it has. */
+async function returnAsBefore(node: RollingNode, strategy: Strategy, failed: FailedStep): Promise<NotBack | null> {
+  const compensated = await strategy.compensate(node, failed).catch((error: unknown) => {
+    const { type, message } = failureOf(error)
+    return { kind: 'broken' as const, why: message, isOpen: type === 'Unreachable' || type === 'OutcomeUnknown' }
+  })
+  if (compensated.kind === 'broken') return compensated
+  try {
+    await verify(node, [compensated.check])
+    await uncordon(node)
+    return null
+  } catch (error) {
+    const { message } = failureOf(error)
+    return { why: `the machine runs again with the old settings, but its node did not pass the checks: ${message}` }
+  }
+}
+
+/** The way back often fails for the same reason as the change. Do not print that reason twice. */
+function sayBoth(failure: string, notBack: string): string {
+  if (notBack === failure) return `${failure}; restoring the node failed for the same reason`
+  const reason = failure.replace(/^could not [^:]+(?=: )/, '')
+  const same = ' for the same reason'
+  return `${failure}; ${notBack.replace(`: ${failure}`, same).replace(reason, same)}`
+}

@@ -1,0 +1,60 @@
+import type { NodeJob } from '../../api/activities.js'
+import type { FailureType } from '../../api/failures.js'
+import type { VerifiedNode, VerifyJob } from '../../api/verify-activities.js'
+import { type BatchNode, batchNodeName, NO_BASELINE } from '../../core/batch.js'
+import type { PoolSettings } from '../../core/model.js'
+import type { Step } from '../../core/progress.js'
+import type { Rollout } from '../rollout.js'
+import type { Cohort } from './cohort.js'
+import { asStepOf, StepFailed } from './step-failed.js'
+
+export type NodeEnd = 'done' | 'unchanged' | 'failed'
+
+/**
+ * How far noderoll may have come with a node, and so what it must undo.
+ * - `alreadyChanged`: the machine was changed before a workflow reset (CKS-24).
+ */
+type Reached = 'nothing' | 'cordon' | 'takeDown' | 'alreadyChanged'
+
+/** One node in progress. */
+export class RollingNode {
+  readonly name: string
+  readonly cohort: Cohort
+  readonly rollout: Rollout
+  job: NodeJob
+  reached: Reached = 'nothing'
+  /** What is left of `batchTimeout`. Only the work of steps counts, not holds or worker outages (CKS-19). */
+  secondsLeft: number
+  /** The verified new node that takes over the pods of this node. */
+  spare: VerifyJob | undefined
+  /** The last verification that the Node has passed. Null until then, and for a machine without a Node. */
+  passed: { readonly check: VerifyJob; readonly node: VerifiedNode } | null = null
+
+  constructor(node: BatchNode, cohort: Cohort, rollout: Rollout) {
+    this.name = batchNodeName(node)
+    this.cohort = cohort
+    this.rollout = rollout
+    this.job = { target: rollout.spec.target, rollout: rollout.id, token: cohort.token, node, baseline: NO_BASELINE }
+    this.secondsLeft = rollout.spec.limits.batchSeconds
+  }
+
+  /** Shows the step in `progress`. */
+  enter(step: Step): void {
+    this.rollout.control.step(this.job, step)
+  }
+
+  /** Shows the step, and waits for its activity. Throws `StepFailed`. */
+  run<T>(step: Step, activity: Promise<T>): Promise<T> {
+    this.enter(step)
+    return asStepOf(this.name, step, activity)
+  }
+
+  failure(step: Step, type: FailureType, message: string): StepFailed {
+    return new StepFailed({ node: this.name, step, type, message })
+  }
+
+  /** Returns the verification of this node's own machine. */
+  check(settings: PoolSettings = this.job.node.wants): VerifyJob {
+    return { ...this.job, limits: this.rollout.spec.limits, settings }
+  }
+}

@@ -1,0 +1,59 @@
+import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
+import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
+import { batchNodeName } from '../../core/batch.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+import { markFailed } from './mark-failed.js'
+import type { RollingNode } from './rolling-node.js'
+import { asStepOf, failureOf } from './step-failed.js'
+
+/** How many times a node may change between its verification and its uncordon. */
+const MOST_VERIFICATIONS = 3
+
+/** Verifies the node itself, or the new nodes that replace it (CKS-18). */
+export async function verify(node: RollingNode, checks: readonly VerifyJob[]): Promise<void> {
+  if (checks.length > 0) node.enter('verify')
+  const ends = await Promise.allSettled(
+    checks.map((check) => (check.peers === undefined ? verifyOwn(node, check) : verifySpare(node, check))),
+  )
+  for (const end of ends) if (end.status === 'rejected') throw end.reason
+}
+
+/** Returns the node to service, but only in the state that has passed the verification (K3). */
+export async function uncordon(node: RollingNode): Promise<void> {
+  const { startupTaints = [] } = node.rollout.spec.limits
+  for (let verifications = 1; node.passed !== null; verifications++) {
+    const input = { ...node.job, verified: node.passed.node, startupTaints }
+    const { kind } = await node.run('uncordon', step('uncordonNode', { summary: node.name }, input))
+    if (kind === 'done') return
+    if (verifications === MOST_VERIFICATIONS) {
+      const why = `${node.name} passed all checks ${verifications} times, but failed again each time; set a longer verify.settle`
+      throw node.failure('verify', 'VerifyFailed', why)
+    }
+    await verify(node, [node.passed.check])
+  }
+}
+
+async function verifyOwn(node: RollingNode, check: VerifyJob): Promise<void> {
+  const healthy = await verifyHealth(node, check, node.name)
+  node.passed = healthy.node && { check, node: healthy.node }
+}
+
+/** A spare that fails is cordoned and marked, so that it gets no more pods and no later rollout counts on it. */
+function verifySpare(node: RollingNode, spare: VerifyJob): Promise<void> {
+  const summary = `${batchNodeName(spare.node)}, the replacement for ${node.name}`
+  return node.rollout.spares.verifyOnce(spare, () =>
+    verifyHealth(node, spare, summary).catch(async (error: unknown) => {
+      await markFailed(node.rollout, spare, failureOf(error))
+      throw node.failure('verify', 'VerifyFailed', `the new node for ${node.name} did not pass the checks`)
+    }),
+  )
+}
+
+async function verifyHealth({ rollout }: RollingNode, check: VerifyJob, summary: string): Promise<Healthy> {
+  const { verifySeconds, settleSeconds } = check.limits
+  const reportSeconds = check.needsKubeletReport ? NODE_MONITOR_SECONDS : 0
+  const options = { summary, budgetSeconds: verifySeconds + reportSeconds + settleSeconds + SLACK_SECONDS }
+  const healthy = await asStepOf(batchNodeName(check.node), 'verify', step('verifyHealth', options, check))
+  rollout.control.warn(healthy.warnings)
+  return healthy
+}

@@ -1,0 +1,99 @@
+import { TemporalFailure } from '@temporalio/common'
+import { CancellationScope, condition, isCancellation } from '@temporalio/workflow'
+import type { InFleet, RolloutId } from '../api/activities.js'
+import { admit } from '../core/admission/admit.js'
+import type { Admission, Intent } from '../core/admission/rule.js'
+import type { RolloutSpec } from '../core/spec.js'
+import type { Control } from './control.js'
+import type { BatchFailure, Ending } from './outcome.js'
+import { Spares } from './spares.js'
+
+/** Thrown if a node cannot go on now, although nothing is wrong with it. The scheduler may choose it again later. */
+export class Withdrawn extends Error {}
+
+/** What the scheduler and the nodes of one workflow run share. */
+export class Rollout {
+  readonly spec: RolloutSpec
+  readonly id: RolloutId
+  readonly control: Control
+  readonly spares: Spares
+  /** The failures by node, in the order in which they happened. */
+  private readonly failures = new Map<string, BatchFailure>()
+  private isCancelledByTemporal = false
+
+  constructor(spec: RolloutSpec, id: RolloutId, control: Control) {
+    this.spec = spec
+    this.id = id
+    this.control = control
+    this.spares = new Spares(control)
+  }
+
+  /** Makes Temporal's cancellation of `scope` work like `cancel --now`. */
+  cancelWith(scope: CancellationScope): void {
+    this.isCancelledByTemporal = scope.consideredCancelled
+    scope.cancelRequested.catch(() => {
+      this.isCancelledByTemporal = true
+    })
+  }
+
+  admission(intent: Intent): Admission {
+    const { cluster, paused } = this.control
+    const cancel = this.isCancelledByTemporal ? 'now' : this.control.cancel.kind
+    return admit({ cluster, paused, cancel, failed: [...this.failures.keys()] }, intent)
+  }
+
+  admits(intent: Intent): boolean {
+    return this.admission(intent).kind === 'yes'
+  }
+
+  /** One workflow task can bring the results of several steps. Waits until all nodes have recorded their failures. */
+  async untilCaughtUp(): Promise<void> {
+    let rounds = 0
+    // Temporal checks conditions only when all other code waits. A failure passes at most one condition on its way.
+    await condition(() => ++rounds > 1)
+  }
+
+  mustAdmit(intent: Intent): void {
+    const admission = this.admission(intent)
+    if (admission.kind !== 'yes') throw new Withdrawn(admission.why)
+  }
+
+  /**
+   * Runs steps only as long as the admission says yes and `isWanted` is true. Otherwise cancels them, waits until they
+   * have ended, and throws `Withdrawn`. If they end by themselves first, their result or failure counts (CKS-20).
+   */
+  async whileAdmitted<T>(intent: Intent, steps: () => Promise<T>, isWanted = (): boolean => true): Promise<T> {
+    this.mustAdmit(intent)
+    const scope = new CancellationScope()
+    let hasEnded = false
+    const end = (): void => {
+      hasEnded = true
+    }
+    const running = scope.run(steps)
+    running.then(end, end)
+    await condition(() => hasEnded || !this.admits(intent) || !isWanted())
+    if (hasEnded) return running
+    scope.cancel()
+    return running.catch((error: unknown) => {
+      // Before the cordon, a failure does not count either: Temporal repeats no attempt of a cancelled step.
+      const isInterrupted = isCancellation(error) || (intent === 'begin' && error instanceof TemporalFailure)
+      throw isInterrupted ? new Withdrawn('its step was cancelled') : error
+    })
+  }
+
+  /** Records a failure, or replaces the earlier record of the same node. After this, the admission says stop. */
+  fail(failure: BatchFailure): void {
+    this.failures.set(failure.node, failure)
+  }
+
+  get fleet(): InFleet {
+    return { spec: this.spec, position: this.control.position, running: this.control.running }
+  }
+
+  /** How the rollout ends if it ends now. A failure takes precedence over a cancellation. */
+  get ending(): Ending {
+    if (this.failures.size > 0) return { kind: 'failed', failures: [...this.failures.values()] }
+    const natively = this.isCancelledByTemporal
+    return natively || this.control.cancel.kind !== 'no' ? { kind: 'cancelled', natively } : { kind: 'done' }
+  }
+}

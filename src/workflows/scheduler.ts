@@ -1,0 +1,173 @@
+import { ActivityFailure } from '@temporalio/common'
+import { CancellationScope, condition, setHandler, Trigger } from '@temporalio/workflow'
+import type { RolloutId } from '../api/activities.js'
+import { failedOf } from '../api/failures.js'
+import { admissionQuery } from '../api/messages.js'
+import { type Batch, batchNodeName, type Skip } from '../core/batch.js'
+import { turnKindOf, whyNoProgress } from '../core/loop-guard.js'
+import type { NextBatch } from '../core/next-batch.js'
+import type { RolloutSpec } from '../core/spec.js'
+import type { Control } from './control.js'
+import { continueInNewRun, isHistoryLong } from './next-run.js'
+import { cohortsOf } from './node/cohort.js'
+import { RollingNode } from './node/rolling-node.js'
+import type { Ending } from './outcome.js'
+import { rollNode } from './roll-node.js'
+import { Rollout, Withdrawn } from './rollout.js'
+import { SLACK_SECONDS, step } from './steps.js'
+
+/** Rolls nodes until none is left or the admission says stop. Always waits for the nodes in progress. */
+export async function rollNodes(spec: RolloutSpec, id: RolloutId, control: Control): Promise<Ending> {
+  const rollout = new Rollout(spec, id, control)
+  setHandler(admissionQuery, () => rollout.admission('takeDown'), {
+    description: 'Only for noderoll itself: its activities ask whether they may still take a node out of service',
+  })
+  // Only the admission interrupts steps, so that a cancellation never leaves a machine off.
+  rollout.cancelWith(CancellationScope.current())
+  await CancellationScope.nonCancellable(() => new Scheduler(rollout).run())
+  return rollout.ending
+}
+
+/** Keeps the slots of a rollout full. Wakes when a node ends, a command arrives or a hold expires. */
+class Scheduler {
+  private readonly rollout: Rollout
+  private inProgress = 0
+  private ended = 0
+  /** A bug fails the workflow task at once. After a fix, Temporal continues the workflow where it stopped. */
+  private readonly bug = new Trigger<never>()
+
+  constructor(rollout: Rollout) {
+    this.rollout = rollout
+  }
+
+  async run(): Promise<void> {
+    await Promise.race([this.bug, this.keepSlotsFull()])
+    await Promise.race([this.bug, this.untilIdle()])
+  }
+
+  private async keepSlotsFull(): Promise<void> {
+    const { rollout } = this
+    for (;;) {
+      const admission = rollout.admission('begin')
+      if (admission.kind === 'stop') return
+      if (isHistoryLong(this.inProgress)) {
+        await this.untilIdle()
+        if (rollout.admission('begin').kind !== 'stop') await continueInNewRun(rollout.spec, rollout.control)
+      } else if (admission.kind === 'hold') await this.hold(admission.why, admission.untilMs)
+      else if ((await this.fillSlots()) === 'noneLeft') return
+    }
+  }
+
+  /** Starts as many nodes as the limits allow, then waits until another choice could start more. */
+  private async fillSlots(): Promise<'noneLeft' | 'chooseAgain'> {
+    const { rollout, ended } = this
+    const { control } = rollout
+    const { maxUnavailable, maxSurge } = control.position
+    const isOutdated = (): boolean =>
+      !rollout.admits('begin') ||
+      control.position.maxUnavailable !== maxUnavailable ||
+      control.position.maxSurge !== maxSurge
+    const next = await this.choose()
+    if (next === null || isOutdated()) return 'chooseAgain'
+    switch (next.kind) {
+      case 'done':
+        this.failQuarantined(next.blocked ?? [])
+        return 'noneLeft'
+      case 'batch':
+        this.start(next.batch)
+        await (next.batch.overlaps ? this.untilSlotIsFree(ended, isOutdated) : this.untilIdle())
+        return 'chooseAgain'
+      case 'full':
+        if (next.until === 'oneEnds') await this.untilSlotIsFree(ended, isOutdated)
+        else await condition(() => this.inProgress === 0 || isOutdated())
+        return 'chooseAgain'
+      default:
+        throw new Error(`this worker does not know the answer "${next.kind}" of chooseNodes; upgrade the worker`)
+    }
+  }
+
+  /** Returns null if the choice was interrupted or has failed. */
+  private async choose(): Promise<NextBatch | null> {
+    const { rollout } = this
+    const { spec, control } = rollout
+    const budgetSeconds = spec.limits.preflightSeconds + SLACK_SECONDS
+    try {
+      return await rollout.whileAdmitted('begin', async () => {
+        control.plan ??= await step('readPlan', { summary: 'plan the whole rollout', budgetSeconds }, { spec })
+        // Plans from older versions of noderoll have no `warnings`.
+        control.warn(control.plan.warnings ?? [])
+        control.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
+        const summary = `choose the next nodes (${control.done.count} done so far)`
+        const next = await step('chooseNodes', { summary, budgetSeconds }, { ...rollout.fleet, rollout: rollout.id })
+        control.look(next.view)
+        return next
+      })
+    } catch (error) {
+      if (error instanceof Withdrawn) return null
+      if (!(error instanceof ActivityFailure)) throw error
+      const failed = failedOf(error, 'the choice of the next nodes')
+      rollout.fail({ ...failed, node: spec.target.cluster, step: 'plan', outcome: 'untouched' })
+      return null
+    }
+  }
+
+  private start(batch: Batch): void {
+    const { rollout } = this
+    const { control } = rollout
+    for (const node of batch.nodes) {
+      const message = whyNoProgress(control.turns, node)
+      if (message === null) continue
+      rollout.fail({ node: batchNodeName(node), message, step: 'plan', type: 'NodeChanged', outcome: 'untouched' })
+      return
+    }
+    control.begin(batch)
+    for (const cohort of cohortsOf(batch, rollout))
+      for (const node of cohort.batch.nodes) this.roll(new RollingNode(node, cohort, rollout)).catch(this.bug.reject)
+  }
+
+  private async roll(node: RollingNode): Promise<void> {
+    const { control } = this.rollout
+    this.inProgress++
+    const end = await rollNode(node)
+    this.inProgress--
+    this.ended++
+    // A node that the admission held back has not had its turn.
+    if (end === 'unchanged' && !this.rollout.admits('begin')) return
+    control.countTurn(end === 'done' ? turnKindOf(node.job.node) : 'none', node.job.node)
+  }
+
+  private async hold(why: string, untilMs: number | null): Promise<void> {
+    const { rollout } = this
+    const isOver = (): boolean => {
+      const now = rollout.admission('begin')
+      return now.kind !== 'hold' || now.why !== why || isHistoryLong(this.inProgress)
+    }
+    const until = (isMet: () => boolean): Promise<unknown> =>
+      untilMs === null ? condition(isMet) : condition(isMet, Math.max(1, untilMs - Date.now()), { summary: why })
+    if (this.inProgress > 0) await until(() => this.inProgress === 0 || isOver())
+    else await rollout.control.showHold(why, () => until(isOver))
+  }
+
+  /** `endedBefore` is the count that the last choice knew. Nodes that ended during that choice free their slots too. */
+  private async untilSlotIsFree(endedBefore: number, isOutdated: () => boolean): Promise<void> {
+    const haveEnded = (count: number): boolean =>
+      this.ended - endedBefore >= count || this.inProgress === 0 || isOutdated()
+    await condition(() => haveEnded(1))
+    // Each choice reads all machines. With many nodes in progress, wait a moment, so that one choice fills more slots.
+    const tenth = this.inProgress / 10
+    if (!haveEnded(tenth)) await condition(() => haveEnded(tenth), '3 seconds')
+    // A preflight would take the nodes of a later choice for broken nodes, and wait for them.
+    await condition(() => !this.rollout.control.nodes.isCordoning)
+  }
+
+  private untilIdle(): Promise<void> {
+    return condition(() => this.inProgress === 0)
+  }
+
+  private failQuarantined(blocked: readonly Skip[]): void {
+    for (const { name: node, why } of blocked) {
+      const message = `${node} is ${why}`
+      this.rollout.fail({ node, step: 'drain', type: 'DrainBlocked', message, outcome: 'quarantined' })
+    }
+  }
+}

@@ -1,0 +1,31 @@
+import type { NodeJob } from '../../../src/api/activities.js'
+import type { Cohort } from '../../../src/workflows/node/cohort.js'
+import { RollingNode } from '../../../src/workflows/node/rolling-node.js'
+import { failureOf } from '../../../src/workflows/node/step-failed.js'
+import type { Rollout } from '../../../src/workflows/rollout.js'
+import { restart } from '../../../src/workflows/strategies/restart.js'
+import { SPEC } from './saga.js'
+
+/** Runs the strategy `restart` without Temporal, and returns how it ended. The test must mock `step` with `stepHere`. */
+export async function restartHere(job: NodeJob): Promise<string> {
+  const nothing = () => undefined
+  const spec = { ...SPEC, target: job.target, limits: { ...SPEC.limits, batchSeconds: 65 } }
+  const rollout = {
+    spec,
+    id: job.rollout,
+    control: { step: nothing, warn: nothing },
+    mustAdmit: nothing,
+    untilCaughtUp: nothing,
+  }
+  const node = new RollingNode(job.node, { token: job.token } as Cohort, rollout as unknown as Rollout)
+  try {
+    await restart.takeDown(node)
+    await restart.bringUp?.(node)
+    return 'done'
+  } catch (error) {
+    const failed = failureOf(error)
+    if (failed.step === 'stop') return `${failed.type} at stop`
+    const { kind } = await restart.compensate(node, failed).catch(() => ({ kind: 'broken' }))
+    return `${failed.type} at ${failed.step}, ${kind}`
+  }
+}
