@@ -39,6 +39,8 @@ export class LocalServer {
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()))
     this.#server.closeAllConnections()
+    // `closeAllConnections` misses a connection whose TLS handshake is still in progress.
+    this.#server.on('secureConnection', (socket) => socket.destroy())
     await closed
   }
 }
