@@ -135,6 +135,6 @@ export async function connectTo({ arm }: ArmCluster, folder: string): Promise<vo
     NODEROLL_AZURE_ENDPOINT: arm.url,
     NODEROLL_AZURE_CA_FILE: caFile,
     // The simulated machines start much faster than real ones, so noderoll must read their state more often.
-    NODEROLL_AZURE_REQUESTS_PER_SECOND: '400',
+    NODEROLL_AZURE_REQUESTS_PER_SECOND: '10000',
   })
 }

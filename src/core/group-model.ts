@@ -1,4 +1,4 @@
-import type { PoolSettings } from './model.js'
+import type { Machine, PoolSettings } from './model.js'
 
 /** The settings with which the provider creates the machines of a group, such as a scale set. Null means unknown. */
 export interface GroupModel {
@@ -17,4 +17,29 @@ export function modelChange(asked: PoolSettings, model: GroupModel): Partial<Gro
     ...(imageVersion === null || model.imageVersion === imageVersion ? {} : { imageVersion }),
   }
   return Object.keys(change).length === 0 ? null : change
+}
+
+/** Returns the offering to try if the provider has no capacity for `failed`, or null. */
+export function nextOffering(offerings: PoolSettings['offerings'], failed: string): string | null {
+  const list = [...new Set(offerings)]
+  return list.includes(failed) ? (list[list.indexOf(failed) + 1] ?? null) : null
+}
+
+/** Every offering in the pool's list is up to date, also if the model has another one of them (CKS-01). */
+export function withAcceptedOffering(machine: Machine, offerings: PoolSettings['offerings']): Machine {
+  if (machine.behind === undefined || !offerings?.includes(machine.offering)) return machine
+  return { ...machine, behind: machine.behind.filter((text) => !isOfferingDifference(text)) }
+}
+
+/** `text` is an entry of `Machine.behind`. */
+export function isOfferingDifference(text: string): boolean {
+  return text.startsWith('offering ')
+}
+
+export function sayOffering(has: string, wants: string): string {
+  return `offering ${has} → ${wants}`
+}
+
+export function sayBootstrap(hash: string): string {
+  return `bootstrap data → ${hash}`
 }

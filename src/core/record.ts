@@ -50,6 +50,12 @@ export interface GroupRecord {
   readonly protected?: readonly string[] | undefined
 }
 
+/** The last hash of a group's bootstrap data, and the ids of the machines that have not run this data. */
+export interface BootstrapRecord {
+  readonly hash: string
+  readonly old: readonly string[]
+}
+
 /** The parsed content of the ConfigMap `noderoll`. */
 export interface ClusterRecord {
   /** Name of the cluster in the spec. Null if nothing is stored yet. */
@@ -69,6 +75,8 @@ export interface ClusterRecord {
   readonly nodeSeconds: Readonly<Record<string, number>>
   /** The groups whose machines noderoll is replacing, by group id. Older noderoll versions do not set this field. */
   readonly groups?: Readonly<Record<string, GroupRecord>> | undefined
+  /** By group id. Missing if no group has a hash of its bootstrap data. */
+  readonly bootstrap?: Readonly<Record<string, BootstrapRecord>> | undefined
 }
 
 export const EMPTY_RECORD: ClusterRecord = {

@@ -20,6 +20,8 @@ export interface MachineWants {
   readonly offering: string | null
   readonly rootDiskGiB: number | null
   readonly affinityGroups: readonly string[] | null
+  /** Only for the machines of a group. */
+  readonly imageVersion?: string | undefined
 }
 
 export interface MachineChange {

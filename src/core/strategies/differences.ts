@@ -1,4 +1,5 @@
 import { comparableGroups, isInGroups, recordedGroups } from '../affinity-groups.js'
+import { withAcceptedOffering } from '../group-model.js'
 import { hasOffering, type Machine, type PoolSettings } from '../model.js'
 
 /** One setting of a machine that differs from the settings of its pool, or from the model of its group. */
@@ -29,7 +30,8 @@ export function differences(machine: Machine, settings: PoolSettings): Differenc
   }
   if (settings.anyModel) return found
   const isKnown = (text: string) => found.some((one) => one.text === text)
-  for (const text of machine.behind ?? []) if (!isKnown(text)) found.push({ setting: 'model', text })
+  for (const text of withAcceptedOffering(machine, offerings).behind ?? [])
+    if (!isKnown(text)) found.push({ setting: 'model', text })
   return found
 }
 

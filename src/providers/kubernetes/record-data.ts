@@ -72,6 +72,7 @@ const DATA = z.object({
   lastForced: json(FORCED).nullable().default(null),
   nodeSeconds: json(z.record(z.string(), z.number())).default({}),
   groups: json(z.record(z.string(), GROUP)).optional(),
+  bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
 })
 
 export type Data = Readonly<Record<string, string>>
