@@ -1,18 +1,21 @@
 import { isDeepStrictEqual } from 'node:util'
 import { PODS, type Pod } from '../kinds/pod.js'
 import { REPLICA_SETS, type Workload, type WorkloadStatus } from '../kinds/workload.js'
-import { isTerminating, isTrue } from '../objects/api-object.js'
+import { controllerOf, isTerminating, isTrue } from '../objects/api-object.js'
 import { deleteObject } from '../objects/deletion.js'
+import { matchesSelector } from '../objects/label-selector.js'
 import type { Registry } from '../objects/registry.js'
-import type { Change, Store } from '../objects/store.js'
+import { type Change, keyOfObject, type Store } from '../objects/store.js'
 import type { Controller } from './controller.js'
-import { isActive, type PodsByOwner, podFromTemplate, workloadKeys } from './pod-creation.js'
+import { isActive, ownedBy, type PodsByOwner, podFromTemplate, workloadKeys } from './pod-creation.js'
 
 /** Keeps as many pods as a ReplicaSet requests. Replaces a terminating pod immediately, before the pod has stopped. */
 export class ReplicaSetController implements Controller {
   readonly #store: Store
   readonly #registry: Registry
   readonly #pods: PodsByOwner
+  /** Keys of pods that a ReplicaSet may have to adopt. */
+  readonly #orphans = new Set<string>()
 
   constructor(registry: Registry, pods: PodsByOwner) {
     this.#registry = registry
@@ -21,6 +24,14 @@ export class ReplicaSetController implements Controller {
   }
 
   keysOf(change: Change): readonly string[] {
+    const { resource, object } = change
+    if (resource === PODS && controllerOf(object) === undefined) {
+      const sets = this.#store
+        .list(REPLICA_SETS, object.metadata.namespace)
+        .filter((set) => selects(set, object as Pod))
+      if (sets.length > 0) this.#orphans.add(keyOfObject(object))
+      return sets.map(keyOfObject)
+    }
     return workloadKeys(this.#store, REPLICA_SETS, change)
   }
 
@@ -28,6 +39,7 @@ export class ReplicaSetController implements Controller {
     const [namespace = '', name = ''] = key.split('/')
     const set = this.#store.find(REPLICA_SETS, namespace, name)
     if (set === undefined || isTerminating(set)) return
+    this.#claimPods(set)
     const active = this.#pods.get(set.metadata.uid).filter(isActive)
     const surplus = active.length - (set.spec.replicas ?? 1)
     for (let missing = -surplus; missing > 0; missing--) {
@@ -37,6 +49,21 @@ export class ReplicaSetController implements Controller {
       deleteObject(this.#store, PODS, namespace, pod.metadata.name)
     }
     this.#writeStatus(set)
+  }
+
+  /** Releases pods that no longer match, and adopts orphans (`ClaimPods` in Kubernetes' controller_ref_manager.go). */
+  #claimPods(set: Workload): void {
+    for (const pod of this.#pods.get(set.metadata.uid).filter((one) => isActive(one) && !selects(set, one))) {
+      const { ownerReferences: _, ...metadata } = pod.metadata
+      this.#store.put(PODS, { ...pod, metadata })
+    }
+    for (const key of this.#orphans) {
+      const [namespace = '', name = ''] = key.split('/')
+      const pod = this.#store.find(PODS, namespace, name)
+      if (pod === undefined || !isActive(pod) || controllerOf(pod) !== undefined) this.#orphans.delete(key)
+      else if (selects(set, pod))
+        this.#store.put(PODS, { ...pod, metadata: { ...pod.metadata, ownerReferences: [ownedBy(REPLICA_SETS, set)] } })
+    }
   }
 
   #writeStatus(set: Workload): void {
@@ -61,4 +88,8 @@ function leastUsefulFirst(a: Pod, b: Pod): number {
   const rank = ({ spec, status }: Pod) =>
     (spec.nodeName === undefined ? 0 : 2) + (isTrue(status.conditions, 'Ready') ? 1 : 0)
   return rank(a) - rank(b) || Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion)
+}
+
+function selects(set: Workload, { metadata }: Pod): boolean {
+  return set.metadata.namespace === metadata.namespace && matchesSelector(set.spec.selector, metadata.labels ?? {})
 }
