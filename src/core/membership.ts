@@ -1,3 +1,4 @@
+import { matchHosts } from './match-hosts.js'
 import {
   type Machine,
   type MachineType,
@@ -182,7 +183,11 @@ export function matchMachines(nodes: readonly NodeRecord[], machines: readonly M
     const map = providerId === null ? byMachineName : byProviderId
     map.set(key, [...(map.get(key) ?? []), machine])
   }
+  const hosts = matchHosts(nodes, machines)
   const machinesOf = ({ name, providerId }: NodeRecord) =>
-    (providerId === null ? undefined : byProviderId.get(providerId.toLowerCase())) ?? byMachineName.get(name) ?? []
+    (providerId === null ? undefined : byProviderId.get(providerId.toLowerCase())) ??
+    byMachineName.get(name) ??
+    hosts.get(name) ??
+    []
   return new Map(nodes.map((node) => [node.name, machinesOf(node)]))
 }

@@ -50,12 +50,29 @@ export interface Machine extends Size {
   readonly serial?: readonly (number | string)[]
   /** True if the pods can stay on the node during its change. noderoll then cordons the node, but does not drain it. */
   readonly keepsPods?: true
+  /** Only for a host whose services noderoll updates. */
+  readonly host?: HostFacts
   /** True if a stop erases a temporary disk of the machine. */
   readonly hasTempDisk?: true
 }
 
 export function hasOffering({ offering, offeringId }: Machine, nameOrId: string): boolean {
   return nameOrId === offering || nameOrId === offeringId
+}
+
+export interface HostFacts {
+  /** The address or the DNS name to which noderoll connects. */
+  readonly address: string
+  /** True if noderoll has neither confirmed nor reverted the last update. */
+  readonly isUnconfirmed: boolean
+  /** The running version of each service, and its version in the release. Null means unknown. */
+  readonly versions: readonly {
+    readonly service: string
+    readonly now: string | null
+    readonly wanted: string | null
+  }[]
+  /** A mistake in the release or on the host that an administrator must correct. */
+  readonly refusal?: string
 }
 
 /** CPU and memory of a machine or a node. Null means unknown. */
@@ -79,6 +96,9 @@ export interface NodeRecord extends Size {
   readonly annotations: Readonly<Record<string, string>>
   /** Null if the boot id is not usable: empty, a placeholder such as `masked`, or the same on several nodes. */
   readonly bootId: string | null
+  readonly kubeletVersion?: string
+  /** The IP addresses and host names that the kubelet reports. */
+  readonly addresses?: readonly string[]
   readonly ready: Readiness
   /** Time when `ready` became `unknown`, by the clock of the Kubernetes control plane. */
   readonly unknownSince?: string

@@ -123,7 +123,7 @@ function toBatchNode(facts: RolloutFacts, { member, how, why, surge }: Work): Ba
     etcdMember: runsEtcd(member, hasDedicatedEtcd(facts)),
     why,
     was: settingsOfMachine(machine),
-    wants: keeps ? kept : (settings ?? NO_SETTINGS),
+    wants: keeps || (mayDiffer && machine.host?.isUnconfirmed) ? kept : (settings ?? NO_SETTINGS),
     ...(machine.strategy === undefined ? {} : { strategy: machine.strategy }),
     ...(machine.group === undefined ? {} : { group: machine.group }),
     ...(zoneOf(member) === '' ? {} : { zone: zoneOf(member) }),

@@ -2,6 +2,7 @@ import { type Batch, type BatchNode, batchNodeName, type RunningNode, takesDown 
 import { sayReadiness, whyNotReady } from './health.js'
 import { type EtcdMember, type EtcdView, type Health, isMarked, type Member, nameOf } from './model.js'
 import { type ClusterNodes, controlNodes, expectedVoters, hasDedicatedEtcd, whyNoQuorum } from './quorum.js'
+import { waitsForRole } from './role-order.js'
 import { isRolled, type RolloutSpec } from './spec.js'
 import { rulesOf } from './strategies/rules.js'
 
@@ -32,7 +33,7 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
     // Ignore nodes that only an administrator can fix. Otherwise, they would block every batch.
     const rolled = isRolled(options.only, member.pool)
     const need = rules.recoveryOf(member, { differs: false, startStopped: options.startStopped, rolled }).kind
-    if (need === 'leave') continue
+    if (need === 'leave' || (need === 'do' && waitsForRole(member, batch.type))) continue
     const holdup = whyNotThere(member)
     const isRunning = member.machine.power === 'running'
     const isRecovering = need === 'do' || !isRunning || (member.node !== null && isMarked(member.node.marks))
@@ -41,6 +42,10 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
     else why.push(holdup)
   }
   if (unreadyWorkers.length > options.tolerateUnready) why.push(...unreadyWorkers)
+  if (unreadyWorkers.length > options.tolerateUnready && facts.members.some(({ machine }) => machine.host))
+    why.push(
+      `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length}`,
+    )
   for (const node of facts.outsiders) {
     if (node.controlPlane && node.ready !== 'ready') why.push(`control-plane node ${node.name} ${sayReadiness(node)}`)
   }

@@ -5,6 +5,7 @@ import { inRollOrder } from './order.js'
 import { type ClusterNodes, cannotLoseANode } from './quorum.js'
 import type { ClusterRecord } from './record.js'
 import { sayQuarantine } from './recovery.js'
+import { inRoleOrder } from './role-order.js'
 import type { EffectivePool } from './settings.js'
 import { isRolled, type RolloutSpec } from './spec.js'
 import { differences, rulesOf } from './strategies/rules.js'
@@ -76,7 +77,7 @@ export function openWork(facts: RolloutFacts, position: Position) {
   }
   // Nodes that need no drain come first, because they do not reduce the capacity.
   recovery.sort((a, b) => Number(a.how === 'roll') - Number(b.how === 'roll'))
-  return { recovery, outOfDate, again, blocked, skipped, waiting }
+  return { ...inRoleOrder(recovery, outOfDate), again, blocked, skipped, waiting }
 }
 
 /** Returns the machines that differ from the settings of their pool. Ignores pools that `only` excludes (CKS-29). */

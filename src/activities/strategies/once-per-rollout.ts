@@ -4,6 +4,7 @@ import type { ClusterFacts } from '../cluster/facts.js'
 import type { LeaseStep, Step } from '../run/define-step.js'
 import { checkStoredGroups, settleGroups } from './replace/stored-groups.js'
 import { zoneRefusals } from './replace/zone-refusals.js'
+import { hostRefusals } from './services/host-refusals.js'
 
 /** What a strategy does for the whole cluster, besides its steps for single nodes. */
 interface OncePerRollout {
@@ -14,6 +15,7 @@ interface OncePerRollout {
 
 /** A strategy that only has steps for single nodes is not in this list. */
 const STRATEGIES: readonly OncePerRollout[] = [
+  { refuse: hostRefusals },
   { refuse: zoneRefusals, begin: checkStoredGroups, release: settleGroups },
 ]
 

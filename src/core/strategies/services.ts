@@ -14,12 +14,24 @@ export const services: StrategyRules = {
   saysBehind: 'these services must change:',
   // The provider compares the running processes with the prepared files. This proves the change without a new boot id.
   whyUnchanged: () => null,
-  isUntouched: ({ power }) => power === 'running',
+  isUntouched: ({ power, host }) => power === 'running' && host?.isUnconfirmed !== true,
   recoveryOf: (member, options) => {
     const { machine, node } = member
     if (machine.power !== 'running') return { kind: 'wait', why: sayPower(`host ${machine.name}`, machine) }
+    if (machine.operation !== null && options.rolled === false)
+      return {
+        kind: 'leave',
+        why: `its host has an ${machine.operation}, but this rollout does not include pool ${member.pool}`,
+      }
     if (machine.operation !== null) return { kind: 'do', how: 'roll', why: machine.operation }
     const need = restart.recoveryOf(member, options)
+    // Without a confirmation, the next rollback would go back by two releases.
+    if (
+      need.kind === 'none' &&
+      machine.host?.isUnconfirmed &&
+      (node === null || (node.ready === 'ready' && !isMarked(node.marks)))
+    )
+      return { kind: 'do', how: 'return', why: 'updated by an earlier rollout, but not verified' }
     const isDone = need.kind === 'do' && !options.differs && node?.marks.quarantine === null
     return isDone ? { kind: 'do', how: 'return', why: 'left unfinished by an earlier rollout, but up to date' } : need
   },

@@ -12,6 +12,7 @@ export interface FoundService extends HostService {
   /** The new files that are not on the host yet. */
   readonly missing: readonly WantedFile[]
   readonly unitExists: boolean
+  readonly hasNewProgram: boolean
 }
 
 /** `sums` are the checksums of the installed files. `version` is the version of the running program. */
@@ -37,6 +38,7 @@ export function foundService(
     prepared,
     health,
     isRunning,
+    hasNewProgram,
     needsDrain: drain,
     restartsPods: mayDrain && mayChangeMinor(version, wanted.version, hasNewProgram),
     lastStart: state.lastStarts.get(name) ?? '',

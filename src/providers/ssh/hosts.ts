@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream'
 import type { Deadline } from '../../ports/deadline.js'
+import type { PortError } from '../../ports/errors.js'
 import { type FoundService, foundService } from './found-service.js'
 import { PREPARE, READ, REMOVE, STORE, SUMS, VERSIONS } from './host-scripts.js'
 import { type HostState, readState } from './host-state.js'
@@ -17,7 +18,9 @@ export interface FoundHost {
   /** The versions of all standard services that run on the host. Null if a program reports no version. */
   readonly versions: ReadonlyMap<string, string | null>
   /** Why noderoll could not read the host. */
-  readonly whyUnknown?: string
+  readonly error?: PortError
+  /** The services of the release, if noderoll could not read the host. */
+  readonly wanted?: readonly WantedService[]
 }
 
 /** Reads and prepares hosts. */

@@ -1,6 +1,5 @@
 import type { Machine, MachineType } from '../../core/model.js'
 import { printableLine } from '../../core/printable.js'
-import { type ServiceVersion, type SkewProblem, skewProblems } from '../../core/strategies/services/version-skew.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
@@ -8,15 +7,17 @@ import type { MachineChange, OperationState, Together } from '../../ports/machin
 import type { CheckedService, HostService, UpdatableMachines } from '../../ports/updatable-machines.js'
 import type { SshEnvironment } from './environment.js'
 import type { FoundService } from './found-service.js'
+import { machineOf } from './host-machine.js'
 import { CHECK } from './host-scripts.js'
 import { propertiesIn } from './host-state.js'
 import { type FoundHost, Hosts } from './hosts.js'
-import { type Host, ROLE_NAMES, readHosts } from './inventory.js'
+import { type Host, readHosts } from './inventory.js'
 import type { SshOptions } from './options.js'
 import { Release } from './release.js'
 import { SshClient } from './ssh-client.js'
 import { byUpdateOrder } from './standard-services.js'
 import { ACCEPT, CONFIRM, FINISH_REVERT, REVERT, UPDATE } from './update-scripts.js'
+import type { WantedService } from './wanted-service.js'
 
 const HOSTS_AT_ONCE = 50
 /** Lower than `HOSTS_AT_ONCE`, because copying files needs much more bandwidth than reading the state of a host. */
@@ -27,7 +28,7 @@ export class SshMachines implements UpdatableMachines {
   readonly #options: SshOptions
   readonly #ssh: SshClient
   readonly #hosts: Hosts
-  /** The hosts that `list` returned last. `together` compares their service versions. */
+  /** The hosts that `list` returned last. `together` checks their services. */
   #last: readonly FoundHost[] = []
 
   constructor(options: SshOptions, environment: SshEnvironment) {
@@ -39,41 +40,34 @@ export class SshMachines implements UpdatableMachines {
   async list(signal: Deadline): Promise<Machine[]> {
     const [hosts, release] = await Promise.all([readHosts(this.#options), this.#release()])
     this.#last = await inParallel(hosts, HOSTS_AT_ONCE, (host) => this.#readOrWhy(host, release, signal))
-    return this.#last.flatMap((found) => found.host.roles.map((role) => this.#machineOf(found, role)))
+    return this.#last.flatMap((found) => found.host.roles.map((role) => machineOf(found, role, this.#options)))
   }
 
   async get(id: string, signal: Deadline): Promise<Machine | null> {
     const [host, release] = await Promise.all([this.#host(id), this.#release()])
-    return host === null ? null : this.#machineOf(await this.#readOrWhy(host, release, signal), roleIn(id))
+    return host === null ? null : machineOf(await this.#readOrWhy(host, release, signal), roleIn(id), this.#options)
   }
 
   async refusals(): Promise<string[]> {
     return []
   }
 
-  /** Refuses a change if a systemd unit does not exist, or if Kubernetes does not support the new versions together. */
+  /** Refuses a change if a systemd unit does not exist. Warns about new programs without a version. */
   async together(changes: readonly MachineChange[]): Promise<Together> {
     const changing = new Set(changes.map(({ machine }) => machine.id))
-    const hosts = this.#last
-    const problems: SkewProblem[] = []
-    const versions: ServiceVersion[] = []
-    for (const { host, services, versions: now } of hosts) {
-      for (const { name, wanted, unitExists } of services) {
-        const machine = `${wanted.role}/${host.name}`
+    const refusals: Record<string, string[]> = {}
+    const warnings = new Set<string>()
+    for (const { host, services, versions } of this.#last) {
+      for (const { name, wanted, unitExists, hasNewProgram } of services) {
+        const id = `${wanted.role}/${host.name}`
+        const why = `the unit ${name}.service does not exist on the host; install it, or add its unit file to services.yaml`
         const isNew = wanted.files.some(({ path }) => path.endsWith(`/${name}.service`))
-        if (!unitExists && !isNew)
-          problems.push({
-            machine,
-            why: `the unit ${name}.service does not exist on the host; install it, or add its unit file to services.yaml`,
-          })
-        const next = changing.has(machine) ? wanted.version : null
-        versions.push({ machine, service: name, now: now.get(name) ?? null, wanted: next })
+        if (!unitExists && !isNew) refusals[id] = [...(refusals[id] ?? []), why]
+        if (changing.has(id) && hasNewProgram && wanted.version === null && versions.get(name))
+          warnings.add(`noderoll cannot check the new version of ${name}; set its version in services.yaml`)
       }
     }
-    const refusals: Record<string, string[]> = {}
-    for (const { machine, why } of [...problems, ...skewProblems(versions)])
-      refusals[machine] = [...(refusals[machine] ?? []), why]
-    return { refusals, warnings: [] }
+    return { refusals, warnings: [...warnings] }
   }
 
   async clusterOperation(): Promise<null> {
@@ -180,49 +174,14 @@ export class SshMachines implements UpdatableMachines {
    * other hosts.
    */
   async #readOrWhy(host: Host, release: Release | null, signal: Deadline): Promise<FoundHost> {
+    let wanted: readonly WantedService[] | null = null
     try {
-      return await this.#read(host, release, signal)
+      wanted = release && (await release.wanted(host))
+      return await this.#hosts.read(host, wanted, signal)
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof PortError)) throw error
-      return { host, services: [], unlisted: [], versions: new Map(), whyUnknown: error.message }
-    }
-  }
-
-  #machineOf({ host: { name }, services, whyUnknown }: FoundHost, role: MachineType): Machine {
-    const machine = {
-      id: `${role}/${name}`,
-      name,
-      providerId: null,
-      operation: null,
-      offering: 'host',
-      rootDiskGiB: null,
-      rootDiskFixed: null,
-      affinityGroups: [],
-      cpu: null,
-      memoryMiB: null,
-      strategy: 'services',
-      role,
-      serial: this.#options[`serial_${ROLE_NAMES[role]}`] ?? this.#options.serial_all,
-    } as const
-    if (whyUnknown !== undefined) return { ...machine, power: 'unknown', whyUnknown }
-    const own = services.filter(({ wanted }) => wanted.role === role)
-    const behind = own.filter((service) => service.behind.length > 0)
-    const onTrial = own.filter(({ isOnTrial }) => isOnTrial)
-    const stopped = own.filter(({ unitExists, isRunning }) => unitExists && !isRunning)
-    const unfinished = [
-      ...onTrial.map((service) => `the update of ${service.name} is not verified`),
-      ...stopped.map((service) => `${service.name} is not running`),
-    ]
-    return {
-      ...machine,
-      power: 'running',
-      operation: unfinished.length === 0 ? null : `unfinished update (${unfinished.join(', ')})`,
-      behind: [
-        ...behind.map((service) => `${service.name}: ${service.behind.join(', ')}`),
-        ...onTrial.map((service) => `${service.name}: its update is not verified`),
-      ],
-      ...(role === 'worker' && !behind.some((one) => one.needsDrain || one.restartsPods) ? { keepsPods: true } : {}),
+      return { host, services: [], unlisted: [], versions: new Map(), error, wanted: wanted ?? [] }
     }
   }
 }

@@ -98,19 +98,24 @@ describe('K2 a rollback of services', () => {
       for (const [at, given] of releases.entries()) {
         const changes = [...new Set([...unfinished, ...given.changes])]
         const { fault, end } = given
-        const installing = host.install(servicesOf({ ...given, changes }, String(at + 2)))
-        if (fault === 'none') await installing
-        else await expect(installing).rejects.toThrow(/did not become healthy|invalid user/)
+        const outcome = await host
+          .install(servicesOf({ ...given, changes }, String(at + 2)))
+          .then(() => host.running(), String)
+        const outcomes = {
+          none: `${changes.at(-1)}=${at + 2}`,
+          start: 'did not become healthy',
+          installation: 'invalid user',
+        }
+        expect(outcome).toContain(outcomes[fault])
         unfinished = end === 'interrupt' ? changes : []
         if (end === 'interrupt') continue
         if (fault === 'none' && end !== 'revert') await host.step('confirm')
         if (fault === 'none' && end === 'confirm') {
           lastWorking = await host.state()
-          for (const name of changes) expect(lastWorking).toContain(`${name}=${at + 2}`)
-        } else {
-          await host.step('revert')
-          expect(await host.state()).toBe(lastWorking)
+          continue
         }
+        await host.step('revert')
+        expect(await host.state()).toBe(lastWorking)
       }
     }
     const twice: Release[] = [

@@ -1,6 +1,6 @@
 /** The version of a service on one host, and the version that it will have after the rollout. */
 export interface ServiceVersion {
-  /** Id of the machine. */
+  /** Name of the host or its Node. */
   readonly machine: string
   readonly service: string
   /** Null if noderoll could not read the version. */
@@ -22,12 +22,16 @@ const OLDEST: Readonly<Record<string, number>> = {
   'kube-proxy': 3,
 }
 
+/** Before version 1.25, the kubelet and kube-proxy may be only two minor versions older. */
+const FIRST_WITH_THREE = 1025
+
 /** Checks the version skew policies of Kubernetes and etcd for the whole rollout. Ignores unknown versions. */
 export function skewProblems(services: readonly ServiceVersion[]): SkewProblem[] {
   const problems: SkewProblem[] = []
   const apiServers = services.filter(({ service }) => service === 'kube-apiserver')
   const after = apiServers.flatMap(({ now, wanted }) => minorOf(wanted ?? now) ?? [])
   const [oldest, newest] = [Math.min(...after), Math.max(...after)]
+  const apiChanges = apiServers.some(({ now, wanted }) => wanted !== null && minorOf(wanted) !== minorOf(now))
   for (const { machine, service, now: text, wanted } of services) {
     const add = (why: string) => problems.push({ machine, why })
     const [now, next] = [minorOf(text), minorOf(wanted)]
@@ -44,11 +48,14 @@ export function skewProblems(services: readonly ServiceVersion[]): SkewProblem[]
       add(
         `${service} ${shown(next)} would be newer than an API server (${shown(oldest)}); upgrade the API servers first`,
       )
+    const least = newest - (mayLag === 3 && newest - 3 < FIRST_WITH_THREE ? 2 : mayLag)
+    const unsupported = (minor: number): string =>
+      `API server ${shown(newest)} does not support ${service} ${shown(minor)}`
     // noderoll updates the API servers first, so they must support the old version of this service.
-    if (now !== null && newest - now > mayLag)
-      add(
-        `API server ${shown(newest)} does not support ${service} ${shown(now)}; upgrade ${service} to ${shown(newest - mayLag)} first`,
-      )
+    if (now !== null && now < least && apiChanges)
+      add(`${unsupported(now)}; upgrade ${service} to ${shown(least)} first`)
+    else if (next !== null && next < Math.min(least, now ?? least))
+      add(`${unsupported(next)}; install ${shown(least)} or newer`)
   }
   return problems
 }
@@ -56,7 +63,8 @@ export function skewProblems(services: readonly ServiceVersion[]): SkewProblem[]
 /** Returns the minor version as a number that grows by one with each minor version. Null if there is no version. */
 export function minorOf(text: string | null): number | null {
   const [, major, minor] = /(\d+)\.(\d+)/.exec(text ?? '') ?? []
-  return major === undefined ? null : Number(major) * 1000 + Number(minor)
+  // A Kubernetes program reports 0.0.0 if its build has set no version.
+  return major === undefined || major === '0' ? null : Number(major) * 1000 + Number(minor)
 }
 
 function shown(minor: number): string {

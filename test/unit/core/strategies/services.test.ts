@@ -3,12 +3,26 @@ import { START_POSITION } from '../../../../src/core/batch.js'
 import { undoMachine } from '../../../../src/core/marks/undo.js'
 import type { Machine, MachineType, Member } from '../../../../src/core/model.js'
 import { nextBatch } from '../../../../src/core/next-batch.js'
+import { holdups } from '../../../../src/core/preflight.js'
+import { clusterVersions } from '../../../../src/core/strategies/services/cluster-versions.js'
 import { type Healthy, judgeHealth } from '../../../../src/core/strategies/services/health.js'
 import { batchSizes, hostsAtOnce } from '../../../../src/core/strategies/services/serial.js'
 import { skewProblems } from '../../../../src/core/strategies/services/version-skew.js'
 import { services } from '../../../../src/core/strategies/services.js'
-import { ACTED, aBatchNode, aMachine, aPool, aWorker, FAILED, someFacts } from '../../../support/builders.js'
+import {
+  ACTED,
+  aBatch,
+  aBatchNode,
+  aMachine,
+  aNode,
+  aPool,
+  aWorker,
+  FAILED,
+  someFacts,
+} from '../../../support/builders.js'
 import { next } from '../next-batch-words.js'
+
+const HOST = { address: '192.0.2.1', isUnconfirmed: false, versions: [] }
 
 function aHost(role: MachineType, name: string, changes: Partial<Machine> = {}): Member {
   const machine = { id: `${role}/${name}`, strategy: 'services', role, serial: [1], behind: ['kubelet: new'] } as const
@@ -92,6 +106,48 @@ describe('the next hosts', () => {
     expect(nextOf([aHost('worker', 'w-1'), unverified])).toBe('recovery w-2 roll')
   })
 
+  it('KTRW-04 recovers a host only after the earlier roles, and not in an excluded role', () => {
+    const stopped = aHost('worker', 'w-2', { operation: 'unfinished update (kube-proxy is not running)' })
+    const control = (behind: string[]) => [1, 2, 3].map((at) => aHost('control', `cp-${at}`, { behind }))
+    const [before = [], after = []] = [['new'], []].map((behind) => [
+      ...control(behind),
+      aHost('worker', 'w-1'),
+      stopped,
+    ])
+    const facts = { members: before, outsiders: [], apiServers: {} }
+
+    expect([nextOf(before), nextOf(after)]).toEqual(['cp-1 roll', 'recovery w-2 roll'])
+    expect(holdups(aBatch(before.slice(0, 1)), facts, { tolerateUnready: 0, startStopped: true }).join()).not.toContain(
+      'w-2',
+    )
+    expect(nextBatch(someFacts(after, { pools, only: ['control'] }), START_POSITION)).toMatchObject({
+      kind: 'done',
+      view: { skipped: [{ name: 'w-2', why: expect.stringContaining('does not include pool worker') }] },
+    })
+  })
+
+  it('verifies an unconfirmed update before it installs the next release', () => {
+    const members = [1, 2, 3].map((at) => aHost('etcd', `e-${at}`, { host: { ...HOST, isUnconfirmed: at === 2 } }))
+    expect(nextBatch(someFacts(members, { pools }), START_POSITION)).toMatchObject({
+      batch: { nodes: [{ machineName: 'e-2', how: 'return', wants: { anyModel: true } }] },
+    })
+  })
+
+  it('names the setting that lets a release repair nodes that are not Ready', () => {
+    const members = ['w-1', 'w-2', 'w-3'].map((name) => ({
+      ...aHost('worker', name, { host: HOST }),
+      node: aNode(name, { ready: 'unknown' }),
+    }))
+    const why = (tolerateUnready: number) =>
+      holdups(
+        aBatch(members.slice(0, 1)),
+        { members, outsiders: [], apiServers: {} },
+        { tolerateUnready, startStopped: true },
+      )
+    expect(why(0).join()).toContain('preflight.tolerateUnready to 3')
+    expect(why(3)).toEqual([])
+  })
+
   it('only uncordons a node that is up to date, but still has annotations of an earlier rollout', () => {
     const members = [ACTED, FAILED].map((marks, at) => {
       const host = aHost('worker', `w-${at + 1}`, { behind: [] })
@@ -136,9 +192,40 @@ describe('version skew', () => {
         one('kubelet', 'v1.29.0', null),
       ],
     ],
+    [
+      'API server 1.21 does not support kubelet 1.18; upgrade kubelet to 1.19 first',
+      [one('kube-apiserver', '1.20.6', '1.21.14'), one('kubelet', '1.18.0', null)],
+    ],
+    [
+      'API server 1.34 does not support kubelet 1.30; install 1.31 or newer',
+      [one('kube-apiserver', '1.34.0', null), one('kubelet', '1.34.0', '1.30.0')],
+    ],
+    [null, [one('kube-apiserver', '1.34.0', null), one('kubelet', '1.30.0', '1.31.0')]],
     [null, [one('etcd', null, '3.6.0')]],
   ])('%s', (why, versions) => {
     expect(skewProblems(versions).map((problem) => problem.why)).toEqual(why === null ? [] : [why])
+  })
+})
+
+describe('the versions of the whole cluster', () => {
+  const running = (service: string, now: string | null) => ({
+    host: { ...HOST, versions: [{ service, now, wanted: '1.31.0' }] },
+  })
+  const control = [1, 2, 3].map((at) => aHost('control', `cp-${at}`, running('kube-apiserver', '1.30.0')))
+  const worker = (now: string | null) => aHost('worker', 'w-1', running('kubelet', now))
+  const [NEWER, OLDER] = ['kubelet 1.31 would be newer', 'does not support kubelet 1.27']
+
+  it.each([
+    ['an upgrade of all roles', [...control, worker('1.30.0')], [], undefined, []],
+    ['no host runs an API server', [worker('1.30.0')], [], undefined, [NEWER]],
+    ['a host does not respond', [worker(null)], [], undefined, [NEWER]],
+    ['the only API server is skipped', [...control.slice(0, 1), worker('1.30.0')], [], undefined, [NEWER]],
+    ['the API servers are excluded', [...control, worker('1.30.0')], [], ['worker'], [NEWER]],
+    ['an old kubelet is excluded', [...control, worker('1.27.0')], [], ['control'], [OLDER]],
+    ['an old kubelet is in no pool', control, [aNode('x', { kubeletVersion: 'v1.27.3' })], undefined, [OLDER]],
+  ])('%s', (_, members, outsiders, only, refusals) => {
+    const problems = skewProblems(clusterVersions({ members, outsiders }, only, 'v1.30.0'))
+    expect(problems.map(({ why }) => why)).toEqual(refusals.map((why) => expect.stringContaining(why)))
   })
 })
 

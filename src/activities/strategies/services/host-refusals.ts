@@ -1,0 +1,20 @@
+import { sayNames } from '../../../core/progress.js'
+import type { RolloutSpec } from '../../../core/spec.js'
+import { clusterVersions } from '../../../core/strategies/services/cluster-versions.js'
+import { skewProblems } from '../../../core/strategies/services/version-skew.js'
+import type { ClusterFacts } from '../../cluster/facts.js'
+import type { Step } from '../../run/define-step.js'
+
+/** Refuses a release with mistakes, and versions that Kubernetes or etcd do not support together. */
+export async function hostRefusals(_step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<string[]> {
+  const { machines } = facts
+  const problems = machines.flatMap(({ name, host }) => (host?.refusal ? [{ machine: name, why: host.refusal }] : []))
+  if (spec.rollout && machines.some(({ host }) => host?.versions.some(({ wanted }) => wanted !== null))) {
+    const apiVersion = null
+    problems.push(...skewProblems(clusterVersions(facts, spec.only, apiVersion)))
+  }
+  return [...new Set(problems.map(({ why }) => why))].map((why) => {
+    const names = problems.filter((problem) => problem.why === why).map(({ machine }) => machine)
+    return `${why} (${sayNames([...new Set(names)])})`
+  })
+}

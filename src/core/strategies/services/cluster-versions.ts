@@ -1,0 +1,39 @@
+import { type Member, type NodeRecord, nameOf } from '../../model.js'
+import { type ClusterNodes, cannotLoseANode } from '../../quorum.js'
+import { isRolled, type RolloutSpec } from '../../spec.js'
+import type { ServiceVersion } from './version-skew.js'
+
+/**
+ * Lists the versions of the whole cluster, also of the parts that this rollout does not change. If a host does not
+ * report a version, uses the Node, or `apiVersion`: the response of one API server.
+ */
+export function clusterVersions(
+  cluster: ClusterNodes,
+  only: RolloutSpec['only'],
+  apiVersion: string | null,
+): ServiceVersion[] {
+  const ofMember = (member: Member): ServiceVersion[] => {
+    const changes = isRolled(only, member.pool) && cannotLoseANode(member.type, cluster) === null
+    const listed = member.machine.host?.versions ?? []
+    const reported: Readonly<Record<string, string | null | undefined>> = {
+      kubelet: member.node?.kubeletVersion,
+      'kube-apiserver': apiVersion,
+    }
+    const own = listed.map(({ service, now, wanted }) => ({
+      machine: nameOf(member),
+      service,
+      now: now ?? reported[service] ?? null,
+      wanted: changes ? wanted : null,
+    }))
+    return member.node === null || own.some(({ service }) => service === 'kubelet')
+      ? own
+      : [...own, kubeletOf(member.node)]
+  }
+  const versions = [...cluster.members.flatMap(ofMember), ...cluster.outsiders.map(kubeletOf)]
+  if (versions.some(({ service }) => service === 'kube-apiserver')) return versions
+  return [...versions, { machine: 'the API server', service: 'kube-apiserver', now: apiVersion, wanted: null }]
+}
+
+function kubeletOf({ name, kubeletVersion }: NodeRecord): ServiceVersion {
+  return { machine: name, service: 'kubelet', now: kubeletVersion ?? null, wanted: null }
+}

@@ -1,0 +1,61 @@
+import type { HostFacts, Machine, MachineType } from '../../core/model.js'
+import type { FoundHost } from './hosts.js'
+import { ROLE_NAMES } from './inventory.js'
+import type { SshOptions } from './options.js'
+
+/** Returns one role of a host as a machine. */
+export function machineOf(found: FoundHost, role: MachineType, options: SshOptions): Machine {
+  const { host, services, error } = found
+  const { name } = host
+  const machine = {
+    id: `${role}/${name}`,
+    name,
+    providerId: null,
+    operation: null,
+    offering: 'host',
+    rootDiskGiB: null,
+    rootDiskFixed: null,
+    affinityGroups: [],
+    cpu: null,
+    memoryMiB: null,
+    strategy: 'services',
+    role,
+    host: hostFacts(found, role),
+    serial: options[`serial_${ROLE_NAMES[role]}`] ?? options.serial_all,
+  } as const
+  if (error !== undefined) return { ...machine, power: 'unknown', whyUnknown: error.message }
+  const own = services.filter(({ wanted }) => wanted.role === role)
+  const behind = own.filter((service) => service.behind.length > 0)
+  const onTrial = own.filter(({ isOnTrial }) => isOnTrial)
+  const stopped = own.filter(({ unitExists, isRunning }) => unitExists && !isRunning)
+  const unfinished = [
+    ...onTrial.map((service) => `the update of ${service.name} is not verified`),
+    ...stopped.map((service) => `${service.name} is not running`),
+  ]
+  return {
+    ...machine,
+    power: 'running',
+    operation: unfinished.length === 0 ? null : `unfinished update (${unfinished.join(', ')})`,
+    behind: [
+      ...behind.map((service) => `${service.name}: ${service.behind.join(', ')}`),
+      ...onTrial.map((service) => `${service.name}: its update is not verified`),
+    ],
+    ...(role === 'worker' && !behind.some((one) => one.needsDrain || one.restartsPods) ? { keepsPods: true } : {}),
+  }
+}
+
+function hostFacts(found: FoundHost, role: MachineType): HostFacts {
+  const { host, services, unlisted, versions, error, wanted = services.map((one) => one.wanted) } = found
+  const listed = wanted.filter((one) => one.role === role)
+  const others = [...versions].filter(([name]) => !wanted.some((one) => one.name === name))
+  return {
+    address: host.address,
+    isUnconfirmed: [...services, ...unlisted].some((one) => one.wanted.role === role && one.isUnconfirmed),
+    versions: [
+      ...listed.map(({ name, version }) => ({ service: name, now: versions.get(name) ?? null, wanted: version })),
+      ...others.map(([service, now]) => ({ service, now, wanted: null })),
+    ],
+    // `prepare` reports refused keys, with their own failure type.
+    ...(error?.kind === 'refused' && !error.notAllowed ? { refusal: error.message } : {}),
+  }
+}
