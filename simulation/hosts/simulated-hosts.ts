@@ -1,17 +1,18 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
+import { networkInterfaces, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
 const SCRIPT = join(dirname(fileURLToPath(import.meta.url)), 'host.sh')
-const BOOT_MS = 30_000
+const BOOT_MS = 60_000
+const SHUTDOWN_MS = 150_000
 const NAMESPACES = ['--mount', '--pid', '--uts', '--ipc', '--cgroup', '--net']
 
 const run = promisify(execFile)
@@ -35,11 +36,16 @@ export class SimulatedHost {
   /** Starts the host, and waits until its SSH server accepts connections. */
   async boot(): Promise<void> {
     const { environmentOfScript: env } = this.#hosts
-    const started = spawn(SCRIPT, ['boot', this.name], { env, stdio: 'ignore', detached: true })
+    const started = spawn(SCRIPT, ['boot', this.name], { env, stdio: ['ignore', 'ignore', 'pipe'], detached: true })
+    let errors = ''
+    started.stderr.on('data', (text: Buffer) => {
+      errors += text
+    })
     this.#process = started
     const deadline = performance.now() + BOOT_MS
     while (!(await accepts(this.address))) {
-      if (started.exitCode !== null || performance.now() > deadline) throw new Error(`host ${this.name} did not start`)
+      if (started.exitCode !== null || performance.now() > deadline)
+        throw new Error(`host ${this.name} did not start: ${errors.trim()}`)
       await pause(20)
     }
   }
@@ -57,11 +63,35 @@ export class SimulatedHost {
     while (existsSync(`/proc/${systemd}`)) await pause(5)
   }
 
+  /** Stops all services, then turns the power off. */
+  async shutDown(): Promise<void> {
+    if (this.#process === null) return
+    const exited = once(this.#process, 'exit', { signal: AbortSignal.timeout(SHUTDOWN_MS) })
+    // systemd starts poweroff.target on this signal. See systemd(1).
+    await Promise.all([exited, run('kill', ['-s', 'RTMIN+4', await childOf(this.#process)])])
+    this.#process = null
+  }
+
+  /** Sets the memory size that a kubelet finds at its next start. This does not limit the host. */
+  async setMemory(sizeMiB: number): Promise<void> {
+    const file = join(this.#hosts.folder, this.name, 'meminfo')
+    await writeFile(file, (await readFile(file, 'utf8')).replace(/^MemTotal:.*/, `MemTotal: ${sizeMiB * 1024} kB`))
+  }
+
+  /** Writes a file on the host, and creates its folder. */
+  async write(path: string, content: string | Buffer, mode = 0o644): Promise<void> {
+    const file = join(this.root, path)
+    await mkdir(dirname(file), { recursive: true })
+    // An existing file can be a link to a file of this machine.
+    await rm(file, { force: true })
+    await writeFile(file, content, { mode })
+  }
+
   /** Runs a shell command on the host, and returns its output. */
   async run(command: string): Promise<string> {
     if (this.#process === null) throw new Error(`host ${this.name} is off`)
     const target = ['--target', await childOf(this.#process)]
-    const { stdout } = await run('nsenter', [...target, ...NAMESPACES, 'sh', '-c', command])
+    const { stdout } = await run('nsenter', [...target, ...NAMESPACES, 'sh', '-c', command], { maxBuffer: 2 ** 26 })
     return stdout.trim()
   }
 
@@ -73,28 +103,38 @@ export class SimulatedHost {
   }
 }
 
+export interface HostOptions {
+  /** If true, the hosts can run a real kubelet. This needs a machine with cgroup v1. */
+  readonly kubelets?: boolean
+}
+
 /** Hosts in one network. Also provides the SSH key and the file of known hosts for connections to these hosts. */
 export class SimulatedHosts {
   readonly folder: string
   readonly bridge = `nr${randomBytes(3).toString('hex')}`
   readonly hosts: SimulatedHost[] = []
-  readonly #network = `10.${100 + ((randomBytes(1)[0] ?? 0) % 100)}.${randomBytes(1)[0]}`
-
+  readonly #network = unusedNetwork()
   readonly #packages: string | null
+  readonly #options: HostOptions
 
-  private constructor(folder: string, packages: string | null) {
+  private constructor(folder: string, packages: string | null, options: HostOptions) {
+    this.#options = options
     this.folder = folder
     this.#packages = packages
   }
 
   /** `packages` is a folder with programs that the hosts need, but this machine does not have. */
-  static async start(names: readonly string[], packages: string | null): Promise<SimulatedHosts> {
+  static async start(
+    names: readonly string[],
+    packages: string | null,
+    options: HostOptions = {},
+  ): Promise<SimulatedHosts> {
     if (process.platform !== 'linux' || process.getuid?.() !== 0)
       throw new Error('the simulated hosts are Linux namespaces, which need root; run this command with sudo on Linux')
-    const hosts = new SimulatedHosts(await mkdtemp(join(tmpdir(), 'noderoll-hosts-')), packages)
-    await hosts.script('network', `${hosts.#network}.254`)
-    await writeFile(hosts.knownHostsFile, '')
+    const hosts = new SimulatedHosts(await mkdtemp(join(tmpdir(), 'noderoll-hosts-')), packages, options)
     try {
+      await hosts.script('network', `${hosts.#network}.254`)
+      await writeFile(hosts.knownHostsFile, '')
       await Promise.all(names.map((name) => hosts.add(name)))
     } catch (error) {
       await hosts.close()
@@ -142,7 +182,22 @@ export class SimulatedHosts {
   }
 
   get environmentOfScript(): NodeJS.ProcessEnv {
-    return { ...process.env, FOLDER: this.folder, BRIDGE: this.bridge, PACKAGES: this.#packages ?? '' }
+    return {
+      ...process.env,
+      FOLDER: this.folder,
+      BRIDGE: this.bridge,
+      PACKAGES: this.#packages ?? '',
+      KUBELETS: this.#options.kubelets ? 'yes' : '',
+    }
+  }
+}
+
+/** Returns the first three numbers of a network that no other set of hosts uses. */
+function unusedNetwork(): string {
+  const used = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses)
+  for (;;) {
+    const network = `10.${randomInt(100, 200)}.${randomInt(256)}`
+    if (!used.some(({ address }) => address.startsWith(`${network}.`))) return network
   }
 }
 
