@@ -1,0 +1,115 @@
+// Provides the programs of the real cluster (docs/real-cluster.md). Each function fills its cache folder once.
+import { createHash } from 'node:crypto'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { aptGet } from './apt.mjs'
+import { cacheFolder, condaInstall, fillOnce, run } from './cache.mjs'
+import { findGo } from './control-plane.mjs'
+import { unpackPackages } from './host-packages.mjs'
+import { ROOT } from './install.mjs'
+
+/** The nodes start with the version `from`. The control plane already runs `to`. */
+export const UPGRADE = { from: '1.33.4', to: '1.34.3' }
+/** After this upgrade, the kubelet restarts every container of its node. */
+export const DISRUPTIVE_UPGRADE = { from: '1.30.3', to: '1.31.4' }
+export const IMAGE = 'localhost/app:1'
+
+const PACKAGES = [
+  'openssh-server',
+  'systemd',
+  'curl',
+  'containerd',
+  'containernetworking-plugins',
+  'iptables',
+  'conntrack',
+]
+/** conda-forge has no containerd, and its etcd is too old. Those of Debian 13 also run on Debian 12. */
+const NEXT_DEBIAN = 'trixie'
+
+const log = console.error
+
+/** @param {{ from: string, to: string }} upgrade */
+export async function ensureClusterPrograms({ from, to }) {
+  const nextDebian = join(await cached(`containerd-etcd-${NEXT_DEBIAN}`, downloadFromNextDebian), 'usr/bin')
+  return {
+    oldNode: await fromConda('kubernetes-node', from),
+    // This package also contains the programs of a node.
+    kubernetes: await fromConda('kubernetes-server', to),
+    kubectl: await fromConda('kubernetes-client', to),
+    etcd: nextDebian,
+    packages: await cached(`hosts-${PACKAGES.join('-')}`, (folder) => unpackPackages(PACKAGES, folder, log)),
+    newContainerd: nextDebian,
+    image: await buildImage(),
+  }
+}
+
+/**
+ * @param {string} name
+ * @param {(folder: string) => Promise<void>} fill
+ */
+function cached(name, fill) {
+  return fillOnce(join(cacheFolder(), name), fill, log)
+}
+
+/**
+ * @param {string} name
+ * @param {string} version
+ */
+async function fromConda(name, version) {
+  const installed = await cached(`${name}-${version}`, async (folder) => {
+    if (await condaInstall(name, version, folder, log)) return
+    throw new Error(`it could not get ${name} ${version} from conda-forge, which needs micromamba, mamba or conda`)
+  })
+  return join(installed, 'bin')
+}
+
+/**
+ * Uses its own package lists, so that the sources of this machine do not change.
+ * @param {string} folder
+ */
+async function downloadFromNextDebian(folder) {
+  log(`downloading containerd and etcd of Debian ${NEXT_DEBIAN}`)
+  await aptGet(120, ['update', '-q']).catch(() => undefined)
+  const [mirror] = (await run('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian'])).split('\n')
+  if (!mirror) throw new Error('apt knows no mirror of Debian')
+  const apt = join(folder, 'apt')
+  await mkdir(join(apt, 'lists/partial'), { recursive: true })
+  await writeFile(join(apt, 'sources.list'), `deb [target=Packages] ${mirror} ${NEXT_DEBIAN} main\n`)
+  const settings = [
+    `Dir::Etc::SourceList=${apt}/sources.list`,
+    'Dir::Etc::SourceParts=-',
+    `Dir::State::Lists=${apt}/lists`,
+    `Dir::Cache=${apt}`,
+  ].flatMap((setting) => ['-o', setting])
+  await aptGet(120, ['update', '-q', ...settings])
+  await run('apt-get', ['download', ...settings, `containerd/${NEXT_DEBIAN}`, `etcd-server/${NEXT_DEBIAN}`], {
+    cwd: apt,
+  })
+  await run('sh', ['-ec', 'for file in *.deb; do dpkg-deb -x "$file" ..; done'], { cwd: apt })
+  await rm(apt, { recursive: true })
+}
+
+/** Builds the program `app`, and `image.tar` in the format of `docker save`. */
+async function buildImage() {
+  const source = join(ROOT, 'test/support/cluster/app.go')
+  return await cached(`cluster-image-${(await sha256(source)).slice(0, 12)}`, async (cwd) => {
+    log('building the image of the real cluster')
+    const env = { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '' }
+    await run(await findGo('1.21', log), ['build', '-trimpath', '-ldflags=-s -w', '-o', 'app', source], { cwd, env })
+    await run('tar', ['-cf', 'layer.tar', 'app'], { cwd })
+    const rootfs = { type: 'layers', diff_ids: [`sha256:${await sha256(join(cwd, 'layer.tar'))}`] }
+    const files = {
+      'config.json': { os: 'linux', architecture: 'amd64', config: { Entrypoint: ['/app'] }, rootfs },
+      'manifest.json': [{ RepoTags: [IMAGE], Config: 'config.json', Layers: ['layer.tar'] }],
+    }
+    for (const [name, content] of Object.entries(files)) await writeFile(join(cwd, name), JSON.stringify(content))
+    await run('tar', ['-cf', 'image.tar', 'layer.tar', ...Object.keys(files)], { cwd })
+  })
+}
+
+/** @param {string} path */
+async function sha256(path) {
+  return createHash('sha256')
+    .update(await readFile(path))
+    .digest('hex')
+}

@@ -1,0 +1,4 @@
+import type { Upgrade } from './cluster-programs.mjs'
+
+export const CANNOT_RUN: number
+export function runIsolated(nodeArguments: readonly string[], upgrades: readonly Upgrade[]): Promise<number>

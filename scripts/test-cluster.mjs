@@ -1,0 +1,14 @@
+// `npm run test:cluster` runs one good and one bad rollout on real kubelets. `--all` runs all tests in test/cluster.
+// All other arguments go to vitest.
+import { DISRUPTIVE_UPGRADE, UPGRADE } from './cluster-programs.mjs'
+import { runIsolated } from './real-cluster.mjs'
+
+const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet.test.ts']
+const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
+
+const args = process.argv.slice(2).map((arg) => (arg === '--all' ? 'test/cluster/' : arg))
+const areFilesNamed = args.some((arg) => arg.startsWith('test/'))
+process.exitCode = await runIsolated(
+  ['scripts/test.mjs', ...OPTIONS, ...(areFilesNamed ? [] : DEFAULT_FILES), ...args],
+  areFilesNamed ? [UPGRADE, DISRUPTIVE_UPGRADE] : [UPGRADE],
+)

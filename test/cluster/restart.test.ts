@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest'
+import { ClusterBed } from '../support/cluster/cluster-bed.js'
+import { MEMORY_MIB } from '../support/cluster/host-cloud.js'
+import { resizeTo } from '../support/cluster/installation.js'
+import { NODES } from '../support/cluster/real-cluster.js'
+import { SINGLE } from '../support/cluster/workloads.js'
+
+it('restarts every node with more memory without a lost request of the replicated service', async () => {
+  const bed = await ClusterBed.open()
+  const oldBootIds = await bed.reported('bootID')
+
+  const traffic = await bed.expectToComplete(resizeTo('large', bed.cluster))
+
+  expect((await bed.reported('bootID')).filter((id) => oldBootIds.includes(id))).toEqual([])
+  const memory = (await bed.cluster.nodeObjects()).map(({ status }) => status.capacity.memory)
+  expect(memory).toEqual(NODES.map(() => `${MEMORY_MIB.large / 1024}Gi`))
+  // The eviction of a single replica is an outage. This proves that the client notices one.
+  expect(traffic.failuresOf(SINGLE)).not.toEqual([])
+})

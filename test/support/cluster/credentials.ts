@@ -1,0 +1,42 @@
+import { randomUUID } from 'node:crypto'
+import type { KubeApiAccess } from '../../../simulation/kube-api.js'
+import { type Certificate, CertificateAuthority } from '../../../simulation/kubernetes/certificate.js'
+import { kubeconfigText } from '../kubernetes/kubeconfig.js'
+
+export const ADMIN = 'admin'
+export const KUBE_PROXY = 'system:kube-proxy'
+/** The service account to which deploy/rbac.yaml grants its rights. */
+export const WORKER = 'system:serviceaccount:noderoll:noderoll'
+
+export const kubeletUser = (node: string): string => `system:node:${node}`
+
+/** The certificate of the API server, and a token for each of its users. */
+export class Credentials {
+  readonly authority = new CertificateAuthority('real cluster')
+  readonly server: Certificate
+  /** The content of the API server's `--token-auth-file`. */
+  readonly tokenFile: string
+  readonly #url: string
+  readonly #secret = randomUUID()
+
+  constructor(address: string, nodes: readonly string[]) {
+    this.#url = `https://${address}:6443`
+    this.server = this.authority.issue('kube-apiserver', [address])
+    const line = (user: string, group: string) => `${this.accessOf(user).token},${user},${user},${group}\n`
+    this.tokenFile = [
+      line(ADMIN, 'system:masters'),
+      line(KUBE_PROXY, 'system:authenticated'),
+      line(WORKER, 'system:serviceaccounts'),
+      ...nodes.map((node) => line(kubeletUser(node), 'system:nodes')),
+    ].join('')
+  }
+
+  accessOf(user: string): KubeApiAccess {
+    return { url: this.#url, ca: this.authority.cert, token: `${this.#secret}-${user.replaceAll(':', '-')}` }
+  }
+
+  kubeconfigOf(user: string): string {
+    const { url, ca, token } = this.accessOf(user)
+    return kubeconfigText({ server: url, ca, token, user })
+  }
+}

@@ -1,0 +1,170 @@
+import { readFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { stringify } from 'yaml'
+import { type ClusterPrograms, IMAGE } from '../../../scripts/cluster-programs.mjs'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
+import { ADMIN, type Credentials, KUBE_PROXY, kubeletUser } from './credentials.js'
+
+export const BIN = '/usr/local/bin'
+const ETC = '/etc/kubernetes'
+export const KUBELET_KUBECONFIG = `${ETC}/kubelet.conf`
+export const PROXY_KUBECONFIG = `${ETC}/kube-proxy.conf`
+export const CONTAINERD_CONFIG = '/etc/containerd/config.toml'
+
+const SERVICE_RANGE = '10.96.0.0/24'
+const POD_RANGE = '10.244.0.0/16'
+const podRangeOf = ({ address }: SimulatedHost): string => `10.244.${address.split('.')[3]}.0/24`
+
+/** Root in a container often may not lower an OOM score, so no service or pod of this cluster tries it. */
+const CONTAINERD_SETTINGS = `version = 2
+
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "${IMAGE}"
+disable_apparmor = true
+restrict_oom_score_adj = true
+
+[plugins."io.containerd.grpc.v1.cri".cni]
+bin_dir = "/usr/lib/cni"
+`
+
+export interface ClusterSetup {
+  readonly programs: ClusterPrograms
+  readonly credentials: Credentials
+  readonly nodes: readonly SimulatedHost[]
+}
+
+/** This host has no kubelet. It runs kube-proxy for the client that counts failed requests. */
+export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup): Promise<void> {
+  const { programs, credentials, nodes } = setup
+  const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy']
+  const asAdmin = `--kubeconfig=${ETC}/admin.conf --leader-elect=false`
+  const apiServer = [
+    `kube-apiserver --advertise-address=${host.address} --etcd-servers=http://127.0.0.1:2379`,
+    `--tls-cert-file=${ETC}/server.crt --tls-private-key-file=${ETC}/server.key --token-auth-file=${ETC}/tokens.csv`,
+    `--service-account-key-file=${ETC}/server.crt --service-account-signing-key-file=${ETC}/server.key`,
+    `--service-account-issuer=https://kubernetes.default.svc --service-cluster-ip-range=${SERVICE_RANGE}`,
+    '--authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction',
+  ]
+  await install(host, setup, {
+    programs: [
+      ...components.map((name) => join(programs.kubernetes, name)),
+      join(programs.etcd, 'etcd'),
+      join(programs.image, 'app'),
+    ],
+    files: {
+      [`${ETC}/ca.crt`]: credentials.authority.cert,
+      [`${ETC}/server.crt`]: credentials.server.cert,
+      [`${ETC}/server.key`]: credentials.server.key,
+      [`${ETC}/tokens.csv`]: credentials.tokenFile,
+      [`${ETC}/admin.conf`]: credentials.kubeconfigOf(ADMIN),
+    },
+    units: {
+      etcd: daemon('etcd --data-dir=/var/lib/etcd', 'routes', 'Type=notify'),
+      'kube-apiserver': daemon(apiServer.join(' '), 'etcd'),
+      'kube-controller-manager': daemon(`kube-controller-manager ${asAdmin} --root-ca-file=${ETC}/ca.crt`, 'etcd'),
+      'kube-scheduler': daemon(`kube-scheduler ${asAdmin}`, 'etcd'),
+      // kube-proxy starts only if a Node has its host name.
+      'kube-proxy': daemon(`${kubeProxy(host)} --hostname-override=${nodes[0]?.name}`, 'routes'),
+    },
+  })
+}
+
+export async function setUpNode(host: SimulatedHost, providerId: string, setup: ClusterSetup): Promise<void> {
+  const { programs, credentials } = setup
+  const kubelet = `kubelet --config=${ETC}/kubelet.yaml --kubeconfig=${KUBELET_KUBECONFIG} --node-ip=${host.address}`
+  await install(host, setup, {
+    programs: ['kubelet', 'kube-proxy'].map((name) => join(programs.oldNode, name)),
+    files: {
+      [KUBELET_KUBECONFIG]: credentials.kubeconfigOf(kubeletUser(host.name)),
+      [`${ETC}/kubelet.yaml`]: kubeletSettings(providerId),
+      [CONTAINERD_CONFIG]: CONTAINERD_SETTINGS,
+      '/etc/cni/net.d/pods.conflist': podNetwork(host),
+      '/var/lib/image.tar': await readFile(join(programs.image, 'image.tar')),
+    },
+    units: {
+      containerd: daemon('/usr/bin/containerd', 'routes', 'Type=notify', 'KillMode=process', 'Delegate=yes'),
+      image: atBoot(['ctr --namespace k8s.io images import /var/lib/image.tar'], 'containerd'),
+      kubelet: daemon(kubelet, 'image'),
+      'kube-proxy': daemon(kubeProxy(host), 'routes'),
+    },
+  })
+}
+
+/** With 0, kube-proxy does not resize the connection table, which all hosts share with this machine. */
+function kubeProxy({ address }: SimulatedHost): string {
+  const network = `--bind-address=${address} --cluster-cidr=${POD_RANGE}`
+  return `kube-proxy --kubeconfig=${PROXY_KUBECONFIG} ${network} --oom-score-adj=0 --conntrack-max-per-core=0`
+}
+
+function kubeletSettings(providerID: string): string {
+  return stringify({
+    apiVersion: 'kubelet.config.k8s.io/v1beta1',
+    kind: 'KubeletConfiguration',
+    providerID,
+    protectKernelDefaults: true,
+    oomScoreAdj: 0,
+    maxOpenFiles: 4096,
+    failSwapOn: false,
+    // There is no registry from which a node could pull the image again.
+    imageGCHighThresholdPercent: 100,
+    evictionHard: { 'memory.available': '1Mi' },
+  })
+}
+
+function podNetwork(host: SimulatedHost): string {
+  const ipam = { type: 'host-local', subnet: podRangeOf(host), dataDir: '/run/pod-addresses' }
+  const bridge = { type: 'bridge', isDefaultGateway: true, hairpinMode: true, ipam }
+  return JSON.stringify({ cniVersion: '1.0.0', name: 'pods', plugins: [bridge] })
+}
+
+interface Installation {
+  /** Paths on this machine. */
+  readonly programs: readonly string[]
+  readonly files: Readonly<Record<string, string | Buffer>>
+  readonly units: Readonly<Record<string, string>>
+}
+
+async function install(host: SimulatedHost, { credentials, nodes }: ClusterSetup, own: Installation): Promise<void> {
+  // The host sees the files of this machine, which can have its own Kubernetes.
+  await host.run(`rm -rf ${ETC} /etc/cni /opt/cni /var/lib/etcd /etc/systemd/system/*.service.d`)
+  // Debian creates these links when it installs the package, but the package is only unpacked.
+  await host.run('for name in "" -save -restore; do ln -sf xtables-nft-multi /usr/sbin/iptables$name; done')
+  const routes = [
+    'sysctl net.ipv4.ip_forward=1',
+    `ip route add ${SERVICE_RANGE} dev eth0`,
+    ...nodes.filter((node) => node !== host).map((node) => `ip route add ${podRangeOf(node)} via ${node.address}`),
+  ]
+  const units = { routes: atBoot(routes, 'systemd-journald'), ...own.units }
+  const files = {
+    '/etc/resolv.conf': '',
+    '/etc/hosts': `127.0.0.1 localhost\n${host.address} ${host.name}\n`,
+    [PROXY_KUBECONFIG]: credentials.kubeconfigOf(KUBE_PROXY),
+    ...own.files,
+  }
+  for (const path of own.programs) await host.write(join(BIN, basename(path)), await readFile(path), 0o755)
+  for (const [path, content] of Object.entries(files)) await host.write(path, content)
+  for (const [name, text] of Object.entries(units)) await host.write(`/etc/systemd/system/${name}.service`, text)
+  await host.run(`systemctl enable --now ${Object.keys(units).join(' ')}`)
+}
+
+function daemon(command: string, after: string, ...settings: string[]): string {
+  const start = command.startsWith('/') ? command : `${BIN}/${command}`
+  return unit(after, [`ExecStart=${start}`, 'Restart=always', 'RestartSec=2', ...settings])
+}
+
+function atBoot(commands: readonly string[], after: string): string {
+  return unit(after, ['Type=oneshot', 'RemainAfterExit=yes', ...commands.map((command) => `ExecStart=${command}`)])
+}
+
+function unit(after: string, settings: readonly string[]): string {
+  return `[Unit]
+After=${after}.service
+StartLimitIntervalSec=0
+
+[Service]
+${settings.join('\n')}
+
+[Install]
+WantedBy=multi-user.target
+`
+}

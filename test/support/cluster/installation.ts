@@ -1,0 +1,116 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { TEST_ACCESS } from '../rollout/access.js'
+import { compile } from '../run/compile.js'
+import { freePort } from '../run/ports.js'
+import { ProcessGroup } from '../run/processes.js'
+import { type BundleAccess, makeBundle } from '../temporal/make-bundle.js'
+import { startTemporal, type TemporalOptions, type TemporalServer } from '../temporal/temporal.js'
+import { waitUntil } from '../wait.js'
+import { WORKER } from './credentials.js'
+import { CLUSTER, type Offering } from './host-cloud.js'
+import { PATIENTLY, type RealCluster } from './real-cluster.js'
+
+const DEPLOY = fileURLToPath(new URL('../../../deploy/', import.meta.url))
+
+export type Spec = Pick<RolloutRequest, 'machines'> & Partial<RolloutRequest>
+
+export interface RolloutEnd {
+  readonly code: number | null
+  /** Everything that the command printed. */
+  readonly output: string
+  /** The part of `output` that the command printed on stderr. */
+  readonly errors: string
+}
+
+let bundle: Promise<BundleAccess> | undefined
+
+/** noderoll as an operator runs it: Temporal, `noderoll worker` with the rights of deploy/rbac.yaml, and the CLI. */
+export class Installation {
+  readonly #processes = new ProcessGroup('worker')
+  readonly #temporal: TemporalServer
+  readonly #compiled: string
+
+  private constructor(temporal: TemporalServer, compiled: string) {
+    this.#temporal = temporal
+    this.#compiled = compiled
+  }
+
+  static async start(cluster: RealCluster, options: TemporalOptions = {}): Promise<Installation> {
+    bundle ??= makeBundle()
+    const manifests = ['rbac.yaml', 'records.yaml'].map((name) => `--filename=${DEPLOY}${name}`)
+    await cluster.kubectl('create', '--validate=false', ...manifests)
+    const [temporal, { folder }, { codePath }] = await Promise.all([startTemporal(options), compile(), bundle])
+    const installation = new Installation(temporal, folder)
+    await installation.#startWorker(cluster, codePath)
+    return installation
+  }
+
+  /** Runs `noderoll start --watch` until it exits. */
+  async roll(spec: Spec): Promise<RolloutEnd> {
+    const whole = { cluster: CLUSTER, kubernetes: { context: 'test' }, rollout: true, ...spec }
+    const args = [this.#main, 'start', '--watch', '--file', await this.#file('spec.json', JSON.stringify(whole))]
+    const command = spawn(process.execPath, args, { cwd: this.#processes.folder, env: this.#environment })
+    const output: Buffer[] = []
+    const errors: Buffer[] = []
+    for (const stream of [command.stdout, command.stderr]) stream.on('data', (chunk) => output.push(chunk))
+    command.stderr.on('data', (chunk) => errors.push(chunk))
+    const [code] = await once(command, 'close')
+    return { code, output: output.join(''), errors: errors.join('') }
+  }
+
+  async close(): Promise<void> {
+    await this.#processes.stop()
+    await this.#temporal.stop()
+    await rm(this.#compiled, { recursive: true, force: true })
+  }
+
+  async #startWorker(cluster: RealCluster, codePath: string): Promise<void> {
+    const port = await freePort()
+    const isPolling = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok
+    await this.#processes.start({
+      name: 'worker',
+      program: process.execPath,
+      args: [this.#main, 'worker'],
+      env: {
+        ...this.#environment,
+        ...cluster.hosts.environment,
+        KUBECONFIG: await this.#file('kubeconfig', cluster.credentials.kubeconfigOf(WORKER)),
+        NODEROLL_ACCESS_FILE: await this.#file('access.json', JSON.stringify(TEST_ACCESS)),
+        NODEROLL_HEALTH_PORT: String(port),
+        NODEROLL_WORKFLOW_BUNDLE: codePath,
+      },
+      ready: async () => void (await waitUntil(isPolling, { for: 'the worker', ...PATIENTLY })),
+    })
+  }
+
+  get #main(): string {
+    return join(this.#compiled, 'src/cli/main.js')
+  }
+
+  get #environment(): NodeJS.ProcessEnv {
+    const { folder } = this.#processes
+    return { PATH: process.env.PATH, HOME: folder, TMPDIR: folder, TEMPORAL_ADDRESS: this.#temporal.address }
+  }
+
+  async #file(name: string, text: string): Promise<string> {
+    const path = join(this.#processes.folder, name)
+    await writeFile(path, text)
+    return path
+  }
+}
+
+/** Returns a spec that restarts every node with another offering. */
+export function resizeTo(offering: Offering, { cloud }: RealCluster): Spec {
+  return { machines: { provider: 'simulated', url: cloud.url, cluster: CLUSTER }, pools: { worker: { offering } } }
+}
+
+/** Gives the worker the optional role that `drain.startFirst` needs. */
+export async function allowStartFirst(cluster: RealCluster): Promise<void> {
+  const role = 'noderoll-start-first'
+  await cluster.kubectl('create', 'clusterrolebinding', role, `--clusterrole=${role}`, `--user=${WORKER}`)
+}

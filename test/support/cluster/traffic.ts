@@ -1,0 +1,49 @@
+import { waitUntil } from '../wait.js'
+import { BIN } from './host-setup.js'
+import { PATIENTLY, type RealCluster } from './real-cluster.js'
+import { PORT, type Workload } from './workloads.js'
+
+const OUTPUT = '/tmp/requests.jsonl'
+
+interface Request {
+  readonly workload: string
+  readonly sentAt: string
+  readonly error?: string
+}
+
+/** The requests that the client has sent to the Services. */
+export class Traffic {
+  readonly #requests: readonly Request[]
+
+  constructor(requests: readonly Request[]) {
+    this.#requests = requests
+  }
+
+  sentTo({ name }: Workload): Request[] {
+    const sent = this.#requests.filter(({ workload }) => workload === name)
+    if (sent.length === 0) throw new Error(`the client sent no request to ${name}`)
+    return sent
+  }
+
+  failuresOf(workload: Workload): string[] {
+    return this.sentTo(workload).flatMap(({ sentAt, error }) => (error === undefined ? [] : [`${sentAt} ${error}`]))
+  }
+}
+
+/** Sends five requests a second to each Service while `action` runs. The client runs on the control plane's host. */
+export async function underTraffic<T>(cluster: RealCluster, action: () => Promise<T>): Promise<[T, Traffic]> {
+  const client = cluster.controlPlane
+  const targets: string[] = []
+  for (const { metadata, spec } of await cluster.api.list('/api/v1/namespaces/default/services?labelSelector=app')) {
+    const url = `http://${spec.clusterIP}:${PORT}`
+    await waitUntil(() => client.run(`curl --fail --noproxy '*' --max-time 1 ${url}`), { for: url, ...PATIENTLY })
+    targets.push(`${metadata.name}=${url}`)
+  }
+  await client.run(
+    `systemd-run --unit=traffic -p StandardOutput=truncate:${OUTPUT} ${BIN}/app request ${targets.join(' ')}`,
+  )
+  // This command fails if the client has ended early, because its count would be incomplete.
+  const result = await action().finally(() => client.run('systemctl is-active traffic && systemctl stop traffic'))
+  const lines = (await client.run(`cat ${OUTPUT}`)).split('\n')
+  return [result, new Traffic(lines.map((line) => JSON.parse(line)))]
+}

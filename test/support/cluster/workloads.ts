@@ -1,0 +1,52 @@
+import { IMAGE } from '../../../scripts/cluster-programs.mjs'
+
+export const PORT = 8080
+
+/** A web server. It keeps serving for 5 s after SIGTERM (app.go). */
+export interface Workload {
+  readonly name: string
+  /** `everyNode` makes it a critical DaemonSet. */
+  readonly replicas: number | 'everyNode'
+  readonly startSeconds: number
+  /** If set, the workload has a disruption budget. */
+  readonly minAvailable?: number
+}
+
+export const WEB: Workload = { name: 'web', replicas: 3, startSeconds: 2, minAvailable: 2 }
+export const SINGLE: Workload = { name: 'single', replicas: 1, startSeconds: 5 }
+export const AGENT: Workload = { name: 'agent', replicas: 'everyNode', startSeconds: 0 }
+
+export function objectsOf({ name, replicas, startSeconds, minAvailable }: Workload): object[] {
+  const labels = { app: name }
+  const selector = { matchLabels: labels }
+  const object = (apiVersion: string, kind: string, spec: object) => ({
+    apiVersion,
+    kind,
+    metadata: { name, labels },
+    spec,
+  })
+  const container = {
+    name: 'app',
+    image: IMAGE,
+    imagePullPolicy: 'Never',
+    args: ['serve', `${startSeconds}s`],
+    readinessProbe: { httpGet: { port: PORT }, periodSeconds: 1, timeoutSeconds: 5 },
+  }
+  const pods = (spec: object) => ({
+    selector,
+    template: { metadata: { labels }, spec: { dnsPolicy: 'Default', containers: [container], ...spec } },
+  })
+  if (replicas === 'everyNode')
+    return [object('apps/v1', 'DaemonSet', pods({ priorityClassName: 'system-node-critical' }))]
+  const spread = {
+    maxSkew: 1,
+    topologyKey: 'kubernetes.io/hostname',
+    whenUnsatisfiable: 'ScheduleAnyway',
+    labelSelector: selector,
+  }
+  return [
+    object('apps/v1', 'Deployment', { replicas, ...pods({ topologySpreadConstraints: [spread] }) }),
+    object('v1', 'Service', { selector: labels, ports: [{ port: PORT }] }),
+    ...(minAvailable === undefined ? [] : [object('policy/v1', 'PodDisruptionBudget', { minAvailable, selector })]),
+  ]
+}
