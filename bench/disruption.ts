@@ -1,0 +1,116 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { UPGRADE } from '../scripts/cluster-programs.mjs'
+import type { Act } from '../simulation/cloud/cloud-state.js'
+import type { Offering } from '../test/support/cluster/host-cloud.js'
+import { allowStartFirst, Installation, resizeTo, type Spec } from '../test/support/cluster/installation.js'
+import { isReady, NODES, PATIENTLY, RealCluster } from '../test/support/cluster/real-cluster.js'
+import { underTraffic } from '../test/support/cluster/traffic.js'
+import type { Workload } from '../test/support/cluster/workloads.js'
+import { waitUntil } from '../test/support/wait.js'
+import { figure } from './figure.js'
+import { SERVER_DEFAULTS } from './server-defaults.js'
+import { sized } from './size.js'
+
+const SIZE = sized({
+  full: { nodes: NODES, controlSeconds: 30, startSeconds: 5, slowStartSeconds: 45 },
+  tiny: { nodes: NODES.slice(0, 1), controlSeconds: 1, startSeconds: 0, slowStartSeconds: 0 },
+})
+
+const SINGLE: Workload = { name: 'single', replicas: 1, startSeconds: SIZE.startSeconds }
+const REPLICATED: readonly Workload[] = [
+  { name: 'budget', replicas: 3, startSeconds: SIZE.startSeconds, minAvailable: 2 },
+  { name: 'slow', replicas: 3, startSeconds: SIZE.slowStartSeconds },
+]
+
+/** Restarts the nodes of the real cluster in three ways, and counts the failed requests. See docs/real-cluster.md. */
+export async function measureDisruption(): Promise<void> {
+  const cluster = await RealCluster.start(UPGRADE)
+  let noderoll: Installation | undefined
+  try {
+    noderoll = await Installation.start(cluster, SERVER_DEFAULTS)
+    await compare(cluster, noderoll)
+  } finally {
+    await noderoll?.close()
+    await cluster.close()
+  }
+}
+
+async function compare(cluster: RealCluster, noderoll: Installation): Promise<void> {
+  await cluster.kubectl('label', 'nodes', ...SIZE.nodes, 'pool=restarted')
+  const roll = async (offering: Offering, changes: Partial<Spec> = {}) => {
+    const restarted = { type: 'worker', select: { labels: { pool: 'restarted' } }, offering } as const
+    const { code, output } = await noderoll.roll({ ...resizeTo(offering, cluster), pools: { restarted }, ...changes })
+    console.error(output)
+    const isResized = SIZE.nodes.every((name) => cluster.cloud.machine(name).offering === offering)
+    if (code !== 0 || !isResized) throw new Error(`the rollout did not resize all nodes; its exit code is ${code}`)
+  }
+
+  await placeWorkloads(cluster)
+  const idleFailures = await measure('control_', cluster, () => sleep(SIZE.controlSeconds * 1000))
+  if (idleFailures > 0) throw new Error('requests fail without a rollout; run the benchmark on a less busy machine')
+  await measure('default_', cluster, () => roll('large'))
+
+  await placeWorkloads(cluster)
+  await allowStartFirst(cluster)
+  const drain = { startFirst: [{ matchLabels: { app: SINGLE.name } }] }
+  const failures = await measure('', cluster, () => roll('small', { drain }))
+
+  await placeWorkloads(cluster)
+  await measure('kubectl_', cluster, () => restartWithKubectl(cluster, 'large'))
+  if (failures > 0) throw new Error(`${failures} requests failed in the rollout with drain.startFirst`)
+}
+
+/** Gives each run the same start: one replica on each node, and the single replica on the first node. */
+async function placeWorkloads(cluster: RealCluster): Promise<void> {
+  await cluster.deleteWorkloads()
+  await cluster.kubectl('cordon', ...NODES.slice(1))
+  await cluster.deploy([SINGLE])
+  await cluster.kubectl('uncordon', ...NODES.slice(1))
+  await cluster.untilNodesAcceptPods()
+  await cluster.deploy(REPLICATED)
+  for (const workload of REPLICATED) {
+    const nodes = new Set((await cluster.podsOf(workload)).map(({ spec }) => spec.nodeName))
+    if (nodes.size !== NODES.length) throw new Error(`the scheduler did not spread the pods of ${workload.name}`)
+  }
+}
+
+/** Prints the figures of one run, which lasts until all pods are Ready again. Returns the number of failed requests. */
+async function measure(prefix: string, cluster: RealCluster, action: () => Promise<void>): Promise<number> {
+  const print = (metric: string, value: number, unit = 'requests') => figure('disruption', prefix + metric, value, unit)
+  const [seconds, traffic] = await underTraffic(cluster, async () => {
+    const startedAt = performance.now()
+    await action()
+    await cluster.untilWorkloadsRun()
+    return (performance.now() - startedAt) / 1000
+  })
+  const workloads = [...REPLICATED, SINGLE]
+  for (const workload of workloads) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
+  const failures = workloads.flatMap((workload) => traffic.failuresOf(workload)).length
+  print('failed_requests', failures)
+  print('sent_requests', workloads.flatMap((workload) => traffic.sentTo(workload)).length)
+  print('duration', seconds, 's')
+  return failures
+}
+
+/** A careful script: it uncordons a node only when the node is Ready after its restart. */
+async function restartWithKubectl(cluster: RealCluster, offering: Offering): Promise<void> {
+  const { api, cloud } = cluster
+  const acts: Act[] = [{ kind: 'stop' }, { kind: 'setOffering', offering }, { kind: 'start' }]
+  for (const name of SIZE.nodes) {
+    const readNode = () => api.ok('GET', `/api/v1/nodes/${name}`)
+    const { bootID } = (await readNode()).status.nodeInfo
+    await cluster.kubectl('drain', name, '--ignore-daemonsets', '--timeout=5m')
+    for (const act of acts) {
+      cloud.act(name, act)
+      await cloud.untilMachine(
+        name,
+        `is done with ${act.kind}`,
+        ({ operation }) => operation === null,
+        PATIENTLY.timeoutMs,
+      )
+    }
+    const isBack = () => readNode().then((node) => isReady(node) && node.status.nodeInfo.bootID !== bootID)
+    await waitUntil(isBack, { for: `the restart of ${name}`, ...PATIENTLY })
+    await cluster.kubectl('uncordon', name)
+  }
+}
