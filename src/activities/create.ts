@@ -11,6 +11,7 @@ import { lookForRelease, release } from './cluster/release.js'
 import { storeSettings } from './cluster/store-settings.js'
 import { takeLease } from './cluster/take-lease.js'
 import { drainNode } from './drain/drain-node.js'
+import { reattachPods } from './drain/reattach-pods.js'
 import { prepareHosts } from './machine/prepare-hosts.js'
 import { resizeMachine } from './machine/resize-machine.js'
 import { restoreMachine } from './machine/restore-machine.js'
@@ -47,6 +48,8 @@ export function createActivities(world: World): RolloutActivities {
     preflightBatch: preflightBatch(world),
     cordonNodes: cordonNodes(world),
     drainNode: drainNode(world),
+    drainNodeGently: drainNode(world),
+    reattachPods: reattachPods(world),
     stopMachine: stopMachine(world),
     resizeMachine: resizeMachine(world),
     startMachine: startMachineOfAnyVersion(world),

@@ -69,7 +69,7 @@ export interface Released {
   readonly capacity: Capacity | null
   readonly givenBack: readonly string[]
   readonly leftCordoned: readonly Skip[]
-  /** Machines that noderoll has added and not deleted, one sentence for each group. Missing if there are none. */
+  /** Extra machines and pods that noderoll could not remove, as sentences. Missing if there are none. */
   readonly surplus?: readonly string[]
   /** Reasons why the cluster state is `Alert`. */
   readonly unhealthy: readonly string[]
@@ -196,6 +196,13 @@ export interface RolloutActivities extends VerifyActivities, ServiceActivities<N
   drainNode(
     input: NodeJob & { readonly policy: DrainPolicy; readonly limitSeconds: number; readonly isRepeated?: true },
   ): Promise<Drained>
+  /**
+   * `drainNode` for a policy with `startFirst` or `doNotDisrupt`. It has its own name, because older workers would
+   * ignore these fields and evict the pods at once.
+   */
+  drainNodeGently: RolloutActivities['drainNode']
+  /** Returns the pods that an unfinished drain has detached to their ReplicaSets (`drain.startFirst`). */
+  reattachPods(input: NodeJob): Promise<{ readonly warnings: readonly string[] }>
   stopMachine(input: ChangeJob): Promise<Stopped>
   resizeMachine(input: NodeJob & { readonly offering: string | null }): Promise<void>
   /** Only rollouts of older noderoll versions set `change`, which resizes the machine first. */

@@ -32,6 +32,17 @@ export function sayHopeless(budget: BudgetRecord, nodes: readonly string[]): str
   )
 }
 
+/**
+ * Removes the warnings of `sayHopeless` after a successful rollout: an operator or a successor has lifted these budgets.
+ * Keeps a warning if noderoll deleted a pod despite the budget.
+ */
+export function withoutPassedBudgets(warnings: readonly string[]): string[] {
+  return warnings.filter((warning) => {
+    const budget = /^noderoll cannot drain .* disruption budget (\S+) never allows/.exec(warning)?.[1]
+    return budget === undefined || warnings.some((other) => other.includes(`protected by budget ${budget} `))
+  })
+}
+
 /** Removes nodes from the batch if a disruption budget allows too few evictions to drain them at the same time. */
 export function withoutSharedBudgets(
   batch: Batch,

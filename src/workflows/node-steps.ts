@@ -36,11 +36,11 @@ export class NodeSteps {
   get running(): RunningNode[] {
     return [...this.nodes.values()]
       .filter(({ shown }) => !isEnded(shown.step))
-      .map(({ of: { machineId, node, surge, pool }, shown }) => ({
+      .map(({ of: { machineId, node, surge, pool, zone }, shown }) => ({
         machineId,
         node,
         isDraining: shown.step === 'drain',
-        ...(surge === undefined ? {} : { surge, pool }),
+        ...(surge === undefined ? {} : { surge, pool, zone }),
       }))
   }
 

@@ -3,6 +3,7 @@ import type { Released } from '../api/activities.js'
 import { type Failed, failure, RELEASE_COMMAND } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
 import type { PoolCounts, Skip } from '../core/batch.js'
+import { withoutPassedBudgets } from '../core/disruption-budgets.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
 import { isRolled, type RolloutSpec } from '../core/spec.js'
 import type { Control } from './control.js'
@@ -71,6 +72,7 @@ export function resultOf(
 ): RolloutResult {
   const counted = released?.pools ?? control.view.counts.map((counts) => ({ ...counts, settings: null }))
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
+  const warnings = ending.kind === 'done' ? withoutPassedBudgets(control.warnings) : control.warnings
   return {
     cluster: target.cluster,
     outcome: ending.kind,
@@ -80,7 +82,7 @@ export function resultOf(
     failed: ending.kind === 'failed' ? bounded(ending.failures.map(failedNode)) : [],
     leftCordoned: released?.leftCordoned ?? [],
     pools,
-    warnings: bounded([...pools.flatMap(leftOut), ...(released?.surplus ?? []), ...control.warnings]),
+    warnings: bounded([...pools.flatMap(leftOut), ...(released?.surplus ?? []), ...warnings]),
     capacity: released?.capacity ?? null,
     lastError: released?.lastError ?? control.lastError,
   }

@@ -1,7 +1,16 @@
 import { DETACHED_PODS, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import { portErrorKind } from '../../ports/errors.js'
-import type { LeaseStep, Step } from '../run/define-step.js'
+import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
+
+/** Undoes `drain.startFirst` on a node whose drain did not end. */
+export const reattachPods = defineStep<'reattachPods', 'needsLease'>(
+  { does: 'restore the pods of', refusedAs: 'ReleaseIncomplete' },
+  async ({ node }, step) => {
+    const pods = (await detachedPods(step)).filter(({ nodeName }) => nodeName === node.node)
+    return { warnings: await reattach(step, pods) }
+  },
+)
 
 export async function detachedPods({ connections, attempt }: Step): Promise<PodRecord[]> {
   const pods = await connections.cluster.selectedPods(DETACHED_PODS, attempt.signal)

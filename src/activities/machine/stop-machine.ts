@@ -11,6 +11,7 @@ import { isUpToDate } from '../../core/strategies/rules.js'
 import { isNotAccepted, portErrorKind } from '../../ports/errors.js'
 import { restartable } from '../../ports/machines.js'
 import { preflightFacts } from '../batch/preflight-batch.js'
+import { mustLoseNoData } from '../data/data-loss.js'
 import { toBeGone } from '../drain/pods-left.js'
 import { changeNode, unlessRefused, writerOf } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
@@ -46,6 +47,8 @@ export const stopMachine = defineStep<'stopMachine', 'needsLease'>(
   async (input, step) => {
     const { node, spec } = input
     if (node.node === null && (await isDone(step, input))) return { kind: 'alreadyDone' }
+    // A machine that is already off gets no safety check, but a reimage still erases its disk.
+    if (node.how === 'start' || step.attempt.isFirst) await mustLoseNoData(step, input)
     const check = safetyCheck(input)
     const askAdmission = admissionCheck(input)
     let isMarked = false
@@ -152,6 +155,7 @@ export function safetyCheck(input: StopInput): (step: LeaseStep) => Promise<Seen
       )
     }
     if (node !== null) await mustBeEmpty(step, input, node)
+    await mustLoseNoData(step, input)
     if (type === 'worker') return { done: node }
     await handOverLeadership(step, input)
     // noderoll may stop the other nodes of the batch at the same time, so treat them as down.

@@ -1,5 +1,4 @@
 import type { VolumeRecord } from '../drain/volumes.js'
-import { isMarked } from '../model.js'
 import { sayNames } from '../progress.js'
 import type { AcceptedLoss } from '../spec.js'
 import { isErased } from '../strategies/rules.js'
@@ -20,10 +19,9 @@ export interface DataVerdict {
   readonly warnings: readonly string[]
 }
 
-export function erasesDisks({ how, member: { machine, node } }: Pick<Work, 'how' | 'member'>): boolean {
-  if (!isErased(machine) || how === 'return') return false
-  // noderoll only starts a stopped machine that is up to date.
-  return how === 'roll' || (machine.behind ?? []).length > 0 || (node !== null && isMarked(node.marks))
+/** Also true for a stopped machine that is up to date: a retry cannot know whether it still needs the reimage. */
+export function erasesDisks({ how, member }: Pick<Work, 'how' | 'member'>): boolean {
+  return how !== 'return' && isErased(member.machine)
 }
 
 /** Decides whether noderoll may erase the disks of these machines. An accepted loss causes a warning. */

@@ -124,6 +124,8 @@ export class StubWorker {
         await this.throughGate()
         return { evicted: 0 }
       },
+      drainNodeGently: async () => ({ evicted: 0 }),
+      reattachPods: async () => ({ warnings: [] }),
       stopMachine: async () => ({ kind: 'stopped' }),
       resizeMachine: nothing,
       addMachine: nothing,

@@ -6,6 +6,7 @@ import { withoutRemoval, withRemoval } from '../../../core/strategies/replace/gr
 import { isNotAccepted } from '../../../ports/errors.js'
 import type { Operation } from '../../../ports/machines.js'
 import { replaceable } from '../../../ports/replaceable-machines.js'
+import { mustLoseNoData } from '../../data/data-loss.js'
 import { admissionCheck } from '../../machine/ask-admission.js'
 import { markActing, mustBeEmpty, mustHaveTime, takeBackActing, whyNotStopped } from '../../machine/stop-machine.js'
 import { hasJoined, myNode } from '../../node/my-node.js'
@@ -102,6 +103,7 @@ async function remove(input: RemoveInput, step: LeaseStep): Promise<Operation> {
       'NodeChanged',
       'its node joined the cluster after the batch was planned, and is not drained. Start the rollout again',
     )
+  await mustLoseNoData(step, input)
   mustHaveTime(input, attempt)
   const isNew = await markActing(step, input, found, true)
   await changeGroup(step, group, (record) => withRemoval(record, machineId))

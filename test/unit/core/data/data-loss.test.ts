@@ -42,7 +42,7 @@ it.each([
   ['replace', 'return', [], false],
   ['reimage', 'roll', ['image'], true],
   ['reimage', 'start', ['image'], true],
-  ['reimage', 'start', [], false],
+  ['reimage', 'start', [], true],
 ] as const)('%s with "%s" and the differences %j erases disks: %s', (strategy, how, behind, erases) => {
   expect(erasesDisks({ how, member: aWorker('w-1', { machine: { strategy, behind } }) })).toBe(erases)
 })
