@@ -20,3 +20,8 @@ export function isSameAddress(address: string, listed: string): boolean {
   if (one === null || other === null) return address.replace(/\/$/, '') === listed.replace(/\/$/, '')
   return one === other || (other.endsWith(':*') && one.replace(/\d+$/, '*') === other)
 }
+
+/** `hostname` has the form of a URL, with brackets around an IPv6 address. */
+export function isLoopback(hostname: string): boolean {
+  return /^(localhost|\[::1\]|127(\.\d+){3})$/.test(hostname)
+}

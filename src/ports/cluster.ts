@@ -30,6 +30,11 @@ export interface ControlPlanePod {
   readonly command: readonly string[]
 }
 
+export interface Readyz {
+  readonly status: number
+  readonly text: string
+}
+
 export interface Watching {
   /** After this call, the watch no longer calls its callback. */
   close(): void
@@ -94,6 +99,12 @@ export interface Cluster extends PodMoves {
   controlPlanePods(signal: Deadline): Promise<ControlPlanePod[]>
   /** Checks `/readyz/etcd` on one API server (CKS-13). This does not show whether every etcd member is healthy. */
   etcdReady(signal: Deadline): Promise<Health>
+  /** Reads `/readyz?verbose` of one API server, with the credentials of the kubeconfig. */
+  readyzAt(url: string, signal: Deadline): Promise<Readyz>
+  /** Returns the proxy through which the worker reaches this address in the cluster, or null. */
+  proxyTo(url: string): string | null
+  /** Returns the version of one API server, such as `v1.31.2`. Null if the cluster hides it. */
+  serverVersion(signal: Deadline): Promise<string | null>
   /** Records an Event on the Node. Never throws, because a lost Event must not stop a rollout. */
   nodeEvent(
     node: Pick<NodeRecord, 'name' | 'uid'>,

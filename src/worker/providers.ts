@@ -22,8 +22,8 @@ export interface Provider<T> {
     readonly described: readonly (Setting<string> & { readonly name: string })[]
     readonly problems: readonly Problem[]
   }
-  /** `cluster` lets the provider read values that the spec does not contain, such as the addresses of nodes. */
-  make(access: MachinesAccess, cluster: Cluster): T
+  /** `cluster` and `machines` have values that the spec lacks, such as addresses. Only etcd providers get `machines`. */
+  make(access: MachinesAccess, cluster: Cluster, machines?: Machines): T
 }
 
 export type Providers<T> = Readonly<Record<string, Provider<T>>>

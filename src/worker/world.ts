@@ -4,6 +4,7 @@ import type { KubernetesAccess, MachinesAccess, Target } from '../core/spec.js'
 import type { Connections, World } from '../ports/connections.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
+import type { Machines } from '../ports/machines.js'
 import { KubernetesApi } from '../providers/kubernetes/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
 import { kubernetesRecords } from '../providers/kubernetes/records.js'
@@ -73,10 +74,11 @@ function connect(target: Target, access: Access, kubernetes: Map<string, Kuberne
   const key = JSON.stringify(target.kubernetes)
   const clients = kubernetes.get(key) ?? connectKubernetes(target.kubernetes)
   kubernetes.set(key, clients)
+  const machines = made(target.machines, MACHINES, clients.cluster)
   return {
     ...clients,
-    machines: made(target.machines, MACHINES, clients.cluster),
-    controlPlane: target.etcd === null ? null : made(target.etcd, CONTROL_PLANES, clients.cluster),
+    machines,
+    controlPlane: target.etcd === null ? null : made(target.etcd, CONTROL_PLANES, clients.cluster, machines),
   }
 }
 
@@ -85,10 +87,10 @@ function connectKubernetes(access: KubernetesAccess) {
   return { cluster: kubernetesCluster(api), records: kubernetesRecords(api, access.namespace) }
 }
 
-function made<T>(access: MachinesAccess, providers: Providers<T>, cluster: KubernetesCluster): T {
+function made<T>(access: MachinesAccess, providers: Providers<T>, cluster: KubernetesCluster, machines?: Machines): T {
   const provider = providerIn(providers, access)
   if (provider === undefined) throw new PortError('refused', `${access.provider} is not a valid provider`)
-  return provider.make(access, cluster)
+  return provider.make(access, cluster, machines)
 }
 
 /** Checks for an own property, because every object inherits properties such as `constructor`. */

@@ -3,6 +3,8 @@ import { Agent, type Dispatcher, fetch } from 'undici'
 import { z } from 'zod'
 import { answerWithin } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
+import { connector } from '../http/connector.js'
+import { proxyFromVariables } from '../http/proxy-variables.js'
 import type { CloudStackEnvironment } from './environment.js'
 import { errorIn, errorOf } from './errors.js'
 
@@ -23,7 +25,8 @@ export class CloudStackClient {
   constructor(environment: CloudStackEnvironment) {
     this.#environment = environment
     const { ca } = environment
-    this.#dispatcher = new Agent({ connect: ca === null ? {} : { ca } })
+    const routeTo = (server: URL) => ({ tls: { ca: ca ?? undefined }, proxy: proxyFromVariables(server, process.env) })
+    this.#dispatcher = new Agent({ connect: connector(routeTo, DEADLINE_MS) })
   }
 
   /** Sends one command. `what` is the request as shown in error messages, such as `stop w-1`. */

@@ -1,4 +1,4 @@
-import type { Machine } from '../../core/model.js'
+import type { Machine, Size } from '../../core/model.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'
@@ -84,6 +84,12 @@ export class CloudStackMachines implements ResizableMachines {
     const { refusals, warnings } = togetherOf(changes, await this.#recentCluster(signal))
     const { offerings } = await this.#catalog(signal)
     return { refusals, warnings: [...oneWayWarnings(changes, offerings, this.#options), ...warnings] }
+  }
+
+  async sizeOf(_machine: Machine, offering: string, signal: Deadline): Promise<Size | null> {
+    const found = findOffering((await this.#catalog(signal)).offerings, offering)
+    if (found.kind === 'none') return null
+    return { cpu: found.offering.cpunumber ?? null, memoryMiB: found.offering.memory ?? null }
   }
 
   /** Alert is not an operation. It lasts as long as any Node is not Ready, so it would block the repair (B27). */

@@ -60,6 +60,8 @@ export type Volume = z.output<typeof volumeAnswer>
 export const offeringAnswer = z.object({
   id,
   name: z.string(),
+  cpunumber: number,
+  memory: number,
   rootdisksize: number,
   /** True if the offering does not set CPU and memory, so that each VM can have different values. */
   iscustomized: flag,

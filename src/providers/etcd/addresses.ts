@@ -1,4 +1,4 @@
-import { isPlainAddress } from '../../core/address.js'
+import { isLoopback, isPlainAddress } from '../../core/address.js'
 import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
@@ -64,7 +64,7 @@ export function clientUrl(pod: ControlPlanePod): string {
 export function metricsUrl(pod: ControlPlanePod): string {
   const served = option(pod, 'listen-metrics-urls').split(',')
   const urls = served.filter((url) => URL.canParse(url)).map((url) => new URL(url))
-  const url = urls.find(({ hostname }) => !/^(localhost|\[::1\]|127\..*)$/.test(hostname))
+  const url = urls.find(({ hostname }) => !isLoopback(hostname))
   if (url === undefined) {
     const fix = 'in the arguments of etcd, add an address to listen-metrics-urls that the noderoll worker can reach'
     throw new PortError('notFound', `static pod ${pod.name} serves its metrics only to its own node; ${fix}`)
@@ -76,9 +76,17 @@ export function metricsUrl(pod: ControlPlanePod): string {
   return url.href
 }
 
-function option({ command }: ControlPlanePod, name: string): string {
+function option(pod: ControlPlanePod, name: string): string {
+  return options(pod, name).at(-1) ?? ''
+}
+
+/** Returns every value of a command-line option, written as `--name=value` or as `--name value`. */
+export function options({ command }: ControlPlanePod, name: string): string[] {
   const start = `--${name}=`
-  return command.find((one) => one.startsWith(start))?.slice(start.length) ?? ''
+  return command.flatMap((one, at) => {
+    if (one.startsWith(start)) return [one.slice(start.length)]
+    return command[at - 1] === `--${name}` ? [one] : []
+  })
 }
 
 function withoutSlash(url: string): string {

@@ -1,15 +1,17 @@
 import { readFile, stat } from 'node:fs/promises'
-import { Agent, buildConnector, request } from 'undici'
+import { Agent, request } from 'undici'
 import type { z } from 'zod'
+import type { Cluster } from '../../ports/cluster.js'
 import { answerWithin } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
+import { connector, type Tls } from '../http/connector.js'
 
 /** Time limit of one request. It is short, so that one member that hangs does not delay the check of all members. */
 const DEADLINE_MS = 2_000
 
 const MOST_BYTES = 1024 * 1024
 
-export interface TlsFiles {
+interface TlsFiles {
   readonly caFile?: string | undefined
   readonly certFile?: string | undefined
   readonly keyFile?: string | undefined
@@ -17,19 +19,11 @@ export interface TlsFiles {
 
 /** Sends requests to single etcd members and API servers. Throws a `PortError` if there is no valid response. */
 export class HttpClient {
-  readonly #files: TlsFiles
   readonly #dispatcher: Agent
 
-  constructor(files: TlsFiles) {
-    this.#files = files
-    this.#dispatcher = new Agent({
-      // Read the files for each new connection, because they can change while the worker runs.
-      connect: (options, callback) => {
-        readFiles(files)
-          .then((tls) => buildConnector({ ...tls, timeout: DEADLINE_MS })(options, callback))
-          .catch((error) => callback(error, null))
-      },
-    })
+  constructor(files: TlsFiles, cluster: Pick<Cluster, 'proxyTo'>) {
+    const routeTo = async ({ href }: URL) => ({ tls: await readFiles(files), proxy: cluster.proxyTo(href) })
+    this.#dispatcher = new Agent({ connect: connector(routeTo, DEADLINE_MS) })
   }
 
   /** Returns every response, whatever its status is. */
@@ -47,16 +41,18 @@ export class HttpClient {
       })
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException
-      // With TLS 1.3, a server that requires a client certificate closes the connection without an error message.
-      const mayNeedCertificate = message === 'other side closed' && this.#files.certFile === undefined
-      const fix = mayNeedCertificate ? '; if etcd requires a client certificate, set etcd.certFile' : ''
-      throw new PortError('unreachable', `${url}: ${message || code}${fix}`)
+      throw new PortError('unreachable', `${url}: ${message || code}`)
     }
   }
 
   /** Returns the JSON content of a response with status 200. */
   async json<T>(url: string, answer: z.ZodType<T>, signal: AbortSignal, body: unknown, deadlineMs?: number) {
     const { status, text } = await this.text(url, signal, body, deadlineMs)
+    if (status === 400 && text.includes('CommonName'))
+      throw new PortError(
+        'unreachable',
+        `${url} refuses a client certificate with a common name, because user authentication is on; set etcd.provider to etcd-metrics`,
+      )
     if (status !== 200) throw new PortError('unreachable', `${url} returned ${status} instead of 200`)
     try {
       return answer.parse(JSON.parse(text))
@@ -66,10 +62,9 @@ export class HttpClient {
   }
 }
 
-async function readFiles({ caFile, certFile, keyFile }: TlsFiles) {
+async function readFiles({ caFile, certFile, keyFile }: TlsFiles): Promise<Tls> {
   const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map(readCertificate))
-  // Without `rejectUnauthorized`, NODE_TLS_REJECT_UNAUTHORIZED=0 would disable the certificate check.
-  return { rejectUnauthorized: true, ca, cert, key }
+  return { ca, cert, key }
 }
 
 async function readCertificate(path: string | undefined): Promise<string | undefined> {

@@ -1,12 +1,17 @@
 import { z } from 'zod'
 import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/etcd-view.js'
+import { PortError } from '../../ports/errors.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { Address, Addresses } from './addresses.js'
-import { HttpClient, type TlsFiles } from './ask.js'
+import type { HttpClient } from './ask.js'
 import { alarmsAnswer, healthAnswer, memberListAnswer, statusAnswer } from './schema.js'
 
 /** Time limit for the transfer of the etcd leadership. An election takes about a second. */
 const HAND_OVER_MS = 10_000
+
+/** In both cases, etcd closes the connection without a reason. */
+const IF_CLOSED =
+  'if this port serves only gRPC, as in k3s and RKE2, set etcd.provider to etcd-metrics; if etcd requires a client certificate, set etcd.certFile'
 
 /** The state of an etcd member, as reported by the member itself. */
 interface Report {
@@ -16,9 +21,7 @@ interface Report {
 }
 
 /** Reads etcd members at their client URLs, through etcd's HTTP gateway (`/v3/…`, available since etcd 3.4). */
-export function clientMembers(addresses: Addresses, files: TlsFiles): Pick<ControlPlane, 'members' | 'handOverFrom'> {
-  const http = new HttpClient(files)
-
+export function clientMembers(addresses: Addresses, http: HttpClient): Pick<ControlPlane, 'members' | 'handOverFrom'> {
   const members: ControlPlane['members'] = async (signal) => {
     const found = await addresses(signal)
     const [reports, list, { alarms }] = await Promise.all([
@@ -74,7 +77,8 @@ async function readReport(http: HttpClient, address: Address, signal: AbortSigna
 /** Sends a request to all members and returns the first response. Each member can answer for the whole cluster. */
 async function firstAnswer<T>(addresses: readonly Address[], ask: (url: string) => Promise<T>): Promise<T> {
   return await Promise.any(addresses.map(({ url }) => ask(url))).catch(({ errors }: AggregateError) => {
-    throw errors.at(-1)
+    const closed = errors.find(({ message }: Error) => /other side closed|ECONNRESET|HTTP\/1\.1 protocol/.test(message))
+    throw closed === undefined ? errors.at(-1) : new PortError('unreachable', `${closed.message}; ${IF_CLOSED}`)
   })
 }
 

@@ -1,15 +1,14 @@
 import { etcdMembers, type SeenMember, viewOf } from '../../core/etcd-view.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { Address, Addresses } from './addresses.js'
-import { HttpClient, type TlsFiles } from './ask.js'
+import type { HttpClient } from './ask.js'
 import { readHealth } from './client-members.js'
 
 /**
  * Reads the etcd members from their metrics URLs. A member without an address in `addresses` is missing in the result,
  * because etcd's metrics contain no member list.
  */
-export function metricsMembers(addresses: Addresses, files: TlsFiles): ControlPlane['members'] {
-  const http = new HttpClient(files)
+export function metricsMembers(addresses: Addresses, http: HttpClient): ControlPlane['members'] {
   return async (signal) => {
     const found = await addresses(signal)
     return viewOf(etcdMembers(await Promise.all(found.map((address) => readMember(http, address, signal)))))

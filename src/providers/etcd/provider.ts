@@ -1,15 +1,21 @@
 import type { z } from 'zod'
 import type { NamingOptions } from '../../core/access.js'
 import type { MachinesAccess } from '../../core/spec.js'
+import type { Cluster } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
 import type { ControlPlane } from '../../ports/etcd.js'
-import { addressesOf, apiServerUrl, clientUrl, metricsUrl, type Pods } from './addresses.js'
-import { apiServers } from './api-servers.js'
+import type { Machines } from '../../ports/machines.js'
+import { type Addresses, addressesOf, apiServerUrl, clientUrl, metricsUrl } from './addresses.js'
+import { apiServerMembers } from './api-server-members.js'
+import { type ApiServers, apiServerHealth, apiServers } from './api-servers.js'
+import { HttpClient } from './ask.js'
 import { clientMembers } from './client-members.js'
 import { metricsMembers } from './metrics-members.js'
 import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions } from './schema.js'
 
 type Access = Pick<MachinesAccess, 'options'>
+
+export type EtcdCluster = Pick<Cluster, 'controlPlanePods' | 'recentNodes' | 'readyzAt' | 'proxyTo'>
 
 const naming = {
   members: 'etcd',
@@ -24,9 +30,14 @@ const naming = {
 export const etcd = {
   options: etcdOptions,
   naming,
-  make: (access: Access, pods: Pods): ControlPlane => {
+  make: (access: Access, cluster: EtcdCluster, machines?: Pick<Machines, 'etcdAddresses'>): ControlPlane => {
     const options = etcdOptions.parse(access.options)
-    return controlPlane(options, pods, clientMembers(addressesOf(options.members, pods, 'etcd', clientUrl), options))
+    const listedOrInPods = addressesOf(options.members, cluster, 'etcd', clientUrl)
+    const addresses: Addresses = async (signal) => {
+      const external = options.members === undefined ? await machines?.etcdAddresses?.(signal) : []
+      return external?.length ? external : await listedOrInPods(signal)
+    }
+    return controlPlane(apiServersOf(options, cluster), clientMembers(addresses, new HttpClient(options, cluster)))
   },
 }
 
@@ -34,10 +45,13 @@ export const etcd = {
 export const etcdMetrics = {
   options: etcdMetricsOptions,
   naming,
-  make: (access: Access, pods: Pods): ControlPlane => {
+  make: (access: Access, cluster: EtcdCluster): ControlPlane => {
     const options = etcdMetricsOptions.parse(access.options)
-    const members = metricsMembers(addressesOf(options.members, pods, 'etcd', metricsUrl), options)
-    return controlPlane(options, pods, { members })
+    const members = metricsMembers(
+      addressesOf(options.members, cluster, 'etcd', metricsUrl),
+      new HttpClient(options, cluster),
+    )
+    return controlPlane(apiServersOf(options, cluster), { members })
   },
 }
 
@@ -45,24 +59,30 @@ export const etcdMetrics = {
 export const etcdApiServer = {
   options: etcdApiServerOptions,
   naming: { apiServers: 'endpoints', apiServerCaFile: 'files' } satisfies NamingOptions,
-  make: (access: Access, pods: Pods): ControlPlane =>
-    controlPlane(etcdApiServerOptions.parse(access.options), pods, {}),
+  make: (access: Access, cluster: EtcdCluster): ControlPlane => {
+    const options = etcdApiServerOptions.parse(access.options)
+    const servers = apiServersOf(options, cluster)
+    return controlPlane(servers, { members: apiServerMembers(servers, cluster, options.localMembers === true) })
+  },
 }
 
-/** Uses the API servers for everything that `own` does not provide. */
+function apiServersOf(options: z.output<typeof etcdApiServerOptions>, cluster: EtcdCluster): ApiServers {
+  const addresses = addressesOf(options.apiServers, cluster, 'kube-apiserver', apiServerUrl)
+  return apiServers(addresses, options.apiServerCaFile, cluster)
+}
+
+const cannotHandOver: ControlPlane['handOverFrom'] = async () => ({
+  kind: 'cannot',
+  why: 'moving the leadership requires etcd.provider "etcd"',
+})
+
 function controlPlane(
-  { apiServers: listed, apiServerCaFile }: z.output<typeof etcdApiServerOptions>,
-  pods: Pods,
-  own: Partial<ControlPlane>,
+  servers: ApiServers,
+  { members, handOverFrom = cannotHandOver }: Pick<ControlPlane, 'members'> & Partial<ControlPlane>,
 ): ControlPlane {
-  const { members, apiServer, handOverFrom }: ControlPlane = {
-    ...apiServers(addressesOf(listed, pods, 'kube-apiserver', apiServerUrl), apiServerCaFile),
-    handOverFrom: async () => ({ kind: 'cannot', why: 'moving the leadership requires etcd.provider "etcd"' }),
-    ...own,
-  }
   return {
     members: (signal) => orWhy('unknown', signal, members(signal)),
-    apiServer: (name, signal) => orWhy('unknown', signal, apiServer(name, signal)),
+    apiServer: (name, signal) => orWhy('unknown', signal, apiServerHealth(servers, name, signal)),
     handOverFrom: (name, signal) => orWhy('cannot', signal, handOverFrom(name, signal)),
   }
 }

@@ -21,7 +21,9 @@ const file = (what: string) => z.string().min(1).optional().describe(`file on th
 
 const apiServers = {
   apiServers: addressesOf('URL of the API server on each control node, as name=URL with the name of the node'),
-  apiServerCaFile: file('the CA certificate of the API servers. Default: the CA certificates of the system'),
+  apiServerCaFile: file(
+    'the CA certificate of the API servers. Default: the CA certificates of the system and of the kubeconfig',
+  ),
 }
 
 /** Schema of the providers `etcd` and `etcd-metrics`. `urls` is the kind of member URL: `client` or `metrics`. */
@@ -48,7 +50,15 @@ export const etcdOptions = membersAt('client')
 export const etcdMetricsOptions = membersAt('metrics')
 
 /** `provider: etcd-api-server`. Each API server reports the health of the etcd member on the same machine. */
-export const etcdApiServerOptions = z.strictObject(apiServers)
+export const etcdApiServerOptions = z.strictObject({
+  ...apiServers,
+  localMembers: z
+    .boolean()
+    .optional()
+    .describe(
+      'confirms that each API server uses only the etcd member on its own machine. Required if no static pods show this',
+    ),
+})
 
 /** A 64-bit number. etcd's HTTP gateway returns it as text, and omits fields that are zero, empty or false. */
 const uint64 = z.string().regex(/^\d{1,20}$/)

@@ -46,6 +46,21 @@ export class KubernetesApi {
     })
   }
 
+  /** Sends a read request to one API server. A server that the kubeconfig does not name must prove the cluster's CA. */
+  async callAt(server: string, call: Call, signal: AbortSignal): Promise<Answer> {
+    return await withDeadline(PATIENCE_MS, signal, async (within) => {
+      const { servers, hasOwnCa } = await this.#session(call, within)
+      if (servers.includes(server) || (hasOwnCa && server.startsWith('https:')))
+        return await this.#once(call, within, server)
+      const fix = 'use HTTPS and set certificate-authority in the kubeconfig, or list it in kubernetes.endpoints'
+      throw new PortError('refused', `${server} needs credentials, but may not belong to the cluster; ${fix}`)
+    })
+  }
+
+  proxyTo(url: string): string | null {
+    return this.#credentials.proxyTo(new URL(url))
+  }
+
   /** Opens a watch. The response stays open until `signal` aborts. Returns an `Answer` if the status is not 200. */
   async stream(call: Call, signal: AbortSignal): Promise<Readable | Answer> {
     return await withDeadline(REQUEST_MS, signal, (within) =>

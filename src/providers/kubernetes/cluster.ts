@@ -3,9 +3,9 @@ import type { AttachmentRecord } from '../../core/drain/volumes.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { KubernetesApi } from './api.js'
-import { readBudget } from './budget-record.js'
+import { listBudgets } from './budgets.js'
 import { objectPath } from './call.js'
-import { controlPlanePods, etcdReady } from './control-plane.js'
+import { controlPlanePods, etcdReady, readyzAt, serverVersion } from './control-plane.js'
 import { deletePod, evict } from './eviction.js'
 import { Mirror } from './mirror.js'
 import { NodeCache } from './node-cache.js'
@@ -90,12 +90,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     ...podMoves(api),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),
-    budgets: async (namespace, signal) => {
-      const within = namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`
-      const path = `/apis/policy/v1${within}/poddisruptionbudgets`
-      const call = { doing: `list the disruption budgets of ${namespace ?? 'the cluster'}`, path }
-      return (await list(api, call, readBudget, signal)).items
-    },
+    budgets: (namespace, signal) => listBudgets(api, namespace, signal),
     keepVolumeAttachments: (onChange) => attachments.open(onChange),
     volumes: async (signal) => {
       const call = { doing: 'list the persistent volumes', path: '/api/v1/persistentvolumes' }
@@ -110,6 +105,9 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
 
     controlPlanePods: (signal) => controlPlanePods(api, nodes, signal),
     etcdReady: (signal) => etcdReady(api, signal),
+    readyzAt: (url, signal) => readyzAt(api, url, signal),
+    proxyTo: (url) => api.proxyTo(url),
+    serverVersion: (signal) => serverVersion(api, signal),
     nodeEvent: async (node, type, reason, message) => {
       const call = nodeEventCall(node, type, reason, message)
       // Ignore a failed request: Events only inform the operator, so a missing Event must not stop a rollout.

@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import type { Health } from '../../core/model.js'
-import type { ControlPlanePod } from '../../ports/cluster.js'
+import type { ControlPlanePod, Readyz } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
 import type { KubernetesApi } from './api.js'
 import type { NodeCache } from './node-cache.js'
-import { list, METADATA, understood } from './objects.js'
+import { list, METADATA, objectIn, understood } from './objects.js'
 
 const READYZ = '/readyz/etcd'
 
@@ -19,6 +19,18 @@ export async function etcdReady(api: KubernetesApi, signal: AbortSignal): Promis
     if (error instanceof PortError) return { kind: 'unknown', why: error.message }
     throw error
   }
+}
+
+export async function readyzAt(api: KubernetesApi, server: string, signal: AbortSignal): Promise<Readyz> {
+  const { code, text } = await api.callAt(server, { doing: 'read /readyz', path: '/readyz?verbose' }, signal)
+  return { status: code, text }
+}
+
+/** Returns null if the cluster hides its version. By default, every user may read it. */
+export async function serverVersion(api: KubernetesApi, signal: AbortSignal): Promise<string | null> {
+  const doing = 'read the version of Kubernetes'
+  const answer = await api.call({ doing, path: '/version' }, signal)
+  return answer.code === 403 ? null : objectIn(answer, z.object({ gitVersion: z.string() }), doing).gitVersion
 }
 
 const CONTAINER = z.object({ command: z.array(z.string()).nullish(), args: z.array(z.string()).nullish() })

@@ -1,17 +1,21 @@
 import type https from 'node:https'
 import type { KubeConfig } from '@kubernetes/client-node'
-import { Agent, type Dispatcher, ProxyAgent } from 'undici'
+import { Agent, type Dispatcher } from 'undici'
 import type { KubernetesAccess } from '../../core/spec.js'
 import { answerWithin, DeadlineError } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
+import { connector } from '../http/connector.js'
+import { isInNoProxy, proxyFromVariables } from '../http/proxy-variables.js'
 import { PATIENCE_MS } from './call.js'
-import { checkServer, loadKubeConfig, refused } from './kubeconfig.js'
+import { checkServer, kubeconfigVersion, loadKubeConfig, refused } from './kubeconfig.js'
 
 /** The server addresses, credentials and connections for API requests. */
 export interface Session {
   /** Base URLs of the API servers. The server from the kubeconfig comes first. */
   readonly servers: readonly string[]
-  readonly headers: Readonly<Record<string, string>>
+  readonly headers: Readonly<Record<string, string | string[]>>
+  /** True if the connections trust only the CA in the kubeconfig, not the public CAs. */
+  readonly hasOwnCa: boolean
   readonly dispatcher: Dispatcher
 }
 
@@ -28,6 +32,7 @@ const PLUGIN_MS = 30_000
 export class Credentials {
   readonly #access: KubernetesAccess
   #config: KubeConfig | null = null
+  #version = ''
   #isStale = false
   #connections: { readonly key: string; readonly dispatcher: Dispatcher } | null = null
   #underWay: Promise<Session> | null = null
@@ -49,10 +54,20 @@ export class Credentials {
     this.#isStale = true
   }
 
+  /** Returns the proxy for a single machine of the cluster. NO_PROXY can exempt the machine also from `proxy-url`. */
+  proxyTo(url: URL): string | null {
+    return isInNoProxy(url, process.env) ? null : this.#proxyTo(url, this.#load().getCurrentCluster()?.proxyUrl ?? null)
+  }
+
   async close(): Promise<void> {
     const connections = this.#connections
     this.#connections = null
     await connections?.dispatcher.destroy()
+  }
+
+  #proxyTo(url: URL, proxyUrl: string | null): string | null {
+    // A pod reaches its own cluster directly. Its proxy variables are for the cloud.
+    return this.#access.kind === 'inCluster' ? null : (proxyUrl ?? proxyFromVariables(url, process.env))
   }
 
   async #apply(): Promise<Session> {
@@ -63,32 +78,37 @@ export class Credentials {
     await addCredentials(config, options)
     for (const endpoint of this.#access.endpoints) checkServer(endpoint)
     const servers = [cluster.server, ...this.#access.endpoints].map((server) => server.replace(/\/+$/, ''))
-    const headers = Object.entries(options.headers ?? {}).map(([name, value]) => [name, String(value)])
     return {
       servers: [...new Set(servers)],
-      headers: Object.fromEntries(headers),
+      headers: options.headers as Session['headers'],
+      hasOwnCa: options.ca !== undefined,
       dispatcher: this.#dispatcher(options, cluster.proxyUrl ?? null),
     }
   }
 
   #load(): KubeConfig {
-    if (this.#config !== null && !this.#isStale) return this.#config
+    const version = kubeconfigVersion(this.#access)
+    if (this.#config !== null && !this.#isStale && version === this.#version) return this.#config
     try {
-      this.#config = loadKubeConfig(this.#access)
+      this.#config = loadKubeConfig(this.#access, this.#config?.currentContext)
     } catch (error) {
       if (this.#config === null || !(error instanceof PortError)) throw error
       // The kubeconfig was valid before, so another program may be writing it now. `unreachable` causes a retry.
+      if (!this.#isStale) return this.#config
       throw new PortError('unreachable', error.message, { cause: error })
     }
     this.#isStale = false
+    this.#version = version
     return this.#config
   }
 
-  #dispatcher({ ca, cert, key, passphrase, servername }: https.RequestOptions, proxyUrl: string | null): Dispatcher {
-    const tls = { ca, cert, key, passphrase, servername }
+  #dispatcher({ ca, cert, key, servername }: https.RequestOptions, proxyUrl: string | null): Dispatcher {
+    const tls = { ca, cert, key, servername }
     const material = JSON.stringify([proxyUrl, ...Object.values(tls).map(String)])
     if (this.#connections?.key === material) return this.#connections.dispatcher
-    const dispatcher = makeDispatcher(tls, proxyUrl)
+    const connect = connector((server) => ({ tls, proxy: this.#proxyTo(server, proxyUrl) }), PATIENCE_MS)
+    // noderoll sets its own time limits. The default time limits of undici would close a watch that has no events.
+    const dispatcher = new Agent({ connect, headersTimeout: 0, bodyTimeout: 0, keepAliveTimeout: KEEP_ALIVE_MS })
     // Some requests may still use the previous connections. `close` lets these requests finish.
     void this.#connections?.dispatcher.close()
     this.#connections = { key: material, dispatcher }
@@ -114,14 +134,4 @@ async function addCredentials(config: KubeConfig, options: https.RequestOptions)
       : 'noderoll cannot read a credential file that the kubeconfig lists; check its path and permissions'
     throw new PortError('unreachable', message)
   }
-}
-
-function makeDispatcher(tls: object, proxyUrl: string | null): Dispatcher {
-  // Without `rejectUnauthorized`, NODE_TLS_REJECT_UNAUTHORIZED=0 would disable the certificate check.
-  const connect = { ...tls, rejectUnauthorized: true, timeout: PATIENCE_MS }
-  // noderoll sets its own time limits. The default time limits of undici would close a watch that has no events.
-  const limits = { headersTimeout: 0, bodyTimeout: 0, keepAliveTimeout: KEEP_ALIVE_MS }
-  if (proxyUrl === null) return new Agent({ ...limits, connect })
-  if (!/^https?:/.test(proxyUrl)) throw refused('the proxy-url in the kubeconfig must start with http:// or https://')
-  return new ProxyAgent({ ...limits, uri: proxyUrl, requestTls: connect, connect: { timeout: PATIENCE_MS } })
 }

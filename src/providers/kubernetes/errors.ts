@@ -1,4 +1,5 @@
 import { PortError, type PortErrorKind } from '../../ports/errors.js'
+import { ProxyError } from '../http/connector.js'
 import type { Answer } from './call.js'
 
 /** The reason why a request got no response. */
@@ -54,13 +55,17 @@ export function answerError(answer: Answer, doing: string): PortError {
 export function noAnswerError(failures: readonly (Failure & { readonly server: string })[], doing: string): PortError {
   const why = failures.map((failure) => `${failure.server}: ${failure.why}`).join('; ')
   const lasting = failures.length > 0 && failures.every((failure) => failure.lasting)
-  const fix = lasting ? '; check certificate-authority in the kubeconfig' : ''
+  const advice = why.includes('ERR_TLS_CERT_ALTNAME_INVALID')
+    ? 'the certificate lacks this address, so set tls-server-name: kubernetes'
+    : 'check certificate-authority'
+  const fix = lasting ? `; ${advice} in the kubeconfig` : ''
   const kind = lasting ? 'refused' : 'unreachable'
   return new PortError(kind, `could not ${doing}: ${why}${fix}`, { notAllowed: lasting })
 }
 
 /** Returns the reason why a request got no response, and whether the server may have received the request. */
 export function failureOf(error: unknown): Failure {
+  if (error instanceof ProxyError) return { why: error.message, unsent: true, lasting: false }
   // A host name can have several addresses. If all connections fail, Node.js throws one AggregateError with an error
   // for each address.
   const cause = error instanceof AggregateError ? error.errors[0] : error
@@ -89,5 +94,7 @@ function sayWhy({ code, server, status }: Answer): string {
   if (code === 401) return `${server} does not accept the credentials (401)`
   const said = status?.message ?? status?.reason
   if (said) return `${oneLine(said)} (${code})`
+  // API priority and fairness sends plain text.
+  if (code === 429) return `${server} is busy (429)`
   return `${server} returned ${code}, but this response is not from an API server; check the proxy or load balancer`
 }

@@ -27,7 +27,11 @@ export async function evict(
       deleteOptions: { preconditions: { uid: pod.uid }, gracePeriodSeconds: graceSeconds ?? undefined },
     },
   } as const
-  return evictionAnswer(await api.call(call, signal), pod)
+  const answer = await api.call(call, signal)
+  // Before 1.22, Kubernetes knows only v1beta1. Do not remember this, because the rollout may upgrade the cluster.
+  const needsBeta = answer.code === 400 && /cannot be handled as a Eviction/.test(answer.status?.message ?? '')
+  const beta = { ...call, body: { ...call.body, apiVersion: 'policy/v1beta1' } }
+  return evictionAnswer(needsBeta ? await api.call(beta, signal) : answer, pod)
 }
 
 /** Deletes the pod with this UID, not a newer pod with the same name. */

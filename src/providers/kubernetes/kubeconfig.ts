@@ -1,13 +1,14 @@
 import './node-20.js'
-import { statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { type Cluster, KubeConfig } from '@kubernetes/client-node'
+import { KubeConfig } from '@kubernetes/client-node'
+import { isLoopback } from '../../core/address.js'
 import type { KubernetesAccess } from '../../core/spec.js'
 import { PortError } from '../../ports/errors.js'
-
-/** The server that client-node uses if it finds no configuration. */
-const NOTHING_FOUND = 'http://localhost:8080'
+import { isProxyAddress } from '../http/connector.js'
+import { type Context, ContextConfig } from './context-config.js'
+import { type ClusterEntry, type KubeconfigFile, mergeKubeconfigs, parseKubeconfig } from './kubeconfig-file.js'
 
 /** Size limit for a kubeconfig. Real kubeconfigs are much smaller. */
 const MOST_BYTES = 10 * 1024 * 1024
@@ -21,47 +22,62 @@ export function ownKubeconfigs(): string[] {
 /** Returns the URLs of all kubeconfig clusters that have the selected cluster's CA, or [] if the file is invalid. */
 export function knownServers(access: KubernetesAccess): string[] {
   try {
-    const config = loadKubeConfig(access)
-    const chosen = config.getCurrentCluster()
+    if (access.kind === 'inCluster') return loadInCluster().clusters.map(({ server }) => server)
+    const file = readFiles(access.path)
+    const { cluster: chosen } = contextIn(file, access.context ?? file['current-context'], access.path)
     const ca = caOf(chosen)
     // Without a CA in the kubeconfig, noderoll cannot detect that two entries are the same cluster.
-    const isSame = (one: Cluster) => one === chosen || (ca !== undefined && caOf(one) === ca)
-    return config.clusters.filter(isSame).map(({ server }) => server)
+    if (ca === undefined) return [chosen.server]
+    return file.clusters.flatMap(({ cluster }) => (cluster.server && caOf(cluster) === ca ? [cluster.server] : []))
   } catch (error) {
     if (error instanceof PortError) return []
     throw error
   }
 }
 
-function caOf(cluster: Cluster | null): string | undefined {
-  return cluster?.caData ?? cluster?.caFile
+function caOf(cluster: ClusterEntry): string | undefined {
+  return cluster['certificate-authority-data'] ?? cluster['certificate-authority']
+}
+
+/** Returns a text that changes when one of the kubeconfig files changes. */
+export function kubeconfigVersion(access: KubernetesAccess): string {
+  if (access.kind === 'inCluster') return ''
+  const paths = access.path === null ? ownKubeconfigs() : [access.path]
+  const files = paths.filter(existsSync).map((path) => statSync(path, { throwIfNoEntry: false }))
+  return files.map((file) => [file?.ino, file?.size, file?.ctimeMs]).join(' ')
 }
 
 /**
  * Loads the kubeconfig. Throws a `PortError` of the kind `refused` if the kubeconfig is missing, invalid or insecure.
+ * Keeps the context `inUse` while it exists, so that `kubectl config use-context` cannot redirect a running rollout.
  */
-export function loadKubeConfig(access: KubernetesAccess): KubeConfig {
-  const config = access.kind === 'inCluster' ? loadInCluster() : loadFile(access.path)
-  if (access.kind === 'kubeconfig' && access.context !== null) {
-    if (config.getContextObject(access.context) === null)
-      throw refused(`${nameOf(access.path)} has no context ${access.context}; correct kubernetes.context`)
-    config.setCurrentContext(access.context)
-  }
-  const cluster = config.getCurrentCluster()
-  if (cluster === null)
+export function loadKubeConfig(access: KubernetesAccess, inUse?: string): KubeConfig {
+  if (access.kind === 'inCluster') return loadInCluster()
+  const file = readFiles(access.path)
+  const kept = file.contexts.find(({ name }) => name === inUse)?.name
+  return new ContextConfig(contextIn(file, access.context ?? kept ?? file['current-context'], access.path))
+}
+
+function contextIn(file: KubeconfigFile, name: string | undefined, path: string | null): Context {
+  const context = file.contexts.find((one) => one.name === name)?.context
+  if (name !== undefined && context === undefined)
+    throw refused(`${nameOf(path)} has no context ${name}; correct kubernetes.context`)
+  const { name: clusterName, cluster } = file.clusters.find((one) => one.name === context?.cluster) ?? {}
+  if (name === undefined || clusterName === undefined || cluster?.server === undefined)
     throw refused(
       'the kubeconfig has no current context with a cluster; correct the kubeconfig, or set kubernetes.context',
     )
-  if (config.getCurrentUser() === null)
-    throw refused(`the kubeconfig context ${config.currentContext} has no user; add the user to the kubeconfig`)
-  checkServer(cluster.server)
-  if (isPlainHttp(cluster.server)) {
-    // Plain HTTP has no certificate. Without `skipTLSVerify`, client-node refuses plain HTTP even to localhost.
-    config.clusters = config.clusters.map((one) => (one === cluster ? { ...one, skipTLSVerify: true } : one))
-  } else if (cluster.skipTLSVerify === true) {
-    throw refused(`cluster ${cluster.name} must not set insecure-skip-tls-verify; set certificate-authority instead`)
-  }
-  return config
+  // A context needs no user if a proxy adds the credentials, as `kubectl proxy` does.
+  const user = context?.user === undefined ? {} : file.users.find((one) => one.name === context.user)?.user
+  if (user === undefined) throw refused(`the kubeconfig context ${name} has no user; add the user to the kubeconfig`)
+  // With a CA, kubectl uses HTTPS for an address without a scheme.
+  const server = cluster.server.includes('://') || !caOf(cluster) ? cluster.server : `https://${cluster.server}`
+  checkServer(server)
+  if (cluster['insecure-skip-tls-verify'] && !isPlainHttp(server))
+    throw refused(`cluster ${clusterName} must not set insecure-skip-tls-verify; set certificate-authority instead`)
+  if (cluster['proxy-url'] !== undefined && !isProxyAddress(cluster['proxy-url']))
+    throw refused('the proxy-url in the kubeconfig must start with http://, https:// or socks5://')
+  return { name, clusterName, cluster: { ...cluster, server }, user }
 }
 
 /** Throws an error if the URL is invalid, contains credentials, or uses plain HTTP to a host other than localhost. */
@@ -71,7 +87,7 @@ export function checkServer(server: string): void {
     throw refused(`${JSON.stringify(server)} is not a valid URL of an API server; write https://host:port`)
   if (url.username !== '' || url.password !== '')
     throw refused(`the URL of ${url.host} must not contain credentials; add them as a user of the kubeconfig`)
-  if (isPlainHttp(server) && !/^(localhost|\[::1\]|127(\.\d+){3})$/.test(url.hostname))
+  if (isPlainHttp(server) && !isLoopback(url.hostname))
     throw refused(`plain HTTP to ${url.host} would send the credentials unencrypted; use an https:// address`)
 }
 
@@ -86,30 +102,32 @@ function loadInCluster(): KubeConfig {
   }
   const config = new KubeConfig()
   config.loadFromCluster()
+  for (const { server } of config.clusters) checkServer(server)
   return config
 }
 
-function loadFile(path: string | null): KubeConfig {
-  const config = new KubeConfig()
+function readFiles(path: string | null): KubeconfigFile {
+  // Like kubectl, skip the files of KUBECONFIG that do not exist.
+  const paths = path === null ? ownKubeconfigs().filter(existsSync) : [path]
+  if (paths.length > 0) return mergeKubeconfigs(paths.map(readFile))
+  if (process.env.KUBECONFIG) throw refused(`${nameOf(null)} cannot be read (ENOENT)`)
+  throw refused('there is no kubeconfig; set KUBECONFIG, or create ~/.kube/config')
+}
+
+function readFile(path: string): KubeconfigFile {
   try {
-    if (path === null) config.loadFromDefault()
-    else {
-      // Accept only regular files, because reading a device such as /dev/zero would never end.
-      const file = statSync(path)
-      if (!file.isFile() || file.size > MOST_BYTES)
-        throw refused(`${nameOf(path)} must be a regular file of at most 10 MiB`)
-      config.loadFromFile(path)
-    }
+    // Accept only regular files, because reading a device such as /dev/zero would never end.
+    const file = statSync(path)
+    if (!file.isFile() || file.size > MOST_BYTES)
+      throw refused(`${nameOf(path)} must be a regular file of at most 10 MiB`)
+    return parseKubeconfig(readFileSync(path), path)
   } catch (error) {
     if (error instanceof PortError) throw error
     // Do not include the message of the parser: it quotes lines of the file, which may contain a token.
-    const { code } = error as { code?: unknown }
-    const why = typeof code === 'string' ? `cannot be read (${code})` : 'is not a valid kubeconfig'
+    const { code, syscall } = error as NodeJS.ErrnoException
+    const why = syscall ? `cannot be read (${code})` : 'is not a valid kubeconfig'
     throw refused(`${nameOf(path)} ${why}`)
   }
-  if (path === null && config.getCurrentCluster()?.server === NOTHING_FOUND && !process.env.KUBECONFIG)
-    throw refused('there is no kubeconfig; set KUBECONFIG, or create ~/.kube/config')
-  return config
 }
 
 function nameOf(path: string | null): string {

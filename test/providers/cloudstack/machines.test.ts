@@ -114,6 +114,13 @@ it('warns about the file system, and about each setting that new nodes do not ge
   )
 })
 
+it('reports the size of an offering', async () => {
+  const { machines, machine } = await withWorker()
+
+  expect(await machines.sizeOf(machine, 'large', signal())).toEqual({ cpu: 2, memoryMiB: 4096 })
+  expect(await machines.sizeOf(machine, 'unknown', signal())).toBeNull()
+})
+
 it('reads whole lists from a server with a small default.page.size', async () => {
   const { cloud, machines } = await withWorker({ pageSize: 2 })
   for (const name of ['w-2', 'w-3', 'w-4', 'w-5']) cloud.addMachine({ cluster: 'blue', name, type: 'worker' })

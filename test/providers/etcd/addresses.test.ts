@@ -6,6 +6,7 @@ import { addressesOf, apiServerUrl, clientUrl, metricsUrl, type Pods } from '../
 import { etcd } from '../../../src/providers/etcd/provider.js'
 import { controlPlanePod } from '../../../src/providers/kubernetes/control-plane.js'
 import { deadline } from '../../support/deadline.js'
+import { clusterWith } from '../../support/kubernetes/static-pods.js'
 
 const QUIET = deadline()
 const CLIENTS = { 'kubeadm.kubernetes.io/etcd.advertise-client-urls': 'https://10.0.0.1:2379' }
@@ -22,7 +23,7 @@ function aPod(changes: Partial<ControlPlanePod> = {}): ControlPlanePod {
 }
 
 function withPods(...pods: ControlPlanePod[]) {
-  return { controlPlanePods: async () => pods }
+  return clusterWith(pods)
 }
 
 const memberPods = (pods: Pods) => addressesOf(undefined, pods, 'etcd', clientUrl)
@@ -82,6 +83,7 @@ describe('control-plane addresses from static pods', () => {
 
   it('CKS-13 are unknown if there are no static pods of etcd, or if the pods cannot be read', async () => {
     const away = {
+      ...clusterWith(),
       controlPlanePods: () => Promise.reject(new PortError('unreachable', 'the API server does not answer')),
     }
 

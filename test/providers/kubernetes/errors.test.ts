@@ -19,6 +19,7 @@ describe('an error response from the API server', () => {
     [404, status('nodes "w" not found'), 'notFound', /nodes "w" not found \(404\)/],
     [404, 'default backend - 404', 'unreachable', /returned 404, but this response is not from an API server/],
     [404, { kind: 'Other' }, 'unreachable', /returned 404/],
+    [429, 'Too many requests, please try again later.', 'throttled', /is busy \(429\)$/],
     [409, status('the object has been modified'), 'conflict', /modified \(409\)/],
     [410, status('too old resource version'), 'conflict', /too old/],
     [400, status('the body is not an object'), 'refused', /\(400\)/],

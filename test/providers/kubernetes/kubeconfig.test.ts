@@ -95,9 +95,9 @@ describe('a kubeconfig', () => {
   it.each([
     ['missing', null, /cannot be read \(ENOENT\)$/],
     ['not valid YAML', 'users: [{ name: me, user: { token: "secret', /is not a valid kubeconfig$/],
-    ['empty', '', /is not a valid kubeconfig$/],
-    ['a list instead of an object', '- secret', /no current context/],
-    ['an entry without a name', stringify({ clusters: [{ cluster: {} }] }), /is not a valid kubeconfig$/],
+    ['empty', '', /no current context/],
+    ['a list instead of an object', '- secret', /is not a valid kubeconfig$/],
+    ['an entry without a name', stringify({ clusters: [{ cluster: {} }] }), /no current context/],
   ])('is refused if it is %s, and the error contains no secret', async (_, content, message) => {
     const path = content === null ? join(folder, 'missing') : await file(content)
 

@@ -6,6 +6,7 @@ import { etcdApiServer } from '../../../src/providers/etcd/provider.js'
 import { deadline } from '../../support/deadline.js'
 import { selfSigned } from '../../support/kubernetes/certificates.js'
 import { type ControlPlane, startControlPlane } from '../../support/kubernetes/control-plane.js'
+import { clusterWith } from '../../support/kubernetes/static-pods.js'
 import { freePort } from '../../support/run/ports.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -20,8 +21,8 @@ beforeAll(async () => {
   await writeFile(apiServerCaFile, kube.access.ca)
   const unusedUrl = `https://127.0.0.1:${await freePort()}`
   plane = etcdApiServer.make(
-    { options: { apiServers: [`cp1=${kube.url}`, `cp2=${unusedUrl}`], apiServerCaFile } },
-    { controlPlanePods: async () => [] },
+    { options: { apiServers: [`cp1=${kube.url}`, `cp2=${unusedUrl}`], apiServerCaFile, localMembers: true } },
+    clusterWith(),
   )
 }, 60_000)
 afterAll(() => kube.stop())
@@ -52,7 +53,7 @@ describe('the etcd-api-server provider', () => {
     await writeFile(apiServerCaFile, (await selfSigned('stranger')).cert)
     const trusting = etcdApiServer.make(
       { options: { apiServers: [`cp1=${kube.url}`], apiServerCaFile } },
-      { controlPlanePods: async () => [] },
+      clusterWith(),
     )
     process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
 

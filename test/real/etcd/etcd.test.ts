@@ -6,11 +6,12 @@ import { etcdMetrics, etcd as etcdProvider } from '../../../src/providers/etcd/p
 import { deadline } from '../../support/deadline.js'
 import { whileCollecting } from '../../support/garbage.js'
 import { EtcdMembers } from '../../support/kubernetes/etcd-members.js'
+import { clusterWith } from '../../support/kubernetes/static-pods.js'
 import { freePort } from '../../support/run/ports.js'
 import { waitUntil } from '../../support/wait.js'
 
 /** The spec lists all etcd members, so noderoll does not need to find them through their pods. */
-const NO_PODS = { controlPlanePods: async () => [] }
+const NO_PODS = clusterWith()
 const QUIET = deadline()
 const HEALTHY = { learner: false, health: 'healthy', caughtUp: true, alarms: [] }
 

@@ -17,7 +17,8 @@ let caFile: string
 
 beforeAll(async () => {
   network = new PeerNetwork()
-  kube = await StackedControlPlane.start(3, { network })
+  // As in k3s, RKE2 and Talos.
+  kube = await StackedControlPlane.start(3, { network, apiServerArgs: ['--anonymous-auth=false'] })
   caFile = join(kube.access.folder, 'ca.crt')
   await writeFile(caFile, kube.access.ca)
   bed = await RolloutBed.open({ controlPlane: kube })
@@ -99,7 +100,7 @@ describe('a rollout with three real etcd members, one of them cut off from the o
     [
       'the API servers in the static pods of kubeadm',
       ['c-2'],
-      () => ({ provider: 'etcd-api-server', apiServerCaFile: caFile }),
+      () => ({ provider: 'etcd-api-server', localMembers: true, apiServerCaFile: caFile }),
     ],
   ])(
     'CKS-13, CKS-18 reads etcd through %s: changes no node until the member is connected again, then rolls %s',

@@ -21,7 +21,7 @@ export interface ControlPlaneOptions {
   users?: User[]
   /** If false, do not start a controller manager. `args` override its default command-line arguments. */
   controllerManager?: boolean | { args: string[] }
-  scheduler?: boolean
+  scheduler?: boolean | { args: string[] }
   /** The number of additional API servers that use the same etcd. */
   extraApiServers?: number
   etcdMembers?: number
@@ -30,6 +30,9 @@ export interface ControlPlaneOptions {
   /** If true, each etcd member has its own API server. Clients connect to the API servers through a load balancer. */
   stacked?: boolean
   apiServerArgs?: string[]
+  etcdArgs?: string[]
+  /** Another version of the programs `kube-…`, and their folder. */
+  kubernetes?: { dir: string; version: string }
 }
 
 /** The data that a process needs to connect to a running control plane. */
@@ -180,7 +183,8 @@ async function start(
   processes: ProcessGroup,
 ): Promise<ControlPlane> {
   const files = await writeFiles(processes.folder, options.users ?? [])
-  const program = (name: string) => join(programs.dir, name)
+  const { kubernetes = programs } = options
+  const program = (name: string) => join(name.startsWith('kube-') ? kubernetes.dir : programs.dir, name)
   const { endpoints, metrics, etcd } = await startEtcd(processes, program('etcd'), options)
 
   const ports: number[] = []
@@ -199,7 +203,7 @@ async function start(
     auditLog: files.auditLog,
     folder: processes.folder,
     kubectl: program('kubectl'),
-    version: programs.version,
+    version: kubernetes.version,
   }
   const client = new ControlPlaneClient(access)
   const apiServers = await Promise.all(
@@ -241,13 +245,14 @@ async function start(
     '--node-monitor-grace-period=40s',
     ...(typeof wanted === 'object' ? wanted.args : []),
   ]
+  const schedulerArgs = typeof options.scheduler === 'object' ? options.scheduler.args : []
   const [controllerManager, scheduler] = await Promise.all([
     wanted === false
       ? undefined
       : startController('kube-controller-manager', CONTROLLER_MANAGER, controllerManagerArgs, () =>
           controllersReady(client.api),
         ),
-    options.scheduler === false ? undefined : startController('kube-scheduler', SCHEDULER, []),
+    options.scheduler === false ? undefined : startController('kube-scheduler', SCHEDULER, schedulerArgs),
   ])
   client.close()
   return new ControlPlane(access, { processes, balancer, apiServers, etcd, controllerManager, scheduler })

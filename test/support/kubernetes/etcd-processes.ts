@@ -8,20 +8,24 @@ import type { PeerNetwork } from './peer-network.js'
 export async function startEtcd(
   processes: ProcessGroup,
   program: string,
-  { etcdMembers: count = 1, network }: { etcdMembers?: number; network?: PeerNetwork },
+  {
+    etcdMembers: count = 1,
+    network,
+    etcdArgs = [],
+  }: { etcdMembers?: number; etcdArgs?: string[]; network?: PeerNetwork },
 ): Promise<{ endpoints: string[]; metrics: string[]; etcd: ManagedProcess[] }> {
   const members: Member[] = []
   for (let n = 1; n <= count; n++) members.push(await memberOf(n, network))
   const cluster = members.map(({ name, advertised }) => `${name}=${advertised}`).join(',')
   const start = members.map((member) => {
-    const { name, client, metrics, env } = member
+    const { name, metrics, env } = member
     return processes.start({
       name,
       program,
       env,
-      args: [...etcdArguments(processes.folder, member, cluster), ...['--listen-metrics-urls', metrics]],
+      args: [...etcdArguments(processes.folder, member, cluster), ...['--listen-metrics-urls', metrics], ...etcdArgs],
       ready: async () => {
-        await waitUntil(async () => (await fetch(`${client}/health`)).ok, {
+        await waitUntil(async () => (await fetch(`${metrics}/health`)).ok, {
           for: `${name} to be healthy`,
           timeoutMs: 60_000,
         })

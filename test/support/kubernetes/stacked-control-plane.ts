@@ -1,9 +1,8 @@
 import type { SimulatedCluster } from '../../../simulation/cluster.js'
 import type { ManagedProcess } from '../run/processes.js'
 import { waitUntil } from '../wait.js'
-import { type ControlPlane, ControlPlaneClient, startControlPlane } from './control-plane.js'
+import { type ControlPlane, ControlPlaneClient, type ControlPlaneOptions, startControlPlane } from './control-plane.js'
 import type { ControlPlanePart } from './embedded-control-plane.js'
-import type { PeerNetwork } from './peer-network.js'
 
 /**
  * A control plane of real etcd members and API servers. Each process runs only while its simulated machine is on. If
@@ -34,15 +33,12 @@ export class StackedControlPlane extends ControlPlaneClient {
     this.#plane = plane
   }
 
-  static async start(
-    members: number,
-    { stacked = true, network }: { stacked?: boolean; network?: PeerNetwork } = {},
-  ): Promise<StackedControlPlane> {
+  static async start(members: number, options: ControlPlaneOptions = {}): Promise<StackedControlPlane> {
     return new StackedControlPlane(
       await startControlPlane({
         etcdMembers: members,
-        stacked,
-        ...(network === undefined ? {} : { network }),
+        stacked: true,
+        ...options,
         users: ['noderoll', { name: 'kubelet', groups: ['system:masters', 'system:nodes'] }],
       }),
     )
