@@ -15,6 +15,7 @@ const REAL = [
   'test/activities/drain-answers.test.ts',
   'test/activities/eviction-api.test.ts',
   'test/providers/kubernetes/',
+  'test/rollout/drain/start-first.test.ts',
   'test/simulation/kube',
   'test/simulation/pods.test.ts',
 ]
