@@ -2,9 +2,9 @@ import type { SimulatedCluster } from '../simulation/cluster.js'
 import type { PlanReport } from '../src/api/activities.js'
 import { BenchBed } from './bed.js'
 import { figure } from './figure.js'
-import { sized } from './size.js'
+import { nodeCount, sized } from './size.js'
 
-const NODES = sized({ full: 300, tiny: 3 })
+const NODES = nodeCount({ full: 300, tiny: 3 })
 const PLANNED_NODES = sized({ full: 5_000, tiny: 5 })
 
 const planned = await planOfMany()

@@ -8,9 +8,9 @@ import { restartDirectly } from './direct.js'
 import { figure } from './figure.js'
 import { physicalSeconds } from './physical.js'
 import { replaceAll } from './scale-set.js'
-import { sized } from './size.js'
+import { nodeCount, sized } from './size.js'
 
-const WORKERS = sized({ full: 20, tiny: 2 })
+const WORKERS = nodeCount({ full: 20, tiny: 2 })
 const PODS_PER_NODE = sized({ full: 10, tiny: 1 })
 const GRACE_SECONDS = 1
 const STEP_MS = sized({ full: 1_000, tiny: 10 })

@@ -2,11 +2,11 @@ import { BenchBed } from './bed.js'
 import { figure } from './figure.js'
 import { replaceAll } from './scale-set.js'
 import { idealSeconds, nodeSeconds } from './schedule.js'
-import { sized } from './size.js'
+import { nodeCount, sized } from './size.js'
 
 // Restarts 200 nodes with different boot times, at most ten at a time. Compares the duration with a perfect rollout:
 // when one node is ready, the next node restarts immediately.
-const WORKERS = sized({ full: 200, tiny: 6 })
+const WORKERS = nodeCount({ full: 200, tiny: 6 })
 const SLOTS = sized({ full: 10, tiny: 3 })
 const ZONES = 3
 const DELAYS = { stopMs: 200, changeMs: 0, startMs: 200, bootMs: 0 }
@@ -46,7 +46,7 @@ await cluster.close({ deleteNodes: true })
 
 // Replace the instances of a scale set, at most ten at a time. Each slot creates an instance, waits until its node is
 // Ready, and deletes an old instance.
-const REPLACED = WORKERS / 2
+const REPLACED = Math.ceil(WORKERS / 2)
 const delays = { createMs: 200, deleteMs: 200 }
 const bootSeconds = boots.slice(0, REPLACED)
 const replacing = await replaceAll(bed, { workers: REPLACED, surge: SLOTS, delays, bootSeconds }, 'window-replace')
