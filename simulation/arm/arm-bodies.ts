@@ -16,7 +16,7 @@ export class ArmBodies {
   }
 
   idOfVm(vm: ArmVm): string {
-    if (vm.instance === null) return this.id('virtualMachines', vm)
+    if (vm.instance === null || vm.flexibleScaleSet !== null) return this.id('virtualMachines', vm)
     const { scaleSet, id } = vm.instance
     return `${this.id('virtualMachineScaleSets', { ...vm, name: scaleSet })}/virtualMachines/${id}`
   }
@@ -174,13 +174,7 @@ export class ArmBodies {
     const os = disk(vm.osDisk)
     const common = { createOption: 'FromImage', caching: vm.ephemeral ? 'ReadOnly' : 'ReadWrite' }
     return {
-      imageReference: {
-        publisher: 'Debian',
-        offer: 'debian-13',
-        sku: '13',
-        version: 'latest',
-        exactVersion: '13.0.1',
-      },
+      imageReference: imageOf(vm),
       osDisk: {
         osType: 'Linux',
         name: os.name,
@@ -209,6 +203,13 @@ export function keyOfId(id: string, type: string): string | null {
   const match = /\/resourcegroups\/([^/]+)\/providers\/microsoft\.compute\/([^/]+)\/([^/]+)$/i.exec(id)
   const [, group = '', kind = '', name = ''] = match ?? []
   return kind.toLowerCase() === type.toLowerCase() ? keyOf(group, name) : null
+}
+
+function imageOf({ instance }: ArmVm): object {
+  if (instance === null)
+    return { publisher: 'Debian', offer: 'debian-13', sku: '13', version: 'latest', exactVersion: '13.0.1' }
+  const { storageProfile } = instance.profile as { storageProfile?: { imageReference?: object } }
+  return { ...storageProfile?.imageReference, exactVersion: instance.imageVersion }
 }
 
 function provisioningStatus(vm: ArmVm): object {

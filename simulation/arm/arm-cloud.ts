@@ -7,6 +7,7 @@ import { ArmFaults, type ArmMatch } from './arm-faults.js'
 import { ArmLog } from './arm-log.js'
 import { ArmMachines } from './arm-machines.js'
 import { ArmOperations } from './arm-operations.js'
+import { ArmReadLimits } from './arm-read-limits.js'
 import { type ArmHook, ArmRequests } from './arm-requests.js'
 import { type ArmDelays, type ArmSettings, NO_DELAYS } from './arm-settings.js'
 import { vmSkus } from './arm-size-rules.js'
@@ -40,6 +41,7 @@ const SUBSCRIPTION = '00000000-0000-4000-8000-0000000000aa'
  * Number of list items in one response. It is small, so that clients must read several pages even for a small cluster.
  */
 const PAGE_SIZE = 50
+const MINUTE_MS = 10
 const LOCATION = 'westeurope'
 
 /**
@@ -55,6 +57,7 @@ export class ArmCloud {
   /** The simulated kubelets. The kubelet of a node runs only while the VM of this node runs. */
   readonly nodes: SimulatedCloud
   readonly scaleSets: ScaleSets
+  readonly readLimits: ArmReadLimits
   readonly #machines: ArmMachines
   readonly #bodies: ArmBodies
   readonly #operations: ArmOperations
@@ -77,7 +80,9 @@ export class ArmCloud {
       delays: { ...NO_DELAYS, ...delays },
       pageSize: options.pageSize ?? PAGE_SIZE,
       retryAfterSeconds: options.retryAfterSeconds ?? 0,
+      minuteMs: options.minuteMs ?? MINUTE_MS,
     }
+    this.readLimits = new ArmReadLimits(this.settings.minuteMs)
     this.nodes = new SimulatedCloud({ offerings: offeringsOf(this.settings), delays: { bootMs } })
     this.#machines = new ArmMachines(this.nodes)
     this.#bodies = new ArmBodies(this.settings, this.state)
@@ -90,10 +95,19 @@ export class ArmCloud {
     const scaleSetOperations = new ScaleSetOperations(this.settings, this.state, this.#operations)
     this.scaleSets = new ScaleSets(this.state, scaleSetOperations, (id) => this.#operations.finish(id))
     const writes = new ArmWrites(this.settings, this.state, this.#bodies, this.#operations, changed)
-    const { settings, state, faults, log } = this
+    const { settings, state, faults, log, readLimits } = this
     const scaleSetBodies = new ScaleSetBodies(settings, state, this.#bodies)
     const scaleSets = new ScaleSetRequests(settings, state, scaleSetBodies, scaleSetOperations)
-    this.#requests = new ArmRequests({ settings, state, bodies: this.#bodies, writes, scaleSets, faults, log })
+    this.#requests = new ArmRequests({
+      settings,
+      state,
+      bodies: this.#bodies,
+      writes,
+      scaleSets,
+      faults,
+      log,
+      readLimits,
+    })
     this.#server = new LocalServer(
       (request, response) =>
         request.url?.startsWith(IDENTITY_PATH)

@@ -1,10 +1,10 @@
-import { type ArmAnswer, answer, groupNotFound, notFound } from './arm-answer.js'
-import type { ArmBodies } from './arm-bodies.js'
+import { type ArmAnswer, answer, groupNotFound, notFound, refuse } from './arm-answer.js'
+import { type ArmBodies, keyOfId } from './arm-bodies.js'
 import type { ArmCall } from './arm-calls.js'
 import type { ArmSettings } from './arm-settings.js'
 import { coresInUse, isAllocated, limitOf, skuOf, vmSkus } from './arm-size-rules.js'
 import { type ArmSku, capability, coresOf } from './arm-skus.js'
-import { type ArmNamed, type ArmState, keyOf } from './arm-state.js'
+import { type ArmNamed, type ArmState, type ArmVm, keyOf } from './arm-state.js'
 
 /**
  * Returns the response to a GET request, or ARM's error if the resource group does not exist. Returns null for all
@@ -25,13 +25,23 @@ export function answerRead(settings: ArmSettings, state: ArmState, bodies: ArmBo
 
   switch (call.call) {
     case 'listVms': {
-      const vms = Object.values(state.vms).filter((vm) => vm.instance === null && inGroup(vm))
+      const [, id = ''] = /^'virtualMachineScaleSet\/id' eq '(.+)'$/i.exec(call.query.get('$filter') ?? '') ?? []
+      const scaleSet = keyOfId(id, 'virtualMachineScaleSets')
+      // Source: the parameter `$expand` of VirtualMachines_List in the REST description. The message is not recorded.
+      // For a resource group without VMs, Azure accepts even an invalid filter (vm-etag-2025.json).
+      if (expand && scaleSet === null && Object.values(ordinaryVms(state)).some(inGroup))
+        return refuse(400, { code: 'BadRequest', message: 'Expanding the instance view needs a scale set filter.' })
+      const isSelected = (vm: ArmVm) =>
+        scaleSet === null || keyOf(vm.resourceGroup, vm.flexibleScaleSet ?? '') === scaleSet
+      const vms = Object.values(ordinaryVms(state)).filter((vm) => inGroup(vm) && isSelected(vm))
       return list(vms.map((vm) => bodies.vm(vm, expand || call.query.get('statusOnly') === 'true')))
     }
     case 'getVm':
-      return one('virtualMachines', state.vms, (vm) => answer(200, bodies.vm(vm, expand), { etag: `"${vm.etag}"` }))
+      return one('virtualMachines', ordinaryVms(state), (vm) =>
+        answer(200, bodies.vm(vm, expand), { etag: `"${vm.etag}"` }),
+      )
     case 'instanceView':
-      return one('virtualMachines', state.vms, (vm) => answer(200, bodies.instanceView(vm)))
+      return one('virtualMachines', ordinaryVms(state), (vm) => answer(200, bodies.instanceView(vm)))
     case 'vmSizes':
       return one('virtualMachines', state.vms, (vm) => {
         const { clusterSizes } = settings
@@ -77,6 +87,12 @@ export function answerRead(settings: ArmSettings, state: ArmState, bodies: ArmBo
     default:
       return null
   }
+}
+
+/** Returns all VMs except the instances of Uniform scale sets, by resource group and name. */
+function ordinaryVms({ vms }: ArmState): Record<string, ArmVm> {
+  const ordinary = Object.values(vms).filter((vm) => vm.instance === null || vm.flexibleScaleSet !== null)
+  return Object.fromEntries(ordinary.map((vm) => [keyOf(vm.resourceGroup, vm.name), vm]))
 }
 
 /** Filters the SKUs. The simulator supports only the filter `location eq '…'`. */

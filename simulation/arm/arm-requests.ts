@@ -7,6 +7,7 @@ import { type ArmCall, parseArmCall } from './arm-calls.js'
 import { type ArmFaultEffect, type ArmFaults, type ArmMatch, armMatches } from './arm-faults.js'
 import type { ArmLog, ArmRequest } from './arm-log.js'
 import { pageOf } from './arm-pages.js'
+import type { ArmReadLimits } from './arm-read-limits.js'
 import { answerRead } from './arm-reads.js'
 import { fieldsOf } from './arm-rules.js'
 import type { ArmSettings } from './arm-settings.js'
@@ -31,6 +32,7 @@ export interface ArmParts {
   readonly scaleSets: ScaleSetRequests
   readonly faults: ArmFaults
   readonly log: ArmLog
+  readonly readLimits: ArmReadLimits
 }
 
 /** Processes each request in this order: log entry, `arrival` hooks, faults, ARM rules, `answer` hooks, response. */
@@ -49,7 +51,7 @@ export class ArmRequests {
   }
 
   async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { log, faults } = this.#parts
+    const { log, faults, readLimits } = this.#parts
     const method = request.method ?? 'GET'
     const origin = `https://${request.headers.host}`
     const url = new URL(request.url ?? '/', origin)
@@ -66,7 +68,7 @@ export class ArmRequests {
     await this.#runHooks('arrival', entry)
     const fault = faults.take(entry)
     if (fault?.kind === 'cut') return lose(entry, response)
-    const answered = this.#answer(call, entry, body, request, { fault, origin })
+    const answered = readLimits.answer(call, () => this.#answer(call, entry, body, request, { fault, origin }))
     const given = pageOf(call.call, answered, url, this.#parts.settings.pageSize)
     const full = withCommonHeaders(given, method)
     Object.assign(entry, { status: full.status, answerHeaders: full.headers, answerBody: full.body })

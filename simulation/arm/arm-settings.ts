@@ -20,6 +20,8 @@ export interface ArmSettings {
    * operation.
    */
   readonly retryAfterSeconds: number
+  /** Length of a minute for the read limits. The default is short, because operations take no time by default. */
+  readonly minuteMs: number
 }
 
 /** How long operations take, in milliseconds. */

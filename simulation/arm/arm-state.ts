@@ -52,7 +52,7 @@ export interface ArmVm extends ArmNamed {
   readonly hostGroup: string | null
   /** Name of the VM's scale set with Flexible orchestration, or null. */
   readonly flexibleScaleSet: string | null
-  /** Null if the VM is not an instance of a scale set with Uniform orchestration. */
+  /** Null if no scale set has created the VM. */
   readonly instance: ArmInstance | null
   /** Id of the operation in progress, or null. */
   operation: string | null

@@ -40,6 +40,10 @@ export interface Machine extends Size {
   readonly group?: string
   /** How the machine differs from the model of its group, for example `image 1.30.1 → 1.31.0`. Can be empty. */
   readonly behind?: readonly string[]
+  /** Hash of the bootstrap data in the model of the machine's group. */
+  readonly bootstrap?: string
+  /** Why the provider's last operation on this machine has failed, for example its creation. */
+  readonly failure?: { readonly why: string; readonly isCapacity: boolean }
   /** True if an autoscaler at the provider must not delete the machine. */
   readonly isProtected?: boolean
   /** Why the provider cannot read the state of the machine. Set only if `power` is `unknown`. */
@@ -223,6 +227,8 @@ export interface PoolSpec {
 export interface PoolLimits {
   readonly maxSurge?: MaxUnavailable
   readonly maxUnavailable?: MaxUnavailable
+  /** The other way to write `maxUnavailable`. */
+  readonly minAvailable?: MaxUnavailable
 }
 
 export interface Member {

@@ -1,5 +1,6 @@
 import { comparableGroups } from './affinity-groups.js'
 import type { PoolSelection } from './membership.js'
+import { allowedByMinAvailable } from './min-available.js'
 import {
   type Machine,
   type Member,
@@ -65,7 +66,7 @@ export function effectivePools(
       previous,
       asked: wanted,
       settings: over(wanted, previous),
-      maxUnavailable: spec?.maxUnavailable ?? { count: 1 },
+      maxUnavailable: allowedByMinAvailable(spec?.limits, machines.length) ?? spec?.maxUnavailable ?? { count: 1 },
       ...(spec?.limits === undefined ? {} : { limits: spec.limits }),
     }
   })

@@ -16,6 +16,10 @@ export interface MachineGroup {
 
 /** Machines that the provider creates from the model of a group. */
 export interface GroupedMachines extends Machines {
+  /** The pause between two calls of `list` during a long wait, in milliseconds. */
+  readonly pollPauseMs: number
+  /** Returns the groups as the last `list` found them, also those without machines. Sends no request. */
+  listedGroups(): MachineGroup[]
   /** Throws a `PortError` of kind `notFound` if the group does not exist. */
   group(id: string, signal: Deadline): Promise<MachineGroup>
   /**
@@ -35,6 +39,11 @@ export interface RenewableMachines extends RestartableMachines, GroupedMachines 
 
 export function grouped(machines: Machines): GroupedMachines {
   return capable<GroupedMachines>(machines, 'setModel', 'change the model of a group of machines')
+}
+
+/** Returns an empty list if the provider has no groups. */
+export function listedGroups(machines: Machines): MachineGroup[] {
+  return 'setModel' in machines ? grouped(machines).listedGroups() : []
 }
 
 export function renewable(machines: Machines): RenewableMachines {

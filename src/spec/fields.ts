@@ -42,6 +42,7 @@ const countOrPercentage = (least: 0 | 1) =>
     })
 
 export const maxSurge = countOrPercentage(0)
+export const minAvailable = countOrPercentage(0)
 export const maxUnavailable = countOrPercentage(1)
 
 /** Accepts any options. The provider checks them later. */

@@ -29,7 +29,7 @@ export function addressedInstances(state: ArmState, set: ArmScaleSet, call: ArmC
   }
   const vms: InstanceVm[] = []
   for (const id of new Set(ids)) {
-    const found = all.find(({ instance }) => String(instance.id) === id)
+    const found = all.find((vm) => (vm.flexibleScaleSet === null ? String(vm.instance.id) : vm.name) === id)
     if (found !== undefined) vms.push(found)
     else if (call.instance === null) return { kind: 'refused', refusal: notActive(id, call) }
     else return /^\d+$/.test(id) ? { kind: 'missing' } : { kind: 'refused', refusal: notANumber() }

@@ -1,7 +1,8 @@
+import { randomBytes } from 'node:crypto'
 import type { ArmSettings } from '../arm-settings.js'
 import { type ArmDisk, type ArmState, type ArmVm, keyOf, keyOfVm } from '../arm-state.js'
 import { newVm } from '../new-vm.js'
-import { imageVersionOf, osDiskOf, profileOf } from './scale-set-model.js'
+import { imageVersionOf, isFlexible, osDiskOf, profileOf } from './scale-set-model.js'
 import type { ArmInstance, ArmScaleSet } from './scale-set-state.js'
 
 export type InstanceVm = ArmVm & { readonly instance: ArmInstance }
@@ -43,6 +44,8 @@ export function newInstance(
   }
   const { vm, disks } = newVm({
     ...{ name: `${set.name}_${id}`, resourceGroup: set.resourceGroup, size: set.size, tags: set.tags },
+    // Source: Microsoft, "Orchestration modes". A Flexible scale set creates ordinary VMs with random names.
+    ...(isFlexible(set) ? { name: `${set.name}_${randomBytes(4).toString('hex')}`, flexibleScaleSet: set.name } : {}),
     computerName: computerNameOf(osProfile?.computerNamePrefix ?? set.name, id),
     osDiskGiB: diskSizeGB ?? 30,
     osDiskSku: managedDisk?.storageAccountType ?? 'Standard_LRS',

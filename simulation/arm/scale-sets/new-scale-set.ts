@@ -34,7 +34,6 @@ export interface NewScaleSet extends Partial<InstanceModel> {
   readonly overprovision?: boolean
   /** First part of the computer names. Default: the name of the scale set. */
   readonly computerNamePrefix?: string
-  /** For `Flexible`, tests must add the VMs themselves. `NewVm.flexibleScaleSet` assigns a VM to the scale set. */
   readonly orchestrationMode?: 'Uniform' | 'Flexible'
   readonly node?: Pick<ArmNode, 'cluster'> & Partial<ArmNode>
 }
@@ -70,8 +69,9 @@ export function newScaleSet(wanted: NewScaleSet): ArmScaleSet {
         ],
       },
     },
-    overprovision,
-    doNotRunExtensionsOnOverprovisionedVMs: false,
+    ...(orchestrationMode === 'Flexible'
+      ? { platformFaultDomainCount: 1 }
+      : { overprovision, doNotRunExtensionsOnOverprovisionedVMs: false }),
   }
   const model = modelProperties({ image: DEBIAN, osDiskGiB: 64, ...wanted })
   return {

@@ -28,7 +28,7 @@ export class ScaleSetBodies {
     const { tags, size, zones, properties, uniqueId, timeCreated } = set
     return {
       ...this.#bodies.named(TYPE, set, {
-        ...merged(properties, SECRETS),
+        ...merged(properties, 'virtualMachineProfile' in properties ? SECRETS : {}),
         provisioningState: this.#provisioningState(set),
         ...{ uniqueId, timeCreated },
       }),
@@ -55,21 +55,17 @@ export class ScaleSetBodies {
     const id = this.#bodies.idOfVm(vm)
     const set = this.#state.scaleSets[keyOf(vm.resourceGroup, scaleSet)]
     const { properties, ...common } = fieldsOf(this.#bodies.vm(vm, false))
-    const { storageProfile, ...others } = fieldsOf(properties)
-    const { imageReference } = fieldsOf(profile.storageProfile)
     return {
       ...common,
+      // An instance shows the tags of its scale set, and keeps none of its own (vmss-vm-etag-2025.json).
+      tags: set?.tags,
       ...{ id, type: `Microsoft.Compute/${TYPE}/virtualMachines`, instanceId: String(instance.id) },
       sku: { name: vm.size, tier: 'Standard' },
       properties: {
         latestModelApplied: modelVersion === set?.modelVersion,
         modelDefinitionApplied: 'VirtualMachineScaleSet',
         networkProfileConfiguration: profile.networkProfile,
-        ...others,
-        storageProfile: {
-          ...fieldsOf(storageProfile),
-          imageReference: { ...fieldsOf(imageReference), exactVersion: instance.imageVersion },
-        },
+        ...fieldsOf(properties),
         networkProfile: { networkInterfaces: [{ id: `${id}/networkInterfaces/${scaleSet}-nic` }] },
         ...(protection === null ? {} : { protectionPolicy: protection }),
         ...(withView ? { instanceView: this.instanceView(vm) } : {}),
@@ -112,11 +108,9 @@ export class ScaleSetBodies {
   }
 
   #capacity(set: ArmScaleSet): number {
-    const isMember = (vm: ArmVm) =>
-      vm.resourceGroup.toLowerCase() === set.resourceGroup.toLowerCase() && vm.flexibleScaleSet === set.name
-    return set.properties.orchestrationMode === 'Flexible'
-      ? Object.values(this.#state.vms).filter(isMember).length
-      : capacityShownBy(set)
+    const isAttached = (vm: ArmVm) =>
+      vm.instance === null && keyOf(vm.resourceGroup, vm.flexibleScaleSet ?? '') === keyOf(set.resourceGroup, set.name)
+    return capacityShownBy(set) + Object.values(this.#state.vms).filter(isAttached).length
   }
 
   #provisioningState({ operations, failed }: ArmScaleSet): string {

@@ -58,6 +58,10 @@ export function profileOf({ properties }: ArmScaleSet): ArmFields {
   return fieldsOf(properties.virtualMachineProfile)
 }
 
+export function isFlexible({ properties }: ArmScaleSet): boolean {
+  return properties.orchestrationMode === 'Flexible'
+}
+
 export function osDiskOf(profile: ArmFields): ArmFields {
   return fieldsOf(fieldsOf(profile.storageProfile).osDisk)
 }
@@ -66,7 +70,7 @@ export function osDiskOf(profile: ArmFields): ArmFields {
 export function imageVersionOf(image: unknown): string {
   const { id, version } = fieldsOf(image)
   const found = /\/versions\/([^/]+)$/i.exec(String(id))?.[1] ?? version
-  return typeof found === 'string' && found !== 'latest' ? found : LATEST
+  return typeof found === 'string' && found.toLowerCase() !== 'latest' ? found : LATEST
 }
 
 function isObject(value: unknown): value is ArmFields {

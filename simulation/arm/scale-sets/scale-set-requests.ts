@@ -11,7 +11,7 @@ import { SCALE_SET_CALLS } from './scale-set-calls.js'
 import { updateIn } from './scale-set-model.js'
 import type { ScaleSetOperations } from './scale-set-operations.js'
 import { listScaleSets, readScaleSet } from './scale-set-reads.js'
-import { updateRefusal } from './scale-set-rules.js'
+import { flexibleRefusal, updateRefusal } from './scale-set-rules.js'
 import type { ArmScaleSet } from './scale-set-state.js'
 
 /** Answers all requests for scale sets and their instances. */
@@ -43,11 +43,14 @@ export class ScaleSetRequests {
         const operation = this.#operations.delete(set, write)
         return answer(202, undefined, asyncHeaders(this.#settings, write, operation, true, true))
       }
-      default:
+      default: {
         if (!SCALE_SET_CALLS.some(([, , name]) => name === call.call)) return null
         if (set === undefined) return notFound('virtualMachineScaleSets', call.name, group)
         if (call.call === 'updateScaleSet') return this.#update(write, set)
+        const refusal = flexibleRefusal(set, call)
+        if (refusal !== null) return refuse(refusal.status, refusal.error)
         return readScaleSet(this.#state, this.#bodies, set, call) ?? this.#changeInstances(write, set)
+      }
     }
   }
 

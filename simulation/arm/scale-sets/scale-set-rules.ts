@@ -1,9 +1,10 @@
+import type { ArmCall } from '../arm-calls.js'
 import { fieldsOf } from '../arm-rules.js'
 import type { ArmSettings } from '../arm-settings.js'
 import { type ArmRefusal, newVmsRefusal, sizeRefusal } from '../arm-size-rules.js'
 import type { ArmState } from '../arm-state.js'
 import { type InstanceVm, membersOf } from './instances.js'
-import { profileOf, type ScaleSetUpdate } from './scale-set-model.js'
+import { isFlexible, profileOf, type ScaleSetUpdate } from './scale-set-model.js'
 import type { ArmFields, ArmProtection, ArmScaleSet } from './scale-set-state.js'
 
 const MOST_INSTANCES = 1000
@@ -19,18 +20,35 @@ export function updateRefusal(
     const message = `The value ${capacity} of parameter sku.capacity is out of range. The value must be between 0 and ${MOST_INSTANCES}, inclusive.`
     return { status: 400, error: { code: 'InvalidParameter', message, target: 'sku.capacity' } }
   }
-  if (capacity !== undefined && set.properties.orchestrationMode === 'Flexible') {
-    const message = 'The simulated ARM API cannot change the capacity of a scale set with Flexible orchestration.'
-    return { status: 409, error: { code: 'OperationNotAllowed', message } }
-  }
   const wanted = imageOf(fieldsOf(properties.virtualMachineProfile))
   const existing = imageOf(profileOf(set))
   if (('id' in wanted && 'publisher' in existing) || ('publisher' in wanted && 'id' in existing)) {
     const message = 'The Image type for a Virtual Machine Scale Set may not be changed.'
     return { status: 409, error: { code: 'OperationNotAllowed', message } }
   }
+  // Source: Azure/azure-rest-api-specs#10322. The message is not recorded.
+  if ('id' in existing && 'storageProfile' in fieldsOf(properties.virtualMachineProfile) && !('id' in wanted))
+    return invalidImage("Required parameter 'imageReference' is missing (null).")
+  // Only the images of a gallery have versions. The message is not recorded.
+  if (/Microsoft\.Compute\/images\/[^/]+\/versions\//i.test(String(wanted.id)))
+    return invalidImage('The value of parameter imageReference.id is invalid.')
   const more = (capacity ?? set.capacity) - membersOf(state, set).length
   return more > 0 || size !== set.size ? newVmsRefusal(settings, state, size, Math.max(0, more)) : null
+}
+
+function invalidImage(message: string): ArmRefusal {
+  return { status: 400, error: { code: 'InvalidParameter', message, target: 'imageReference' } }
+}
+
+/**
+ * Refuses the calls that are made for Uniform scale sets. Source for instance views: Azure/azure-sdk-for-go#19707. Azure
+ * accepts some of the other calls, but no recording shows their responses, so a client must not depend on them.
+ */
+export function flexibleRefusal(set: ArmScaleSet, { call, instance }: ArmCall): ArmRefusal | null {
+  const isForUniform = instance !== null || ['listInstances', 'scaleSetView', 'latestRollingUpgrade'].includes(call)
+  if (!isFlexible(set) || !isForUniform) return null
+  const message = `Operation '${call}' is not allowed on Virtual Machine Scale Set '${set.name}'.`
+  return { status: 400, error: { code: 'BadRequest', message } }
 }
 
 /** Returns ARM's error if these instances cannot get the latest model now. */

@@ -34,7 +34,7 @@ export interface ArmScaleSet {
   readonly node: ArmNode
 }
 
-/** Additional data of a VM that is an instance of a scale set with Uniform orchestration. */
+/** Additional data of a VM that a scale set has created. */
 export interface ArmInstance {
   /** Name of the scale set. */
   readonly scaleSet: string

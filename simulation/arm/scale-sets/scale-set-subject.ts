@@ -3,6 +3,7 @@ import type { ArmRequest } from '../arm-log.js'
 import { fieldsOf } from '../arm-rules.js'
 import { type ArmState, keyOf } from '../arm-state.js'
 import { SCALE_SET_CALLS } from './scale-set-calls.js'
+import { isFlexible } from './scale-set-model.js'
 
 /**
  * Returns the name of the scale set or instance (`vm`) and the VM size (`size`) for a request. Returns null if the
@@ -21,5 +22,6 @@ export function scaleSetSubject(state: ArmState, call: ArmCall, body: unknown): 
   const ids = call.instance === null ? instanceIds : [call.instance]
   const isOne = Array.isArray(ids) && ids.length === 1 && ids[0] !== '*'
   const size = fieldsOf(sku).name
-  return { vm: isOne ? `${name}_${ids[0]}` : name, size: typeof size === 'string' ? size : (set?.size ?? null) }
+  const prefix = set !== undefined && isFlexible(set) ? '' : `${name}_`
+  return { vm: isOne ? `${prefix}${ids[0]}` : name, size: typeof size === 'string' ? size : (set?.size ?? null) }
 }

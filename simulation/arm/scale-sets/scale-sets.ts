@@ -23,9 +23,7 @@ export class ScaleSets {
   add(wanted: NewScaleSet): ArmScaleSet {
     const set = newScaleSet({ ...wanted, capacity: 0 })
     this.#state.scaleSets[keyOf(set.resourceGroup, set.name)] = set
-    if (wanted.orchestrationMode !== 'Flexible') {
-      this.#finishAll(this.#operations.update(set, { capacity: wanted.capacity }, NO_REQUEST))
-    }
+    this.#finishAll(this.#operations.update(set, { capacity: wanted.capacity }, NO_REQUEST))
     return set
   }
 

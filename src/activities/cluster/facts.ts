@@ -1,4 +1,6 @@
 import type { PoolReport } from '../../api/activities.js'
+import { withKnownBootstrap } from '../../core/bootstrap.js'
+import { withAcceptedOffering } from '../../core/group-model.js'
 import { whyUnhealthy } from '../../core/health.js'
 import { type Membership, membership } from '../../core/membership.js'
 import type { EtcdView, Machine, NodeRecord, PoolSpec } from '../../core/model.js'
@@ -23,15 +25,21 @@ export interface ClusterFacts extends Membership {
  */
 export type ReadNodes = 'now' | 'recent'
 
+/** A provider can delay its list because of a rate limit. After this delay, the nodes are too old for a decision. */
+const STALE_NODES_MS = 3_000
+
 export async function readFacts(step: Step, specPools: readonly PoolSpec[], readNodes: ReadNodes) {
   const { records, cluster, machines: provider } = step.connections
   const { signal } = step.attempt
-  const [record, identity, nodes, machines] = await Promise.all([
+  const nodesNow = () => (readNodes === 'now' ? cluster.nodes(signal) : cluster.recentNodes(signal))
+  const [record, identity, first, listed] = await Promise.all([
     records.read(signal),
     cluster.identity(signal),
-    readNodes === 'now' ? cluster.nodes(signal) : cluster.recentNodes(signal),
+    nodesNow().then((nodes) => ({ nodes, at: performance.now() })),
     provider.list(signal),
   ])
+  const nodes = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
+  const machines = listed.map((machine) => withKnownBootstrap(machine, record.value.bootstrap))
   return factsOf(specPools, { record, identity, nodes, machines })
 }
 
@@ -53,7 +61,11 @@ function factsOf(
     addedMachines(record.value.groups, machines),
   )
   const pools = effectivePools(asked, record.value, found.members)
-  return { ...found, record, identity, nodes, machines, pools }
+  const members = found.members.map((member) => {
+    const offerings = pools.find(({ name }) => name === member.pool)?.settings.offerings ?? null
+    return { ...member, machine: withAcceptedOffering(member.machine, offerings) }
+  })
+  return { ...found, members, record, identity, nodes, machines, pools }
 }
 
 /** Returns the machine count and the stored settings of each pool (CKS-06). */

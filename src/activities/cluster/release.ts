@@ -1,12 +1,15 @@
 import { log } from '@temporalio/activity'
 import type { Released, ReleaseInput } from '../../api/activities.js'
+import { bootstrapToStore } from '../../core/bootstrap.js'
 import { capacityOf } from '../../core/health.js'
 import { isSameRollout } from '../../core/holder.js'
 import { clearMarksChange } from '../../core/marks/marks.js'
 import { backToQuarantineChange } from '../../core/marks/quarantine.js'
+import { emptyGroupWarnings, keptModelWarnings } from '../../core/model-changes.js'
 import { bounded, sayNames } from '../../core/progress.js'
 import { type Capacity, type ClusterRecord, isAnothers } from '../../core/record.js'
 import { endRecord, isUnfinished, leftCordoned, releaseDecision, releaseDecisions } from '../../core/release.js'
+import { listedGroups } from '../../ports/grouped-machines.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { normal } from '../node/node-events.js'
@@ -38,9 +41,16 @@ export const release = defineStep<'release', 'needsLease'>(
       untidy.map(({ name }) => changeNode(step, name, (node) => ({ change: backToQuarantineChange(node) }))),
     )
     const surplus = [...bounded(await reattachAll(step)), ...(await releaseStrategies(step))]
-    const { ended, report } = await look(step, input)
+    const { facts, ended, report } = await look(step, input)
+    const groups = listedGroups(connections.machines)
+    surplus.push(
+      ...emptyGroupWarnings(groups, facts),
+      ...(input.outcome?.lastError ? keptModelWarnings(groups, facts) : []),
+    )
     // Another rollout may have taken the Lease in the meantime. Do not overwrite the data of that rollout.
-    const record = await updateRecord(step, (now) => (isAnothers(now, holder) ? now : ended(now)))
+    const record = await updateRecord(step, (now) =>
+      isAnothers(now, holder) ? now : { ...ended(now), ...bootstrapToStore(facts.machines, now.bootstrap) },
+    )
     await freeLease(step)
     return { ...report(record, uncordoned), ...(surplus.length === 0 ? {} : { surplus }) }
   },
@@ -90,7 +100,8 @@ async function uncordonSafeNodes(
 
 /** Reads the cluster. Returns functions that build the data to store (`ended`) and the activity's result (`report`). */
 async function look(step: Step, { outcome, startupTaints }: ReleaseInput) {
-  const facts = await readFacts(step, [], 'now')
+  const found = await readFacts(step, [], 'now')
+  const facts = outcome === null ? found : withStoredSettings(found)
   const unhealthy = await whyNotHealthy(step, facts)
   const capacity = countCapacity(facts)
   const decided = releaseDecisions(facts.nodes, facts.machines, startupTaints)
@@ -109,6 +120,15 @@ async function look(step: Step, { outcome, startupTaints }: ReleaseInput) {
       pools: reportPools(facts),
       lastError: record.lastError,
     }),
+  }
+}
+
+/** The rollout has stored the settings of its spec. They count even if another client has changed a group's model. */
+function withStoredSettings(facts: ClusterFacts): ClusterFacts {
+  const stored = facts.record.value.pools
+  return {
+    ...facts,
+    pools: facts.pools.map((pool) => ({ ...pool, settings: stored[pool.name]?.settings ?? pool.settings })),
   }
 }
 

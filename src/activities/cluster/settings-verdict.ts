@@ -5,11 +5,14 @@ import {
   type SettingsVerdict,
   settingsToAsk,
 } from '../../core/check-settings.js'
+import { modelChange } from '../../core/group-model.js'
 import type { Member } from '../../core/model.js'
+import { emptyGroupWarnings, sharedModelProblems } from '../../core/model-changes.js'
 import { cannotLoseANode } from '../../core/quorum.js'
 import type { EffectivePool } from '../../core/settings.js'
 import { isRolled, type RolloutSpec } from '../../core/spec.js'
 import { differences } from '../../core/strategies/rules.js'
+import { listedGroups } from '../../ports/grouped-machines.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { MachineChange } from '../../ports/machines.js'
 import type { Step } from '../run/define-step.js'
@@ -17,7 +20,7 @@ import type { ClusterFacts } from './facts.js'
 
 const REQUESTS_AT_ONCE = 10
 
-/** A machine that differs from the settings of its pool. */
+/** A machine that differs from the settings of its pool, or whose group gets a new model. */
 interface Changing {
   readonly member: Member
   readonly pool: EffectivePool
@@ -26,9 +29,11 @@ interface Changing {
 /** Checks whether the provider and noderoll's own rules allow the settings of all pools (CKS-04, CKS-05, CKS-14). */
 export async function settingsVerdict(
   { connections: { machines }, attempt: { signal } }: Step,
-  { pools, members, outsiders }: ClusterFacts,
+  facts: ClusterFacts,
   { rollout, only }: Pick<RolloutSpec, 'rollout' | 'only'>,
 ): Promise<SettingsVerdict & { readonly warnings: readonly string[] }> {
+  const { pools, members, outsiders } = facts
+  const groups = listedGroups(machines)
   const refusals: Record<string, readonly string[]> = {}
   const refuse = (id: string, reasons: readonly string[]) => {
     if (reasons.length > 0) refusals[id] = [...new Set([...(refusals[id] ?? []), ...reasons])]
@@ -37,15 +42,18 @@ export async function settingsVerdict(
   const changing = members.flatMap((member): Changing[] => {
     const pool = pools.find(({ name }) => name === member.pool)
     if (pool === undefined || (!isRolled(only, pool.name) && !asksAnything(pool))) return []
-    return differences(member.machine, pool.settings).length > 0 ? [{ member, pool }] : []
+    const model = groups.find(({ id }) => id === member.machine.group)?.model
+    const isNewModel = model !== undefined && modelChange(pool.asked, model) !== null
+    return isNewModel || differences(member.machine, pool.settings).length > 0 ? [{ member, pool }] : []
   })
   const check = async ({ member: { machine }, pool }: Changing) => {
     // If the spec sets, for example, only the VM size of a pool, ignore the pool's stored disk size. The provider could
     // refuse the stored disk size and so block the new VM size (CKS-04).
     const sizeCounts = rollout && isRolled(only, pool.name) && (pool.asked.rootDiskGiB !== null || !asksAnything(pool))
     const { rootDiskGiB, affinityGroups } = settingsToAsk(machine, pool.settings, dedicated)
+    const { imageVersion } = pool.settings
     for (const offering of pool.settings.offerings ?? [null]) {
-      const wants = { offering, rootDiskGiB: sizeCounts ? rootDiskGiB : null, affinityGroups }
+      const wants = { offering, rootDiskGiB: sizeCounts ? rootDiskGiB : null, affinityGroups, imageVersion }
       refuse(machine.id, await machines.refusals(machine, wants, signal))
     }
   }
@@ -63,7 +71,12 @@ export async function settingsVerdict(
     for (const [id, reasons] of Object.entries(found.refusals)) refuse(id, reasons)
     if (place === 0) warnings = found.warnings
   }
-  return { ...checkSettings({ pools, members, outsiders, only, refusals }, rollout), warnings }
+  const verdict = checkSettings({ pools, members, outsiders, only, refusals }, rollout)
+  return {
+    ...verdict,
+    problems: [...verdict.problems, ...sharedModelProblems(groups, facts)],
+    warnings: [...warnings, ...emptyGroupWarnings(groups, facts)],
+  }
 }
 
 function changeAt(place: number, { member: { machine, type }, pool }: Changing): MachineChange {

@@ -1,4 +1,5 @@
 import { failure } from '../../api/failures.js'
+import { bootstrapToStore } from '../../core/bootstrap.js'
 import { asksAnything } from '../../core/check-settings.js'
 import { modelChange } from '../../core/group-model.js'
 import { sayReasons } from '../../core/progress.js'
@@ -6,6 +7,8 @@ import { isAnothers } from '../../core/record.js'
 import { poolsToStore } from '../../core/settings.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { grouped } from '../../ports/grouped-machines.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import type { Operation } from '../../ports/machines.js'
 import { defineStep, type LeaseStep, leaseLost } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
 import { type ClusterFacts, readFacts } from './facts.js'
@@ -14,6 +17,9 @@ import { updateRecord } from './update-record.js'
 
 /** Time limit for all model changes together. Must be shorter than the time limit of the activity `storeSettings`. */
 const LONGEST_SECONDS = 240
+const MODELS_AT_ONCE = 20
+/** Maximum number of requests if the provider accepts each request, but the model does not change. */
+const MOST_SENDS = 2
 
 /**
  * Stores the settings of all pools in the ConfigMap `noderoll`, for tools that create machines (CKS-01, CKS-03). Also
@@ -29,7 +35,13 @@ export const storeSettings = defineStep<'storeSettings', 'needsLease'>(
       // Another rollout may have taken the Lease after `mustHoldLease`. Do not overwrite its data.
       if (isAnothers(record, step.holder)) throw leaseLost(record.rollout)
       const { cluster } = spec.target
-      return { ...record, cluster, identity: facts.identity, ...poolsToStore(facts.pools) }
+      return {
+        ...record,
+        cluster,
+        identity: facts.identity,
+        ...poolsToStore(facts.pools),
+        ...bootstrapToStore(facts.machines, record.bootstrap),
+      }
     })
     await writeModels(step, facts)
     return { prepares: step.connections.machines.prepare !== undefined }
@@ -41,10 +53,11 @@ export const storeSettings = defineStep<'storeSettings', 'needsLease'>(
  * change until noderoll rolls them (VMSS-01).
  */
 async function writeModels(step: LeaseStep, { pools, members }: ClusterFacts): Promise<void> {
-  for (const pool of pools.filter(asksAnything)) {
-    const groups = members.flatMap(({ pool: name, machine }) => (name === pool.name ? (machine.group ?? []) : []))
-    for (const id of new Set(groups)) await writeModel(step, id, pool.asked)
-  }
+  const groups = new Set(members.flatMap(({ machine }) => machine.group ?? []))
+  await inParallel([...groups], MODELS_AT_ONCE, async (id) => {
+    for (const { name, asked } of pools.filter(asksAnything))
+      if (members.some(({ pool, machine }) => pool === name && machine.group === id)) await writeModel(step, id, asked)
+  })
 }
 
 async function writeModel(step: LeaseStep, id: string, asked: Parameters<typeof modelChange>[0]): Promise<void> {
@@ -52,17 +65,30 @@ async function writeModel(step: LeaseStep, id: string, asked: Parameters<typeof 
   const machines = grouped(connections.machines)
   const fail = (why: readonly string[]) =>
     failure('SettingsRefused', `the model of ${id} did not change within ${LONGEST_SECONDS} s: ${sayReasons(why)}`)
+  let operation: Operation = null
+  let sent = 0
   await waitFor<true>(attempt, {
     limit: { seconds: LONGEST_SECONDS, fail },
     look: async (): Promise<Seen<true>> => {
+      const state = operation === null ? null : await machines.operation(operation, attempt.signal)
+      if (state?.kind === 'running') return { why: [`the provider is changing the model of ${id}`] }
       const group = await machines.group(id, attempt.signal)
       if (group.operation !== null) return { why: [`the provider is changing ${id}: ${group.operation}`] }
       const change = modelChange(asked, group.model)
       if (change === null) return { done: true }
+      if (sent === MOST_SENDS) {
+        const why =
+          state !== null && 'why' in state ? state.why : 'check whether another client or a policy restores it'
+        throw failure(
+          'SettingsRefused',
+          `the provider accepted ${sent} requests, but the model of ${id} did not change: ${why}`,
+        )
+      }
       await step.mustHoldLease()
       attempt.mayStillAct()
       try {
-        await machines.setModel(group, change, attempt.signal)
+        operation = await machines.setModel(group, change, attempt.signal)
+        sent++
       } catch (error) {
         if (portErrorKind(error) !== 'conflict') throw error
         return { why: [`another client is changing ${id}`] }

@@ -1,11 +1,13 @@
 import type { NodeJob } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
 import { isInGroups, recordedGroups } from '../../core/affinity-groups.js'
-import { type BatchNode, batchNodeName } from '../../core/batch.js'
+import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/batch.js'
+import { sayBootstrap } from '../../core/group-model.js'
 import { renewable } from '../../ports/grouped-machines.js'
 import { type MachineWants, resizable } from '../../ports/machines.js'
 import { type NodeEvent, normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
+import { waitFor } from '../run/wait.js'
 import { ensureMachine, type MachineAct } from './machine-act.js'
 
 /** Gives a stopped machine its new settings. */
@@ -29,7 +31,10 @@ export function changedEvent({ why }: BatchNode): NodeEvent {
  */
 export async function changeMachine(step: Step, job: NodeJob, offering: string | null): Promise<void> {
   const { group, wants } = job.node
-  if (group !== undefined) return renew(step, job)
+  if (group !== undefined) {
+    await advanceModel(step, job.node, offering)
+    return renew(step, job)
+  }
   const { rootDiskGiB } = wants
   await changeSettings(step, job.node, { offering, rootDiskGiB, affinityGroups: recordedGroups(wants) })
 }
@@ -67,6 +72,26 @@ export async function changeSettings(step: Step, node: BatchNode, wants: Machine
   }
 }
 
+/** Writes `offering` to the model of the group if the model has an offering that this machine has already tried. */
+async function advanceModel({ connections, attempt }: Step, node: BatchNode, offering: string | null): Promise<void> {
+  const offerings = offeringsToTry(node)
+  const place = offerings.indexOf(offering)
+  if (offering === null || place < 1) return
+  const machines = renewable(connections.machines)
+  await waitFor<true>(attempt, {
+    limit: null,
+    look: async () => {
+      const group = await machines.group(node.group ?? '', attempt.signal)
+      const why = [`the model of ${group.id} is changing to ${offering}`]
+      if (group.operation !== null) return { why }
+      if (!offerings.slice(0, place).includes(group.model.offering)) return { done: true }
+      attempt.mayStillAct()
+      await machines.setModel(group, { offering }, attempt.signal)
+      return { why }
+    },
+  })
+}
+
 /** Updates a stopped machine to the model of its scale set. For `reimage`, also creates the root disk again. */
 async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
   const { connections, attempt } = step
@@ -74,7 +99,9 @@ async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
   const machines = renewable(connections.machines)
   const isRepeated = !attempt.isFirst
   const before = await machines.get(machineId, attempt.signal)
-  const isOld = how === 'roll' || baseline.foundMarked || isRepeated || (before?.behind ?? []).length > 0
+  // Only the ConfigMap shows whether the bootstrap data is really old. If it is, noderoll rolls the node after its start.
+  const differs = before?.behind?.some((text) => text !== sayBootstrap(before.bootstrap ?? ''))
+  if (how !== 'roll' && !baseline.foundMarked && !isRepeated && !differs) return
   const name = batchNodeName(node)
   await changeStopped(step, node, {
     act: 'model',
@@ -83,7 +110,7 @@ async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
     done: ({ behind = [] }, isComplete) => isComplete || behind.length === 0,
     send: (signal) => machines.applyModel(machineId, signal),
   })
-  if (strategy !== 'reimage' || !isOld) return
+  if (strategy !== 'reimage') return
   await changeStopped(step, node, {
     act: 'reimage',
     does: `reimage ${name}`,

@@ -1,4 +1,5 @@
 import { clampOf, takeWithinBudget, tooManyNow } from '../budget.js'
+import { minAvailableProblems } from '../min-available.js'
 import { NO_SETTINGS } from '../model.js'
 import { recoveryOf } from '../recovery.js'
 import { differences } from './differences.js'
@@ -20,7 +21,8 @@ export const restart: StrategyRules = {
     machine.power === 'running' && differences(machine, { ...NO_SETTINGS, offerings: [offering] }).length === 0,
   recoveryOf,
   poolProblems: ({ name, limits }, members) => {
-    if (limits?.maxSurge === undefined || members.length === 0) return []
+    if (limits?.maxSurge === undefined || members.length === 0)
+      return minAvailableProblems({ name, limits }, members.length, 1)
     const what = 'is only for machines that noderoll replaces, but noderoll restarts the machines of this pool'
     return [{ where: `pools.${name}.maxSurge`, what, fix: 'remove this field' }]
   },

@@ -1,6 +1,6 @@
 import type { Machine } from '../../core/model.js'
 import { affinityGroupsOf } from '../azure/ids.js'
-import type { Size } from '../azure/sizes.js'
+import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
 import { operationOf, powerOf } from '../azure/state.js'
 import type { AzureDisk, AzureVm } from './schema.js'
 
@@ -17,9 +17,8 @@ export function toMachine(vm: AzureVm, disk: AzureDisk | null, size: Size | unde
     rootDiskGiB: disk?.diskSizeGB ?? vm.storageProfile.osDisk.diskSizeGB ?? null,
     rootDiskFixed: whyDiskFixed(vm),
     affinityGroups: affinityGroupsOf(vm, resourceGroup),
-    // `size` contains 0 for a value that is missing in Azure's list of sizes.
-    cpu: size?.cpu || null,
-    memoryMiB: size?.memoryMiB || null,
+    ...cpuAndMemoryOf(size),
+    ...(size?.localDisks ? { hasTempDisk: true } : {}),
   }
 }
 

@@ -1,5 +1,5 @@
 import type { VirtualMachineUpdate } from '@azure/arm-compute'
-import type { Machine } from '../../core/model.js'
+import type { Machine, Size as MachineSize } from '../../core/model.js'
 import { PortError } from '../../ports/errors.js'
 import type {
   MachineChange,
@@ -14,7 +14,7 @@ import type { AzureEnvironment } from '../azure/environment.js'
 import { groupId, partsOf } from '../azure/ids.js'
 import { quotaRefusals, type SizeChange } from '../azure/quotas.js'
 import { Region } from '../azure/region.js'
-import type { Size } from '../azure/sizes.js'
+import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
 import { azurePowerOf } from '../azure/state.js'
 import { hasTag } from '../azure/tags.js'
 import { Groups } from './groups.js'
@@ -22,8 +22,9 @@ import { toMachine } from './machine.js'
 import type { AzureVmOptions } from './options.js'
 import { refusalsOf } from './refusals.js'
 import type { AzureVm } from './schema.js'
+import { SeenVms } from './seen-vms.js'
 import { diskTypesOf, findOnlyVm, findVm, listVms, type VmAndDisk } from './vms.js'
-import { warningsOf } from './warnings.js'
+import { sayModelStays, warningsOf } from './warnings.js'
 
 /** The VMs of one resource group. A machine id is the name of a VM, and an operation id is the URL of an operation. */
 export class AzureVmMachines implements ResizableMachines {
@@ -31,18 +32,18 @@ export class AzureVmMachines implements ResizableMachines {
   readonly #client: AzureClient
   readonly #region: Region
   readonly #groups: Groups
-  /** The last known state of each VM, by name. The state may be out of date, so read the VM again before a change. */
-  readonly #lastSeen = new Map<string, AzureVm>()
+  readonly #lastSeen: SeenVms
 
   constructor(options: AzureVmOptions, environment: AzureEnvironment) {
     this.#options = options
     this.#client = new AzureClient(options, environment)
+    this.#lastSeen = new SeenVms(this.#client.pace.refillMs)
     this.#region = new Region(this.#client)
     this.#groups = new Groups(this.#client, options)
   }
 
   async list(signal: AbortSignal): Promise<Machine[]> {
-    const found = (await listVms(this.#client, signal)).filter(({ vm }) => hasTag(vm.tags, this.#options.tag))
+    const found = await listVms(this.#client, this.#options.tag, this.#lastSeen, signal)
     const sizes = ({ vm }: VmAndDisk) => this.#region.size(vm.location, vm.hardwareProfile.vmSize, signal)
     return Promise.all(found.map(async (one) => this.#machine(one, await sizes(one))))
   }
@@ -50,6 +51,7 @@ export class AzureVmMachines implements ResizableMachines {
   async get(id: string, signal: AbortSignal): Promise<Machine | null> {
     const found = await findVm(this.#client, id, signal)
     if (found === null || !hasTag(found.vm.tags, this.#options.tag)) return null
+    this.#lastSeen.note(found.vm)
     const { location, hardwareProfile } = found.vm
     // Do not fail if Azure cannot return the list of sizes: noderoll must still be able to start a stopped machine.
     return this.#machine(found, await this.#region.sizeIfKnown(location, hardwareProfile.vmSize, signal))
@@ -63,15 +65,25 @@ export class AzureVmMachines implements ResizableMachines {
     return refusalsOf({ machine, vm, wants, groups: this.#groups, sizes, diskTypes, allowTempDiskChange }, signal)
   }
 
+  async sizeOf({ id }: Machine, offering: string, signal: AbortSignal): Promise<MachineSize | null> {
+    const size = await this.#region.size((await this.#seen(id, signal)).location, offering, signal)
+    return size === undefined ? null : cpuAndMemoryOf(size)
+  }
+
   async together(changes: readonly MachineChange[], signal: AbortSignal): Promise<Together> {
     const counted: SizeChange[] = []
+    const scaleSets = new Set<string>()
     for (const change of changes) {
-      const { location, priority } = await this.#seen(change.machine.id, signal)
+      const { location, priority, virtualMachineScaleSet } = await this.#seen(change.machine.id, signal)
+      if (virtualMachineScaleSet?.id) scaleSets.add(partsOf(virtualMachineScaleSet.id).name)
       const has = await this.#region.size(location, change.machine.offering, signal)
       const wants = await this.#region.size(location, change.wants.offering ?? change.machine.offering, signal)
       counted.push({ change, location, has, wants, spot: priority === 'Spot' })
     }
-    return { refusals: await quotaRefusals(counted, this.#region, signal), warnings: warningsOf(counted) }
+    return {
+      refusals: await quotaRefusals(counted, this.#region, signal),
+      warnings: [...warningsOf(counted), ...[...scaleSets].map(sayModelStays)],
+    }
   }
 
   /** Returns null, because Azure has no operations on a whole cluster of VMs. */
@@ -143,7 +155,7 @@ export class AzureVmMachines implements ResizableMachines {
    * the change.
    */
   async #change(id: string, signal: AbortSignal, change: (found: VmAndDisk) => Promise<Operation>): Promise<Operation> {
-    const found = await findVm(this.#client, id, signal)
+    const found = await this.#client.beforeChange(() => findVm(this.#client, id, signal))
     if (found === null) throw this.#notFound(id)
     const power = azurePowerOf(found.vm)
     if (power === 'stopped') return change(found)
@@ -153,7 +165,6 @@ export class AzureVmMachines implements ResizableMachines {
   }
 
   #machine({ vm, disk }: VmAndDisk, size: Size | undefined): Machine {
-    this.#lastSeen.set(vm.name, vm)
     return toMachine(vm, disk, size, this.#client.resourceGroup)
   }
 

@@ -1,11 +1,6 @@
-import { z } from 'zod'
+import type { z } from 'zod'
 import { azureOptions } from '../azure/options.js'
 
-export const azureVmOptions = azureOptions.extend({
-  allowTempDiskChange: z
-    .boolean()
-    .default(false)
-    .describe('allow a change between a size with a local temp disk and a size without one'),
-})
+export const azureVmOptions = azureOptions
 
 export type AzureVmOptions = z.output<typeof azureVmOptions>

@@ -1,6 +1,7 @@
 import type { Machine } from '../../core/model.js'
 import type { MachineWants } from '../../ports/machines.js'
 import { partsOf } from '../azure/ids.js'
+import { osDiskRefusals, sizeRefusals } from '../azure/size-refusals.js'
 import { regionRefusals, type Size } from '../azure/sizes.js'
 import type { AvailabilitySet, Groups } from './groups.js'
 import { isEphemeral } from './machine.js'
@@ -17,8 +18,6 @@ export interface Question {
   readonly groups: Groups
   readonly allowTempDiskChange: boolean
 }
-
-const LARGEST_OS_DISK_GIB = 4095
 
 /** Returns the reasons why a VM cannot get the planned settings, one sentence each. */
 export async function refusalsOf(question: Question, signal: AbortSignal): Promise<string[]> {
@@ -40,54 +39,34 @@ async function offeringRefusals(question: Question, signal: AbortSignal): Promis
   const set = vm.availabilitySet?.id ? await groups.availabilitySet(vm.availabilitySet.id, signal) : null
   const group = affinityGroups?.[0] ?? vm.proximityPlacementGroup?.id
   const placement = group ? await groups.placementGroup(group, signal) : null
-  return [...sizeRefusals(question, has, size), ...groupSizeRefusals(size.name, set, placement)]
+  return [...resizeRefusals(question, has, size), ...groupSizeRefusals(size.name, set, placement)]
 }
 
 function diskRefusals({ name, rootDiskGiB: has, rootDiskFixed }: Machine, wants: number | null): string[] {
   if (wants === null || has === null || wants === has) return []
   if (rootDiskFixed !== null) return [`the root disk of ${name} cannot change size: ${rootDiskFixed}`]
-  if (wants > LARGEST_OS_DISK_GIB)
-    return [`an OS disk can have at most ${LARGEST_OS_DISK_GIB} GiB, but rootDiskGiB is ${wants}`]
-  return wants < has ? [`the root disk of ${name} has ${has} GiB and cannot shrink to ${wants} GiB`] : []
+  return wants < has
+    ? [`the root disk of ${name} has ${has} GiB and cannot shrink to ${wants} GiB`]
+    : osDiskRefusals(wants)
 }
 
 /** Returns why a VM cannot change its size. `has` is undefined if Azure no longer lists the current size. */
-function* sizeRefusals(question: Question, has: Size | undefined, wants: Size): Generator<string> {
-  const { vm, diskTypes, allowTempDiskChange } = question
-  const { name } = wants
-  yield* placeRefusals(question, wants)
+function* resizeRefusals(question: Question, has: Size | undefined, wants: Size): Generator<string> {
+  const { vm, sizes, diskTypes, allowTempDiskChange } = question
+  yield* regionRefusals(wants.name, sizes, vm.location)
   if (isEphemeral(vm)) yield 'a VM with an ephemeral OS disk cannot be deallocated or resized; replace the VM'
-  if (has !== undefined && has.architecture !== wants.architecture)
-    yield `size ${name} is for ${wants.architecture}, but the VM's image is for ${has.architecture}; choose a size for ${has.architecture}`
-  const generation = vm.instanceView?.hyperVGeneration
-  if (generation && !wants.generations.includes(generation))
-    yield `size ${name} cannot boot a generation ${generation.replace('V', '')} VM; choose another size, or replace the VM`
-  const controller = vm.storageProfile.diskControllerType ?? 'SCSI'
-  if (!wants.diskControllers.includes(controller))
-    yield `size ${name} supports only ${wants.diskControllers.join(' and ')} disk controllers, but the VM uses ${controller}; choose another size, or change the disk controller of the VM first`
-  if (has !== undefined && !allowTempDiskChange && has.tempDisk !== wants.tempDisk) {
-    const [one, other] = wants.tempDisk ? ['has', 'lacks'] : ['lacks', 'has']
-    yield `size ${name} ${one} a local temp disk, but the current size ${has.name} ${other} one; choose another size, or set machines.allowTempDiskChange if your subscription allows this change`
+  const needs = {
+    location: vm.location,
+    zones: vm.zones ?? [],
+    architecture: has?.architecture,
+    generation: vm.instanceView?.hyperVGeneration,
+    controller: vm.storageProfile.diskControllerType ?? 'SCSI',
+    tempDiskAs: allowTempDiskChange ? undefined : has,
+    diskTypes,
+    dataDisks: vm.storageProfile.dataDisks?.length ?? 0,
+    interfaces: vm.networkProfile?.networkInterfaces?.length ?? 0,
   }
-  const premium = diskTypes.find((type) => type.startsWith('Premium'))
-  if (premium !== undefined && !wants.premiumDisks)
-    yield `size ${name} does not support the VM's ${premium} disk; choose a size for premium storage, with an s in its name`
-  const disks = vm.storageProfile.dataDisks?.length ?? 0
-  if (disks > wants.mostDataDisks)
-    yield `size ${name} supports at most ${wants.mostDataDisks} data disks, but the VM has ${disks}; choose a larger size, or detach disks`
-  const interfaces = vm.networkProfile?.networkInterfaces?.length ?? 0
-  if (interfaces > wants.mostNetworkInterfaces)
-    yield `size ${name} supports at most ${wants.mostNetworkInterfaces} network interfaces, but the VM has ${interfaces}; choose a larger size, or remove interfaces`
-}
-
-function placeRefusals({ vm, sizes }: Question, { name, restrictedZones, zones }: Size): string[] {
-  const reasons = regionRefusals(name, sizes, vm.location)
-  if (reasons.length > 0) return reasons
-  const zone = vm.zones?.[0]
-  if (zone === undefined || (zones.includes(zone) && !restrictedZones.includes(zone))) return []
-  return [
-    `size ${name} is not available in zone ${zone} of ${vm.location}, and a VM cannot move to another zone; choose another size for this pool`,
-  ]
+  yield* sizeRefusals(needs, wants)
 }
 
 /** Returns the reasons why the availability set or proximity placement group of a VM does not allow this size. */

@@ -22,6 +22,7 @@ export const vmAnswer = z.object({
   networkProfile: z.object({ networkInterfaces: z.array(z.unknown()).nullish() }).nullish(),
   proximityPlacementGroup: reference,
   availabilitySet: reference,
+  virtualMachineScaleSet: reference,
   host: reference,
   hostGroup: reference,
   instanceView,
@@ -32,6 +33,7 @@ export type AzureVm = z.output<typeof vmAnswer>
 export const diskAnswer = z.object({
   ...resource,
   diskSizeGB: z.number().nullish(),
+  diskState: text,
   sku: z.object({ name: text }).nullish(),
 })
 

@@ -1,7 +1,8 @@
-import { portErrorKind } from '../../ports/errors.js'
 import type { AzureClient } from '../azure/client.js'
 import { partsOf } from '../azure/ids.js'
+import { hasTag } from '../azure/tags.js'
 import { type AzureDisk, type AzureVm, diskAnswer, vmAnswer } from './schema.js'
+import type { SeenVms } from './seen-vms.js'
 
 /** A VM with its OS disk. `disk` is null if the VM has no managed disk. */
 export interface VmAndDisk {
@@ -9,22 +10,38 @@ export interface VmAndDisk {
   readonly disk: AzureDisk | null
 }
 
-/** Lists the VMs and disks with two requests. A VM without an instance view in the list needs one more request. */
-export async function listVms(client: AzureClient, signal: AbortSignal): Promise<VmAndDisk[]> {
+/** Lists the VMs with this tag. Azure lists them without their power states, so a VM can need one more request. */
+export async function listVms(
+  client: AzureClient,
+  tag: string | undefined,
+  seen: SeenVms,
+  signal: AbortSignal,
+): Promise<VmAndDisk[]> {
   const { resourceGroup } = client
   const [vms, disks] = await Promise.all([
-    listWithViews(client, signal),
+    client.list(`list the VMs of ${resourceGroup}`, vmAnswer, signal, ({ virtualMachines }) =>
+      virtualMachines.list(resourceGroup),
+    ),
     client.list(`list the disks of ${resourceGroup}`, diskAnswer, signal, ({ disks }) =>
       disks.listByResourceGroup(resourceGroup),
     ),
   ])
   const known = new Map(disks.map((disk) => [disk.id.toLowerCase(), disk]))
-  return Promise.all(vms.map((vm) => complete(client, vm, known, signal)))
+  const complete = async (listed: AzureVm): Promise<VmAndDisk[]> => {
+    const disk = await osDiskOf(client, listed, known, signal)
+    const instanceView = seen.viewIfStillRunning(listed, disk)
+    if (instanceView) return [{ vm: { ...listed, instanceView }, disk }]
+    const vm = await findOnlyVm(client, listed.name, signal)
+    if (vm === null) return []
+    seen.note(vm)
+    return [{ vm, disk }]
+  }
+  return (await Promise.all(vms.filter(({ tags }) => hasTag(tags, tag)).map(complete))).flat()
 }
 
 export async function findVm(client: AzureClient, name: string, signal: AbortSignal): Promise<VmAndDisk | null> {
   const vm = await findOnlyVm(client, name, signal)
-  return vm === null ? null : await complete(client, vm, new Map(), signal)
+  return vm === null ? null : { vm, disk: await osDiskOf(client, vm, new Map(), signal) }
 }
 
 /** Reads a VM together with its instance view, which contains the power state. */
@@ -49,32 +66,12 @@ export async function diskTypesOf(client: AzureClient, vm: AzureVm, signal: Abor
   return (await Promise.all(types)).filter((type) => type !== null)
 }
 
-/**
- * Lists VMs with their instance views. Azure may refuse this request, because it has no filter. If so, lists the VMs
- * without instance views.
- */
-async function listWithViews(client: AzureClient, signal: AbortSignal): Promise<AzureVm[]> {
-  const { resourceGroup } = client
-  const list = (expand: { expand?: 'instanceView' }) =>
-    client.list(`list the VMs of ${resourceGroup}`, vmAnswer, signal, ({ virtualMachines }) =>
-      virtualMachines.list(resourceGroup, expand),
-    )
-  try {
-    return await list({ expand: 'instanceView' })
-  } catch (error) {
-    if (portErrorKind(error) !== 'refused') throw error
-    return list({})
-  }
-}
-
-/** Adds the OS disk and the instance view to a VM. Sends requests only for data that is still missing. */
-async function complete(
+async function osDiskOf(
   client: AzureClient,
   vm: AzureVm,
   known: ReadonlyMap<string, AzureDisk>,
   signal: AbortSignal,
-): Promise<VmAndDisk> {
+): Promise<AzureDisk | null> {
   const id = vm.storageProfile.osDisk.managedDisk?.id
-  const disk = id ? (known.get(id.toLowerCase()) ?? (await findDisk(client, id, signal))) : null
-  return { vm: vm.instanceView ? vm : ((await findOnlyVm(client, vm.name, signal)) ?? vm), disk }
+  return id ? (known.get(id.toLowerCase()) ?? findDisk(client, id, signal)) : null
 }

@@ -7,7 +7,7 @@ export function warningsOf(changes: readonly SizeChange[]): string[] {
     const shown = of.slice(0, 5).map(({ change }) => change.machine.name)
     return `${shown.join(', ')}${of.length > shown.length ? ` and ${of.length - shown.length} more` : ''}`
   }
-  const tempDisks = changes.filter(({ has }) => has?.tempDisk === true)
+  const tempDisks = changes.filter(({ has }) => has?.localDisks === true)
   const control = changes.map(({ change }) => change).filter(({ type }) => type !== 'worker')
   const moved = control.filter(({ wants }) => wants.affinityGroups !== null)
   const groups = new Set(moved.flatMap(({ wants }) => wants.affinityGroups ?? []))
@@ -21,4 +21,8 @@ export function warningsOf(changes: readonly SizeChange[]): string[] {
         `proximity placement group ${group} puts ${moved.length} control or etcd machines into one datacentre, so they can fail together`,
     ),
   ]
+}
+
+export function sayModelStays(scaleSet: string): string {
+  return `the model of scale set ${scaleSet} does not change, so its new VMs get the old settings; change the model too, or set machines.provider to azure-vmss`
 }

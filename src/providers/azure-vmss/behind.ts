@@ -1,22 +1,27 @@
+import { sayBootstrap, sayOffering } from '../../core/group-model.js'
 import { tagOf } from '../azure/tags.js'
 import { imageDifference } from './image.js'
 import type { Instance, ScaleSet } from './schema.js'
 
 /**
  * Azure never returns the bootstrap data (custom data) of a scale set. So an administrator stores a hash of this data
- * in this tag of the scale set. Azure copies the tags of the scale set to each new instance.
+ * in this tag of the scale set. The tags of an instance prove nothing, because they follow those of the scale set.
  */
 export const BOOTSTRAP_TAG = 'noderoll-bootstrap'
 
 export function sizeDifference(has: string, wants: string): string | null {
-  return has.toLowerCase() === wants.toLowerCase() ? null : `offering ${has} → ${wants}`
+  return has.toLowerCase() === wants.toLowerCase() ? null : sayOffering(has, wants)
 }
 
 /**
- * Returns how an instance differs from the model of its scale set (VMSS-01). Ignores `latestModelApplied`: it is also
- * false after a change that needs no new instance, such as a change of the load balancer.
+ * Returns how an instance differs from the model of its scale set (VMSS-01). `latestModelApplied` alone is not enough: it
+ * is also false after a change that needs no new instance, such as a change of the load balancer.
  */
-export function differencesFromModel(instance: Instance, { sku, tags, virtualMachineProfile }: ScaleSet): string[] {
+export function differencesFromModel(
+  instance: Instance,
+  { sku, tags, virtualMachineProfile }: ScaleSet,
+  isInPlace?: boolean,
+): string[] {
   const differences: string[] = []
   const size = sizeDifference(instance.sku.name, sku.name)
   if (size !== null) differences.push(size)
@@ -27,8 +32,9 @@ export function differencesFromModel(instance: Instance, { sku, tags, virtualMac
   // Azure can omit the disk size, for example for a deallocated instance.
   const [hasGiB, wantsGiB] = [has?.osDisk?.diskSizeGB, wants?.osDisk?.diskSizeGB]
   if (hasGiB && wantsGiB && hasGiB !== wantsGiB) differences.push(`root disk ${hasGiB} → ${wantsGiB} GiB`)
-  const [hasHash, wantsHash] = [tagOf(instance.tags, BOOTSTRAP_TAG), tagOf(tags, BOOTSTRAP_TAG)]
-  if (wantsHash !== undefined && hasHash !== wantsHash)
-    differences.push(`bootstrap data ${hasHash ?? 'unknown'} → ${wantsHash}`)
+  const hash = tagOf(tags, BOOTSTRAP_TAG)
+  // An instance can get a newer model without a new OS disk. It has then not run the bootstrap data of that model.
+  const isOlder = !isInPlace && Number(instance.timeCreated) < Number(virtualMachineProfile?.timeCreated)
+  if (hash !== undefined && (!instance.latestModelApplied || isOlder)) differences.push(sayBootstrap(hash))
   return differences
 }

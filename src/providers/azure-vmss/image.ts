@@ -26,9 +26,31 @@ export function versionOf(reference: ImageReference): string | null {
   return imageOf(reference)?.version ?? null
 }
 
-/** Returns the same image with another version, in Azure's format. */
-export function withVersion(reference: NonNullable<ImageReference>, version: string): object {
+/** True if both are the same image, in any version. */
+export function isSameImage(one: ImageReference, other: ImageReference): boolean {
+  return imageOf(one)?.name === imageOf(other)?.name
+}
+
+/** Returns why noderoll cannot write this version to a model with this image. */
+export function versionRefusals(reference: ImageReference, version: string): string[] {
+  if (isLatest(version))
+    return [`imageVersion is ${version}, so noderoll cannot compare it with the instances; write the exact version`]
+  if (!/^\d+(\.\d+)+$/.test(version))
+    return [`imageVersion ${version} is not a valid version of an Azure image; write numbers such as 1.31.0`]
+  if (reference && !/\/Microsoft\.Compute\/images\//i.test(reference.id ?? '')) return []
+  return [
+    'the image of the scale set has no versions, because it is not from a gallery or the marketplace; remove imageVersion, and change the image in the model',
+  ]
+}
+
+function isLatest(version: string): boolean {
+  return version.toLowerCase() === 'latest'
+}
+
+/** Returns the same image with another version, in Azure's format. Without a version, returns it unchanged. */
+export function withVersion(reference: NonNullable<ImageReference>, version?: string | null): object {
   const { exactVersion: _, ...image } = reference
+  if (!version) return image
   const replaced = (id: string) => `${id.split(/\/versions\//i)[0]}/versions/${version}`
   for (const key of ['id', 'sharedGalleryImageId', 'communityGalleryImageId'] as const)
     if (image[key]) return { [key]: replaced(image[key]) }
@@ -43,7 +65,7 @@ function imageOf(reference: ImageReference): Image | null {
     ? id.toLowerCase().split('/versions/')
     : [[publisher, offer, sku].join(':').toLowerCase(), reference.version]
   const known = exactVersion ?? version ?? 'latest'
-  return { name, version: known === 'latest' ? null : known }
+  return { name, version: isLatest(known) ? null : known }
 }
 
 /** Returns the name and version of an image, without the path of its gallery. */

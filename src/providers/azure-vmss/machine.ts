@@ -1,9 +1,10 @@
 import type { Machine } from '../../core/model.js'
 import type { MachineGroup } from '../../ports/grouped-machines.js'
 import { affinityGroupsOf } from '../azure/ids.js'
-import type { Size } from '../azure/sizes.js'
-import { operationOf, powerOf } from '../azure/state.js'
-import { differencesFromModel } from './behind.js'
+import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
+import { failureOf, operationOf, powerOf } from '../azure/state.js'
+import { tagOf } from '../azure/tags.js'
+import { BOOTSTRAP_TAG, differencesFromModel } from './behind.js'
 import { versionOf } from './image.js'
 import type { AzureVmssOptions } from './options.js'
 import type { Instance, ScaleSet } from './schema.js'
@@ -19,8 +20,10 @@ export function toMachine(
 ): Machine {
   const group = scaleSet.name.toLowerCase()
   const imageVersion = versionOf(instance.storageProfile?.imageReference)
+  const failure = failureOf(instance)
+  const bootstrap = tagOf(scaleSet.tags, BOOTSTRAP_TAG)
   return {
-    id: `${group}/${instance.instanceId}`,
+    id: `${group}/${instance.instanceId.toLowerCase()}`,
     name: (instance.osProfile?.computerName ?? instance.name).toLowerCase(),
     providerId: `azure://${instance.id}`,
     power: powerOf(instance),
@@ -29,14 +32,15 @@ export function toMachine(
     rootDiskGiB: instance.storageProfile?.osDisk?.diskSizeGB ?? null,
     rootDiskFixed: null,
     affinityGroups: affinityGroupsOf(scaleSet, resourceGroup),
-    // `size` contains 0 for a value that is missing in Azure's list of sizes.
-    cpu: size?.cpu || null,
-    memoryMiB: size?.memoryMiB || null,
+    ...cpuAndMemoryOf(size),
+    ...(size?.localDisks ? { hasTempDisk: true } : {}),
     strategy: inPlace === undefined ? 'replace' : STRATEGIES[inPlace],
     ...(imageVersion === null ? {} : { imageVersion }),
     group,
     ...(instance.protectionPolicy?.protectFromScaleIn ? { isProtected: true } : {}),
-    behind: differencesFromModel(instance, scaleSet),
+    ...(failure === undefined ? {} : { failure }),
+    ...(bootstrap === undefined ? {} : { bootstrap }),
+    behind: differencesFromModel(instance, scaleSet, inPlace !== undefined),
   }
 }
 
@@ -55,8 +59,8 @@ export function toGroup(scaleSet: ScaleSet): MachineGroup {
   }
 }
 
-/** Splits the id of a machine, such as `workers/11`. Returns null if the id has another form. */
+/** Splits the id of a machine, such as `workers/11` or `workers/workers_1a2b3c4d`. Returns null if the id has another form. */
 export function partsOfMachine(id: string): { readonly scaleSet: string; readonly instance: string } | null {
-  const [, scaleSet, instance] = /^([^/]+)\/(\d+)$/.exec(id) ?? []
+  const [, scaleSet, instance] = /^([^/]+)\/([^/]+)$/.exec(id) ?? []
   return scaleSet === undefined || instance === undefined ? null : { scaleSet, instance }
 }

@@ -1,5 +1,5 @@
 import type { GroupModel } from '../../core/group-model.js'
-import type { Machine } from '../../core/model.js'
+import type { Machine, Size as MachineSize } from '../../core/model.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'
 import type { MachineGroup, RenewableMachines } from '../../ports/grouped-machines.js'
 import type { MachineChange, MachineWants, Operation, OperationState, Together } from '../../ports/machines.js'
@@ -9,21 +9,22 @@ import type { AzureEnvironment } from '../azure/environment.js'
 import type { SizeChange } from '../azure/quotas.js'
 import { Region } from '../azure/region.js'
 import { SharedRead } from '../azure/shared-read.js'
-import { regionRefusals } from '../azure/sizes.js'
+import { cpuAndMemoryOf } from '../azure/sizes.js'
 import { sizeDifference } from './behind.js'
+import { changeRefusals } from './change-refusals.js'
 import { partsOfMachine, toGroup, toMachine } from './machine.js'
 import { type ScaleSetChange, updateOf } from './model-update.js'
 import type { AzureVmssOptions } from './options.js'
-import { inPlaceRefusals, scaleSetRefusals } from './refusals.js'
+import { scaleSetRefusals } from './refusals.js'
 import { ScaleSets } from './scale-sets.js'
-import type { ScaleSet } from './schema.js'
-import { checkTogether } from './together.js'
+import { type Instance, isFlexible, type ScaleSet } from './schema.js'
+import { checkTogether, inPlaceWarnings } from './together.js'
 
-const WITHOUT_SPARES =
-  'noderoll changes the instances in place (machines.inPlace), so there is no spare capacity while a node is down'
+/** noderoll may list the instances five times a minute. A wait leaves most of these reads to the next steps. */
+const POLLS_PER_REFILL = 2
 
 /**
- * The instances of Azure scale sets with Uniform orchestration. A group id is the name of a scale set, and a machine id
+ * The instances of Azure scale sets. A group id is the name of a scale set, and a machine id
  * is `<scale set>/<instance id>`, both in lower case.
  */
 export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines {
@@ -33,69 +34,93 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
   readonly #region: Region
   readonly #machines: SharedRead<Machine[]>
   /** The scale sets as last listed, by group id. Read a scale set again before a change. */
-  readonly #lastSeen = new Map<string, ScaleSet>()
+  #lastSeen = new Map<string, ScaleSet>()
+  /** The instances as last listed, by machine id. */
+  #lastInstances = new Map<string, Instance>()
+  readonly pollPauseMs: number
 
   constructor(options: AzureVmssOptions, environment: AzureEnvironment) {
     this.#options = options
     this.#client = new AzureClient(options, environment)
     this.#scaleSets = new ScaleSets(this.#client, options)
     this.#region = new Region(this.#client)
-    this.#machines = new SharedRead((signal) => this.#list(signal), this.#client.pace.lists)
+    this.#machines = new SharedRead((signal) => this.#list(signal), { turn: (signal) => this.#listTurn(signal) })
+    this.pollPauseMs = this.#client.pace.refillMs / POLLS_PER_REFILL
   }
 
   list(signal: AbortSignal): Promise<Machine[]> {
     return this.#machines.get(signal)
   }
 
+  listedGroups(): MachineGroup[] {
+    return [...this.#lastSeen.values()].map(toGroup)
+  }
+
+  /** Waits before the list begins, so that more callers share it, and all its parts are equally recent. */
+  async #listTurn(signal: AbortSignal): Promise<void> {
+    const { resources, lists } = this.#client.pace
+    for (const scaleSet of this.#lastSeen.values())
+      await (isFlexible(scaleSet) ? lists.turn(signal) : resources.untilFree(`${scaleSet.id}/virtualMachines`, signal))
+  }
+
   async #list(signal: AbortSignal): Promise<Machine[]> {
     const scaleSets = await this.#scaleSets.list(signal)
-    const machines = scaleSets.map(async (scaleSet) => {
-      this.#lastSeen.set(scaleSet.name.toLowerCase(), scaleSet)
-      const instances = await this.#scaleSets.instances(scaleSet.name, signal)
+    const lists = scaleSets.map(async (scaleSet) => {
+      const instances = await this.#scaleSets.instances(scaleSet, signal)
       const sizes = await this.#region.sizes(scaleSet.location, signal)
-      return instances.map((one) => toMachine(one, scaleSet, sizes.get(one.sku.name.toLowerCase()), this.#options))
+      return instances.map((instance) => ({
+        instance,
+        machine: toMachine(instance, scaleSet, sizes.get(instance.sku.name.toLowerCase()), this.#options),
+      }))
     })
-    return (await Promise.all(machines)).flat()
+    const found = (await Promise.all(lists)).flat()
+    this.#lastSeen = new Map(scaleSets.map((scaleSet) => [scaleSet.name.toLowerCase(), scaleSet]))
+    this.#lastInstances = new Map(found.map(({ machine, instance }) => [machine.id, instance]))
+    return found.map(({ machine }) => machine)
   }
 
   async get(id: string, signal: AbortSignal): Promise<Machine | null> {
     const parts = partsOfMachine(id)
     if (parts === null) return null
-    const [scaleSet, instance] = await Promise.all([
-      this.#scaleSets.get(parts.scaleSet, signal),
-      this.#scaleSets.instance(parts.scaleSet, parts.instance, signal),
-    ])
+    // A list can be incomplete. Only a read of the scale set itself proves that it no longer exists.
+    const scaleSet =
+      (await this.#scaleSets.fromList(parts.scaleSet, signal)) ?? (await this.#scaleSets.get(parts.scaleSet, signal))
+    const instance = scaleSet && (await this.#scaleSets.instance(scaleSet, parts.instance, signal))
     if (scaleSet === null || instance === null) return null
     const size = await this.#region.sizeIfKnown(instance.location, instance.sku.name, signal)
     return toMachine(instance, scaleSet, size, this.#options)
   }
 
-  async refusals(machine: Machine, { offering }: MachineWants, signal: AbortSignal): Promise<string[]> {
-    const scaleSet = await this.#seen(machine, signal)
+  async refusals(machine: Machine, wants: MachineWants, signal: AbortSignal): Promise<string[]> {
+    const scaleSet = await this.#seen(machine.id, signal)
+    const instance = this.#lastInstances.get(machine.id) ?? (await this.#instanceNow(scaleSet, machine.id, signal))
     const sizes = await this.#region.sizes(scaleSet.location, signal)
-    const { inPlace, externallyManaged } = this.#options
     return [
-      ...scaleSetRefusals(scaleSet, externallyManaged),
-      ...(offering === null ? [] : regionRefusals(offering, sizes, scaleSet.location)),
-      ...(inPlace === undefined ? [] : inPlaceRefusals(machine, scaleSet, inPlace)),
+      ...scaleSetRefusals(scaleSet, this.#options.externallyManaged),
+      ...(instance === null ? [] : changeRefusals({ ...this.#options, machine, instance, scaleSet, wants, sizes })),
     ]
+  }
+
+  async sizeOf({ id }: Machine, offering: string, signal: AbortSignal): Promise<MachineSize | null> {
+    const size = await this.#region.size((await this.#seen(id, signal)).location, offering, signal)
+    return size === undefined ? null : cpuAndMemoryOf(size)
   }
 
   async together(changes: readonly MachineChange[], signal: AbortSignal): Promise<Together> {
     const replacements: SizeChange[] = []
     for (const change of changes) {
-      const { location, sku, virtualMachineProfile } = await this.#seen(change.machine, signal)
+      const { location, sku, virtualMachineProfile } = await this.#seen(change.machine.id, signal)
       const has = await this.#region.size(location, change.machine.offering, signal)
       const wants = await this.#region.size(location, change.wants.offering ?? sku.name, signal)
       replacements.push({ change, location, has, wants, spot: virtualMachineProfile?.priority === 'Spot' })
     }
     const together = await checkTogether(replacements, this.#region, signal)
-    return this.#options.inPlace === undefined ? together : { ...together, warnings: [WITHOUT_SPARES] }
+    return this.#options.inPlace === undefined ? together : { ...together, warnings: inPlaceWarnings(replacements) }
   }
 
   async clusterOperation(signal: AbortSignal): Promise<string | null> {
     const scaleSets = await this.#scaleSets.list(signal)
-    const upgraded = await Promise.all(scaleSets.map(({ name }) => this.#scaleSets.isUpgradedByAzure(name, signal)))
+    const upgraded = await Promise.all(scaleSets.map((one) => this.#scaleSets.isUpgradedByAzure(one, signal)))
     const names = scaleSets.filter((_, at) => upgraded[at]).map(({ name }) => name)
     return names.length === 0 ? null : `rolling upgrade of scale set ${names.join(', ')} by Azure`
   }
@@ -125,11 +150,9 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
    * a deallocated instance.
    */
   async stop(id: string, signal: AbortSignal): Promise<Operation> {
-    const { scaleSet, instance } = this.#parts(id)
-    const [model, found] = await Promise.all([
-      this.#scaleSet(scaleSet, signal),
-      this.#scaleSets.instance(scaleSet, instance, signal),
-    ])
+    const { scaleSet } = this.#parts(id)
+    const model = (await this.#scaleSets.fromList(scaleSet, signal)) ?? (await this.#scaleSet(scaleSet, signal))
+    const found = await this.#instanceNow(model, id, signal)
     const isResized = found !== null && sizeDifference(found.sku.name, model.sku.name) !== null
     return this.#act(isResized ? 'deallocate' : 'powerOff', id, signal)
   }
@@ -152,7 +175,16 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
 
   async remove(id: string, signal: AbortSignal): Promise<Operation> {
     try {
-      return await this.#act('delete', id, signal)
+      const scaleSet = await this.#seen(id, signal)
+      if (!isFlexible(scaleSet)) return await this.#act('delete', id, signal)
+      const found = await this.#instanceNow(scaleSet, id, signal)
+      if (found === null) return null
+      // A deletion through the scale set needs no permission to delete the other VMs of the resource group.
+      return await this.#client.accept(id, `delete ${id}`, signal, ({ virtualMachineScaleSets }) =>
+        virtualMachineScaleSets.deleteInstances(this.#options.resourceGroup, scaleSet.name, {
+          instanceIds: [found.name],
+        }),
+      )
     } catch (error) {
       if (portErrorKind(error) === 'notFound') return null
       throw error
@@ -161,7 +193,9 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
 
   async setProtection(id: string, isProtected: boolean, signal: AbortSignal): Promise<Operation> {
     const { scaleSet, instance } = this.#parts(id)
-    const found = await this.#scaleSets.instance(scaleSet, instance, signal)
+    const model = await this.#seen(id, signal)
+    // The VMs of a Flexible scale set do not show their protection, so noderoll could not restore it.
+    const found = isFlexible(model) ? null : await this.#instanceNow(model, id, signal)
     if (found === null) return null
     const { location } = found
     const tags = found.tags ?? {}
@@ -179,7 +213,7 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
     what: string,
     signal: AbortSignal,
   ): Promise<Operation> {
-    const scaleSet = await this.#scaleSet(id, signal)
+    const scaleSet = await this.#client.beforeChange(() => this.#scaleSet(id, signal))
     const now = toGroup(scaleSet)
     // Compare the capacity too, because the version may stay the same when an instance is deleted.
     if (now.version !== version || now.capacity !== capacity)
@@ -207,8 +241,13 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
     return found
   }
 
-  async #seen({ group = '' }: Machine, signal: AbortSignal): Promise<ScaleSet> {
-    return this.#lastSeen.get(group) ?? (await this.#scaleSet(group, signal))
+  async #seen(machineId: string, signal: AbortSignal): Promise<ScaleSet> {
+    const { scaleSet } = this.#parts(machineId)
+    return this.#lastSeen.get(scaleSet) ?? (await this.#client.beforeChange(() => this.#scaleSet(scaleSet, signal)))
+  }
+
+  #instanceNow(scaleSet: ScaleSet, machineId: string, signal: AbortSignal): Promise<Instance | null> {
+    return this.#client.beforeChange(() => this.#scaleSets.instance(scaleSet, this.#parts(machineId).instance, signal))
   }
 
   #parts(id: string): { readonly scaleSet: string; readonly instance: string } {

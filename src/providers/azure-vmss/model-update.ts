@@ -13,7 +13,8 @@ export function updateOf(
 ): VirtualMachineScaleSetUpdate {
   const image = virtualMachineProfile?.storageProfile?.imageReference
   const storageProfile = {
-    ...(imageVersion && image ? { imageReference: withVersion(image, imageVersion) } : {}),
+    // For a gallery image, Azure refuses a storage profile without the image.
+    ...((imageVersion || rootDiskGiB) && image ? { imageReference: withVersion(image, imageVersion) } : {}),
     ...(rootDiskGiB ? { osDisk: { diskSizeGB: rootDiskGiB } } : {}),
   }
   // Azure replaces all fields of `sku`. With an outdated `capacity`, it would add or delete instances.

@@ -6,7 +6,9 @@ export const azureVmssOptions = azureOptions.extend({
     .array(z.string().min(1))
     .min(1)
     .optional()
-    .describe('names of the scale sets of the cluster; default: all scale sets of the resource group'),
+    .describe(
+      'names of the scale sets of the cluster; default: all Uniform scale sets of the resource group, or all Flexible ones if it has no others',
+    ),
   inPlace: z
     .enum(['update', 'reimage'])
     .optional()

@@ -1,7 +1,4 @@
-import type { Machine } from '../../core/model.js'
 import { partsOf } from '../azure/ids.js'
-import { sizeDifference } from './behind.js'
-import type { AzureVmssOptions } from './options.js'
 import type { ScaleSet } from './schema.js'
 
 /** By default, AKS names the resource group of its nodes `MC_<group>_<cluster>_<region>`. */
@@ -23,20 +20,8 @@ export function* scaleSetRefusals(scaleSet: ScaleSet, externallyManaged: boolean
     yield `scale set ${name} has automatic OS upgrades, so Azure replaces OS disks without a drain; set enableAutomaticOSUpgrade to false`
   if (scaleSet.overprovision)
     yield `scale set ${name} has overprovisioning, so Azure deletes some new instances without a drain; set overprovision to false`
-}
-
-/** Returns the reasons why noderoll cannot change an instance in place (VMSS-04), one sentence each. */
-export function* inPlaceRefusals(
-  { offering, behind = [] }: Pick<Machine, 'offering' | 'behind'>,
-  { name, sku, virtualMachineProfile }: ScaleSet,
-  inPlace: NonNullable<AzureVmssOptions['inPlace']>,
-): Generator<string> {
-  const size = sizeDifference(offering, sku.name)
-  const others = behind.filter((text) => text !== size)
-  if (inPlace === 'update' && others.length > 0)
-    yield `with machines.inPlace: update, noderoll cannot change ${others.join(', ')}; set machines.inPlace to reimage`
-  if (size !== null && virtualMachineProfile?.storageProfile?.osDisk?.diffDiskSettings)
-    yield `scale set ${name} has ephemeral OS disks, so Azure cannot change the size of its instances; remove machines.inPlace`
+  if (scaleSet.sku.name === 'Mix')
+    yield `scale set ${name} has an instance mix, so its model has no size to compare with; set machines.provider to azure-vm`
 }
 
 function hasTagWith({ tags }: ScaleSet, prefix: string): boolean {

@@ -1,5 +1,9 @@
 import { z } from 'zod'
-import { instanceView, reference, resource, text } from '../azure/schema.js'
+import { instanceView, reference, resource, text, texts } from '../azure/schema.js'
+
+const managedDisk = z.object({ storageAccountType: text }).nullish()
+const items = z.array(z.unknown()).nullish()
+const time = z.coerce.date().nullish()
 
 const storageProfile = z
   .object({
@@ -16,7 +20,11 @@ const storageProfile = z
         exactVersion: text,
       })
       .nullish(),
-    osDisk: z.object({ diskSizeGB: z.number().nullish(), diffDiskSettings: z.unknown().optional() }).nullish(),
+    osDisk: z
+      .object({ diskSizeGB: z.number().nullish(), diffDiskSettings: z.unknown().optional(), managedDisk })
+      .nullish(),
+    dataDisks: z.array(z.object({ managedDisk })).nullish(),
+    diskControllerType: text,
   })
   .nullish()
 
@@ -25,10 +33,12 @@ export type StorageProfile = z.output<typeof storageProfile>
 /** The fields that every scale set has. Scale sets with Flexible orchestration can lack the other fields. */
 export const anyScaleSetAnswer = z.looseObject({ name: z.string(), tags: resource.tags, orchestrationMode: text })
 
-/** The fields of a scale set with Uniform orchestration, in the flattened form that the Azure SDK returns. */
+/** The fields of a scale set that has a model, in the flattened form that the Azure SDK returns. */
 export const scaleSetAnswer = z.object({
   ...resource,
   etag: text,
+  zones: texts,
+  orchestrationMode: text,
   /** `capacity` is the wanted number of instances. The scale set can have more or fewer. */
   sku: z.object({ name: z.string(), tier: text, capacity: z.number() }),
   overprovision: z.boolean().nullish(),
@@ -38,7 +48,14 @@ export const scaleSetAnswer = z.object({
       automaticOSUpgradePolicy: z.object({ enableAutomaticOSUpgrade: z.boolean().nullish() }).nullish(),
     })
     .nullish(),
-  virtualMachineProfile: z.object({ priority: text, storageProfile }).nullish(),
+  virtualMachineProfile: z
+    .object({
+      priority: text,
+      timeCreated: time,
+      storageProfile,
+      networkProfile: z.object({ networkInterfaceConfigurations: items }).nullish(),
+    })
+    .nullish(),
   proximityPlacementGroup: reference,
   hostGroup: reference,
 })
@@ -48,6 +65,8 @@ export type ScaleSet = z.output<typeof scaleSetAnswer>
 export const instanceAnswer = z.object({
   ...resource,
   instanceId: z.string(),
+  timeCreated: time,
+  latestModelApplied: z.boolean().nullish(),
   sku: z.object({ name: z.string() }),
   storageProfile,
   osProfile: z.object({ computerName: text }).nullish(),
@@ -56,5 +75,15 @@ export const instanceAnswer = z.object({
 })
 
 export type Instance = z.output<typeof instanceAnswer>
+
+/** Reads a VM of a Flexible scale set as an instance. Its instance id is its name. */
+export const flexibleInstanceAnswer = instanceAnswer
+  .omit({ instanceId: true, sku: true })
+  .extend({ hardwareProfile: z.object({ vmSize: z.string() }), virtualMachineScaleSet: reference })
+  .transform((vm) => ({ ...vm, instanceId: vm.name, sku: { name: vm.hardwareProfile.vmSize } }))
+
+export function isFlexible({ orchestrationMode }: Pick<ScaleSet, 'orchestrationMode'>): boolean {
+  return orchestrationMode === 'Flexible'
+}
 
 export const rollingUpgradeAnswer = z.object({ runningStatus: z.object({ code: text }).nullish() })

@@ -1,3 +1,4 @@
+import { sayNames } from '../../core/progress.js'
 import type { Together } from '../../ports/machines.js'
 import { quotaRefusals, type SizeChange } from '../azure/quotas.js'
 import type { Region } from '../azure/region.js'
@@ -21,4 +22,16 @@ export async function checkTogether(
     warnings.push(...reasons.map((why) => `noderoll cannot add a machine to scale set ${scaleSet}: ${why}`))
   }
   return { refusals, warnings }
+}
+
+export function inPlaceWarnings(changes: readonly SizeChange[]): string[] {
+  const names = changes
+    .filter(({ has, wants }) => has?.localDisks && has !== wants)
+    .map(({ change }) => change.machine.name)
+  return [
+    'noderoll changes the instances in place (machines.inPlace), so there is no spare capacity while a node is down',
+    ...(names.length === 0
+      ? []
+      : [`Azure deletes the data on the temp disks of these instances when their size changes: ${sayNames(names)}`]),
+  ]
 }

@@ -16,8 +16,10 @@ import type { OperationState } from '../../ports/machines.js'
 import type { AzureEnvironment } from './environment.js'
 import { asPortError, secondsOf } from './errors.js'
 import { operationStateOf } from './operation.js'
+import { OperationPolls } from './operation-polls.js'
 import type { AzureOptions } from './options.js'
 import { type Pace, Places, paceOf } from './pace.js'
+import { limitedResource } from './resource-reads.js'
 import { understood } from './schema.js'
 
 /** A call of the Azure SDK. If it reads a list, the SDK sends one request for each page. */
@@ -27,8 +29,8 @@ interface Call {
   readonly signal: AbortSignal
   /** The id of the machine or group that the call changes. Missing if the call only reads. */
   readonly changes?: string
-  /** The headers of the last response. */
-  headers?: PipelineResponse['headers']
+  /** The last response. */
+  response?: PipelineResponse
 }
 
 /**
@@ -38,11 +40,6 @@ interface Call {
 const DEADLINE_MS = 10_000
 /** Time limit for reading the list of VM sizes, which is several megabytes. */
 const SIZES_DEADLINE_MS = 30_000
-/**
- * Longest pause before noderoll reads the state of an operation again. Azure asks for longer pauses, but allows 15,000
- * such reads in three minutes.
- */
-const LONGEST_POLL_PAUSE_SECONDS = 10
 
 /**
  * Sends requests to Azure. If the rate limit is reached, a read waits, but a change fails. The caller must check the
@@ -57,8 +54,8 @@ export class AzureClient {
   readonly pace: Pace
   readonly places: Places
   readonly #calls = new AsyncLocalStorage<Call>()
-  /** Earliest time of the next poll, by operation URL (monotonic milliseconds). */
-  readonly #pollAfter = new Map<string, number>()
+  readonly #isBeforeChange = new AsyncLocalStorage<true>()
+  readonly #polls: OperationPolls
 
   constructor({ subscriptionId, resourceGroup }: AzureOptions, environment: AzureEnvironment) {
     const { endpoint, scope, ca, requestsPerSecond } = environment
@@ -66,6 +63,7 @@ export class AzureClient {
     this.#endpoint = endpoint
     this.pace = paceOf(endpoint, subscriptionId, requestsPerSecond)
     this.places = new Places(this.pace.writes)
+    this.#polls = new OperationPolls(this.pace.refillMs)
     const trust = ca === null ? {} : trustOnly(ca.join('\n'))
     this.#compute = new ComputeManagementClient(new DefaultAzureCredential(trust), subscriptionId, {
       endpoint,
@@ -107,6 +105,11 @@ export class AzureClient {
     return items
   }
 
+  /** Runs reads without a wait for the limit of their resource, so that the caller's last checks stay valid. */
+  beforeChange<T>(read: () => Promise<T>): Promise<T> {
+    return this.#isBeforeChange.run(true, read)
+  }
+
   /**
    * Sends a change of the machine or group `id`. Returns the URL of the operation, or null if Azure returned no URL.
    * Throws a `PortError` of kind `throttled` if the rate limit is reached.
@@ -120,8 +123,8 @@ export class AzureClient {
     const call: Call = { what, signal, changes: id }
     // Wait only until Azure has accepted the change. noderoll checks the result later with `operation`.
     await this.#call(call, (compute) => change(compute).submitted())
-    const operation = call.headers?.get('azure-asyncoperation') ?? null
-    if (operation !== null) this.#pauseAfter(operation, call)
+    const operation = call.response?.headers.get('azure-asyncoperation') ?? null
+    if (operation !== null) this.#polls.note(operation, { kind: 'running' }, retryAfterOf(call.response))
     return operation
   }
 
@@ -129,20 +132,19 @@ export class AzureClient {
   async operation(url: string, signal: AbortSignal): Promise<OperationState> {
     if (!this.#mayAsk(url))
       return { kind: 'forgotten', why: `Azure returned an operation URL on another server: ${url.slice(0, 100)}` }
-    // Azure's last `Retry-After` time has not passed yet.
-    if (performance.now() < (this.#pollAfter.get(url) ?? 0)) return { kind: 'running' }
+    const recent = this.#polls.recentState(url)
+    if (recent !== null) return recent
     const call: Call = { what: 'read the state of an operation', signal }
     const response = await this.#call(call, ({ pipeline }) =>
       pipeline.sendRequest(this.#http, createPipelineRequest({ url })),
     )
-    this.#pauseAfter(url, call)
-    return operationStateOf(response)
-  }
-
-  #pauseAfter(operation: string, { headers }: Call): void {
-    const seconds = secondsOf(headers?.get('retry-after')) ?? 0
-    if (seconds === 0) this.#pollAfter.delete(operation)
-    else this.#pollAfter.set(operation, performance.now() + Math.min(seconds, LONGEST_POLL_PAUSE_SECONDS) * 1000)
+    let state: OperationState = { kind: 'running' }
+    try {
+      state = operationStateOf(response)
+      return state
+    } finally {
+      this.#polls.note(url, state, retryAfterOf(response))
+    }
   }
 
   /** True if the URL is on the worker's Azure endpoint. No other server may receive the worker's access token. */
@@ -158,33 +160,59 @@ export class AzureClient {
       if (error instanceof PortError) throw error
       if (error instanceof DeadlineError)
         throw new PortError('unreachable', `the Azure request "${call.what}" failed: ${error.message}`)
-      throw asPortError(call.what, error)
+      throw asPortError(call.what, error, call.response?.bodyAsText)
     }
   }
 
   /** The SDK calls this method for each request, also for each page of a list. */
   async #send(request: PipelineRequest, next: SendRequest): Promise<PipelineResponse> {
     const call = this.#calls.getStore() as Call
-    const { what, signal, changes } = call
+    const { what, signal } = call
     if (!this.#mayAsk(request.url))
       throw new PortError(
         'refused',
         `the Azure request "${what}" failed: the URL of the next page is on another server: ${request.url.slice(0, 100)}; check NODEROLL_AZURE_ENDPOINT`,
       )
     signal.throwIfAborted()
+    const resource = request.method === 'GET' ? limitedResource(new URL(request.url).pathname) : null
+    const send = (within: AbortSignal) => this.#sendNow({ ...call, signal: within }, request, next, resource?.key)
+    const isLaterPage = call.response !== undefined
+    const { resources } = this.pace
+    if (resource === null) call.response = await send(signal)
+    else if (isLaterPage || this.#isBeforeChange.getStore())
+      call.response = await resources.atOnce(resource, signal, send)
+    else call.response = await resources.inTurn(resource, request.url, signal, send)
+    return call.response
+  }
+
+  /** Sends a request within the limits of the subscription. */
+  async #sendNow(
+    { what, signal, changes }: Call,
+    request: PipelineRequest,
+    next: SendRequest,
+    resource: string | undefined,
+  ): Promise<PipelineResponse> {
     const kind = kindOf(request)
-    this.pace.quiet.mustBeOver(kind, what)
-    if (changes === undefined) await this.pace.reads.turn(signal)
+    const { quiet, reads } = this.pace
+    quiet.mustBeOver(kind, what)
+    if (resource !== undefined) quiet.mustBeOver(resource, what)
+    if (changes === undefined) await reads.turn(signal)
     else this.places.use(changes, what)
     const limitMs = kind.endsWith('/skus') ? SIZES_DEADLINE_MS : DEADLINE_MS
     const response = await answerWithin(limitMs, signal, (abortSignal) => {
       request.abortSignal = abortSignal
       return next(request)
     })
-    call.headers = response.headers
-    if (response.status === 429) this.pace.quiet.begin(kind, secondsOf(response.headers.get('retry-after')) ?? 1)
+    if (response.status !== 429) return response
+    // One throttled resource must not block the others: one of them may be a stopped VM that must start.
+    const isForAll = /Subscription(RequestsThrottled|Maximum)/.test(response.bodyAsText ?? '')
+    quiet.begin(isForAll ? kind : (resource ?? kind), retryAfterOf(response) ?? 1)
     return response
   }
+}
+
+function retryAfterOf(response: PipelineResponse | undefined): number | null {
+  return secondsOf(response?.headers.get('retry-after'))
 }
 
 /** Options that make an Azure client trust only the given CAs. */

@@ -1,5 +1,6 @@
 import { isRestError } from '@azure/core-rest-pipeline'
 import { PortError, type PortErrorKind } from '../../ports/errors.js'
+import { errorAnswer, json } from './schema.js'
 
 /** Azure returns these codes if it has no capacity for a VM size, or does not offer the size to this subscription. */
 const CAPACITY = new Set([
@@ -50,18 +51,27 @@ export function kindOfOutcome(code: string, message: string): 'capacity' | 'fail
 }
 
 /** Converts an error of the Azure SDK. `what` is the request as shown in error messages, such as `start w-1`. */
-export function asPortError(what: string, error: unknown): PortError {
+export function asPortError(what: string, error: unknown, body?: string | null): PortError {
   const { name, message, code } = error as Error & { readonly code?: string }
   // Ignore the status of an authentication error: Azure may issue a token later, so the error is not permanent.
   const [status = null, response] = isRestError(error) ? [error.statusCode, error.response] : []
   const retryAfterSeconds = secondsOf(response?.headers.get('retry-after'))
   // A response without an error code does not come from Azure. Do not quote it, because it may contain secrets.
-  const why = status !== null && !code ? 'the response does not come from Azure Resource Manager' : message
+  // For lists, the SDK replaces Azure's message with its own, so prefer the body.
+  const why =
+    status !== null && !code ? 'the response does not come from Azure Resource Manager' : (messageIn(body) ?? message)
   return new PortError(
     kindOfFailure(status, code || name, why),
     `the Azure request "${what}" failed: ${status === null ? '' : `${status} `}${code || name}: ${why}`,
     { cause: error, ...(retryAfterSeconds === null ? {} : { retryAfterSeconds }) },
   )
+}
+
+/** Returns the error message in a response, with its first details. These often contain the cause. */
+export function messageIn(body: string | null | undefined): string | null {
+  const error = errorAnswer.safeParse(json(body ?? '')).data?.error
+  const messages = [error, ...(error?.details ?? []).slice(0, 3)].flatMap((one) => one?.message ?? [])
+  return [...new Set(messages)].join(' ') || null
 }
 
 /** Returns the seconds in a `Retry-After` header, or null if the header has no valid number. */

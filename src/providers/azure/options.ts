@@ -9,6 +9,10 @@ export const azureOptions = z.strictObject({
     .regex(/^[^=]+=.*$/, 'must be name=value')
     .optional()
     .describe('noderoll uses only the VMs or scale sets with this tag. Default: all in the resource group'),
+  allowTempDiskChange: z
+    .boolean()
+    .default(false)
+    .describe('allow a change between a size with a local temp disk and a size without one'),
 })
 
 export type AzureOptions = z.output<typeof azureOptions>

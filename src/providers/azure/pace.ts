@@ -1,19 +1,24 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { LONGEST_RETRY_AFTER_SECONDS } from '../../core/retry-after.js'
 import { PortError } from '../../ports/errors.js'
+import { RateLimit } from './rate-limit.js'
+import { ResourceReads } from './resource-reads.js'
 
 /** The rate limits for requests to one Azure subscription. */
 export interface Pace {
   readonly reads: RateLimit
-  /** For requests that list scale set instances. Azure allows 1,800 such requests in 30 minutes. */
+  /** For requests that list scale sets. Azure allows 360 such requests a minute. */
   readonly lists: RateLimit
   readonly writes: RateLimit
   readonly quiet: QuietTimes
+  readonly resources: ResourceReads
+  /** The time in which Azure refills the limits of a resource once. */
+  readonly refillMs: number
 }
 
 const BURST_SECONDS = 10
 const WRITES_SHARE = 0.4
-const LISTS_SHARE = 0.04
+const LISTS_SHARE = 0.05
+const AZURE_READS_PER_SECOND = 25
 /** If a change is cancelled, its place in the queue expires after this time. */
 const KEPT_MS = 60_000
 
@@ -23,45 +28,18 @@ const paces = new Map<string, Pace>()
 export function paceOf(endpoint: string, subscriptionId: string, requestsPerSecond: number): Pace {
   const key = `${endpoint} ${subscriptionId}`.toLowerCase()
   const limit = (perSecond: number) => new RateLimit(perSecond * BURST_SECONDS, perSecond)
+  // A rate above Azure's own limit means that the endpoint has higher limits, also for single resources.
+  const refillMs = 60_000 / Math.max(1, requestsPerSecond / AZURE_READS_PER_SECOND)
   const pace = paces.get(key) ?? {
     reads: limit(requestsPerSecond),
     lists: limit(requestsPerSecond * LISTS_SHARE),
     writes: limit(requestsPerSecond * WRITES_SHARE),
     quiet: new QuietTimes(),
+    resources: new ResourceReads(refillMs),
+    refillMs,
   }
   paces.set(key, pace)
   return pace
-}
-
-/** A token bucket. Its limit is below Azure's limit: a client that exceeds Azure's limit may be blocked for minutes. */
-export class RateLimit {
-  readonly #burst: number
-  readonly #perSecond: number
-  #tokens: number
-  #at = performance.now()
-
-  constructor(burst: number, perSecond: number) {
-    this.#burst = burst
-    this.#perSecond = perSecond
-    this.#tokens = burst
-  }
-
-  /** Reserves the next place in the queue. Returns the earliest time for the call, in monotonic milliseconds. */
-  place(): number {
-    const now = performance.now()
-    this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#at) / 1000) * this.#perSecond)
-    this.#at = now
-    // If `#tokens` is negative, callers are already waiting. Each new caller then waits longer than the previous one.
-    this.#tokens -= 1
-    return this.#tokens >= 0 ? now : now + (-this.#tokens / this.#perSecond) * 1000
-  }
-
-  /** Resolves when the next call may be sent. Rejects with the reason of `signal` if it aborts. */
-  async turn(signal: AbortSignal): Promise<void> {
-    const waitMs = this.place() - performance.now()
-    if (waitMs <= 0) return
-    await sleep(waitMs, undefined, { signal }).catch(() => signal.throwIfAborted())
-  }
 }
 
 /** Remembers how long Azure throttles each kind of call. Azure has a separate limit for each kind. */

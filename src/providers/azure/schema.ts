@@ -16,7 +16,7 @@ export const resource = {
 
 /** The instance view of a machine contains its power state. */
 export const instanceView = z
-  .object({ hyperVGeneration: text, statuses: z.array(z.object({ code: text })).nullish() })
+  .object({ hyperVGeneration: text, statuses: z.array(z.object({ code: text, message: text })).nullish() })
   .nullish()
 
 const restriction = z.object({
@@ -40,11 +40,14 @@ export const usageAnswer = z.object({
   name: z.object({ value: text }),
 })
 
-/** The operation is still running unless its status is `Succeeded`, `Failed` or `Canceled`. */
-export const operationAnswer = z.object({
-  status: z.string(),
-  error: z.object({ code: text, message: text }).nullish(),
+const problem = z.object({ code: text, message: text })
+
+export const errorAnswer = z.object({
+  error: problem.extend({ details: z.array(problem).nullish().catch(null) }).nullish(),
 })
+
+/** The operation is still running unless its status is `Succeeded`, `Failed` or `Canceled`. */
+export const operationAnswer = errorAnswer.extend({ status: z.string() })
 
 /** Checks a response from Azure against a schema. Throws a `PortError` that contains the first invalid field. */
 export function understood<T>(what: string, schema: z.ZodType<T>, value: unknown): T {
@@ -53,4 +56,12 @@ export function understood<T>(what: string, schema: z.ZodType<T>, value: unknown
   const [issue] = parsed.error.issues
   const field = `${issue?.path.join('.')}: ${issue?.message}`
   throw new PortError('refused', `the Azure request "${what}" returned an invalid field: ${field}`)
+}
+
+export function json(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
 }

@@ -1,5 +1,5 @@
 import { answerWithin, unlessAborted } from '../../ports/deadline.js'
-import type { RateLimit } from './pace.js'
+import type { RateLimit } from './rate-limit.js'
 
 const LONGEST_MS = 60_000
 
@@ -9,12 +9,12 @@ const LONGEST_MS = 60_000
  */
 export class SharedRead<T> {
   readonly #read: (signal: AbortSignal) => Promise<T>
-  readonly #limit: RateLimit
+  readonly #limit: Pick<RateLimit, 'turn'>
   /** The next read, which has not begun yet. New callers join it. Null if there is none. */
   #next: Promise<T> | null = null
   #running: Promise<unknown> = Promise.resolve()
 
-  constructor(read: (signal: AbortSignal) => Promise<T>, limit: RateLimit) {
+  constructor(read: (signal: AbortSignal) => Promise<T>, limit: Pick<RateLimit, 'turn'>) {
     this.#read = read
     this.#limit = limit
   }

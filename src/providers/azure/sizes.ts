@@ -1,4 +1,5 @@
 import type { z } from 'zod'
+import type { Size as MachineSize } from '../../core/model.js'
 import type { skuAnswer } from './schema.js'
 
 /** One VM size in one region. */
@@ -20,10 +21,13 @@ export function sizeOf(sku: z.output<typeof skuAnswer>, location: string) {
     cores: number('vCPUs'),
     memoryMiB: Math.round(number('MemoryGB') * 1024),
     tempDisk: number('MaxResourceVolumeMB') > 0,
+    /** True if the size has a temp disk or local NVMe disks. Both lose their data when Azure deallocates the VM. */
+    localDisks: number('MaxResourceVolumeMB') + number('NvmeDiskSizeInMiB') > 0,
     architecture: capability('CpuArchitectureType') ?? 'x64',
     generations: listOf(capability('HyperVGenerations') ?? 'V1'),
     diskControllers: listOf(capability('DiskControllerTypes') ?? 'SCSI'),
     premiumDisks: capability('PremiumIO') === 'True',
+    ephemeralOsDisk: capability('EphemeralOSDiskSupported') !== 'False',
     mostDataDisks: number('MaxDataDiskCount'),
     mostNetworkInterfaces: number('MaxNetworkInterfaces'),
     /** Availability zones that offer this size. Empty if the region has no zones. */
@@ -34,6 +38,11 @@ export function sizeOf(sku: z.output<typeof skuAnswer>, location: string) {
       .filter((one) => one.type === 'Zone')
       .flatMap((one) => one.restrictionInfo?.zones ?? []),
   }
+}
+
+/** `size` contains 0 for a value that is missing in Azure's list of sizes. */
+export function cpuAndMemoryOf(size: Size | undefined): MachineSize {
+  return { cpu: size?.cpu || null, memoryMiB: size?.memoryMiB || null }
 }
 
 function listOf(text: string): string[] {

@@ -1,5 +1,6 @@
 import type { z } from 'zod'
-import type { PowerState } from '../../core/model.js'
+import type { Machine, PowerState } from '../../core/model.js'
+import { kindOfOutcome } from './errors.js'
 import type { instanceView } from './schema.js'
 
 /** `stoppedAllocated`: the VM is stopped but not deallocated. Azure then refuses some changes to its settings. */
@@ -39,4 +40,13 @@ export function operationOf(resource: WithState): string | null {
   if (state !== '' && !ENDED.has(state)) return state
   const power = azurePowerOf(resource)
   return power === 'starting' || power === 'stopping' ? power : null
+}
+
+/** Returns why the last operation on a machine has failed. Azure reports this even if it has forgotten the operation. */
+export function failureOf({ instanceView }: WithState): Machine['failure'] {
+  const status = instanceView?.statuses?.find(({ code }) => code?.startsWith('ProvisioningState/failed/'))
+  const code = status?.code?.split('/')[2]
+  if (code === undefined) return undefined
+  const message = status?.message ?? ''
+  return { why: message === '' ? code : `${code}: ${message}`, isCapacity: kindOfOutcome(code, message) === 'capacity' }
 }

@@ -35,6 +35,7 @@ describe('the Azure VM provider', () => {
         { name: 'ppg-a', explicitDedication: false },
         { name: 'reserved', explicitDedication: true },
       ],
+      hasTempDisk: true,
       cpu: 4,
       memoryMiB: 16_384,
     })
@@ -65,15 +66,6 @@ describe('the Azure VM provider', () => {
 
     expect((await tagged.list(signal())).map(({ name }) => name)).toEqual(['w-1'])
     expect(await tagged.get('bastion', signal())).toBeNull()
-  })
-
-  it('reads each VM on its own if Azure refuses to list the VMs with their states', async () => {
-    for (const name of ['w-1', 'w-2']) addVm(arm, name)
-    const error = { code: 'InvalidParameter', message: 'expand needs a filter' }
-    arm.faults.add({ call: 'listVms', count: 1, effect: { kind: 'answer', status: 400, error } })
-
-    expect((await machines.list(signal())).map(({ power }) => power)).toEqual(['running', 'running'])
-    expect(arm.log.all().filter(({ call }) => call === 'getVm')).toHaveLength(2)
   })
 
   it.each([

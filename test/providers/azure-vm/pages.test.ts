@@ -31,7 +31,7 @@ describe('a paginated list from Azure', () => {
   })
 
   it('CKS-00 counts every page towards the request rate limit', async () => {
-    await start(60)
+    await start(35)
     const machines = machinesOn(arm, {}, { requestsPerSecond: 10 })
     const began = performance.now()
 

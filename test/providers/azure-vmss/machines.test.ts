@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
 import { matchMachines } from '../../../src/core/membership.js'
 import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
-import { addScaleSet, addVm, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
+import { addScaleSet, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
 import { aNode } from '../../support/builders.js'
 import { signal, theMachine } from '../machines-contract.js'
 
@@ -33,6 +33,7 @@ describe('the machines of Azure scale sets', () => {
       rootDiskGiB: 128,
       rootDiskFixed: null,
       affinityGroups: [],
+      hasTempDisk: true,
       cpu: 2,
       memoryMiB: 8192,
       strategy: 'replace',
@@ -108,16 +109,13 @@ describe('the machines of Azure scale sets', () => {
     )
   })
 
-  it('are refused if the scale set has Flexible orchestration, and the error names the other provider', async () => {
-    addScaleSet(arm, 'flexible', { orchestrationMode: 'Flexible', capacity: 0 })
-    const why =
-      'flexible has Flexible orchestration, so its instances are ordinary VMs; to roll them, set machines.provider'
+  it('keep the message of Azure if it refuses a list', async () => {
+    const details = [{ code: 'Denied', message: 'Microsoft.Compute/virtualMachineScaleSets/read is missing.' }]
+    const error = { code: 'AuthorizationFailed', message: 'Not allowed.', details }
+    arm.faults.add({ call: 'listScaleSets', count: 1, effect: { kind: 'answer', status: 403, error } })
 
-    await expect(listed()).rejects.toThrow(why)
-
-    addScaleSet(arm, 'workers', { capacity: 1 })
-    addVm(arm, 'w-1')
-    expect(await listed()).toEqual(['workers/0'])
-    await expect(listed(scaleSetsOn(arm, { scaleSets: ['workers', 'flexible'] }))).rejects.toThrow(why)
+    await expect(listed()).rejects.toThrow(
+      '403 AuthorizationFailed: Not allowed. Microsoft.Compute/virtualMachineScaleSets/read is missing.',
+    )
   })
 })

@@ -3,8 +3,13 @@ import { permissionsOfRole, usedPermissions } from '../../support/azure/permissi
 import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
 import { ended, signal } from '../machines-contract.js'
 
-/** Azure requires this permission for a request that creates instances. */
-const LINKED = 'microsoft.network/virtualnetworks/subnets/join/action'
+/** Azure requires these permissions on the resources that the model refers to. */
+const LINKED = [
+  'microsoft.compute/galleries/images/read',
+  'microsoft.compute/galleries/images/versions/read',
+  'microsoft.compute/images/read',
+  'microsoft.network/virtualnetworks/subnets/join/action',
+]
 
 it('the Azure role for scale sets allows exactly the permissions that the provider uses', async () => {
   const arm = await startArm()
@@ -22,6 +27,11 @@ it('the Azure role for scale sets allows exactly the permissions that the provid
     await ended(machines, await machines[act]('workers/1', signal()))
   arm.scaleSets.change('workers', { size: 'Standard_D4s_v3' })
   await machines.stop('workers/2', signal())
+  addScaleSet(arm, 'flex', { orchestrationMode: 'Flexible', capacity: 1 })
+  const flexible = scaleSetsOn(arm, { scaleSets: ['flex'] })
+  for (const { id } of await flexible.list(signal())) await flexible.remove(id, signal())
 
-  expect([...usedPermissions(arm, true), LINKED].sort()).toEqual(await permissionsOfRole('azure-scale-set-role.json'))
+  expect([...usedPermissions(arm, true), ...LINKED].sort()).toEqual(
+    await permissionsOfRole('azure-scale-set-role.json'),
+  )
 })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { paceOf, QuietTimes, RateLimit } from '../../../src/providers/azure/pace.js'
+import { paceOf, QuietTimes } from '../../../src/providers/azure/pace.js'
+import { RateLimit } from '../../../src/providers/azure/rate-limit.js'
 import { signal } from '../machines-contract.js'
 
 describe('the request rate limit for Azure', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { RateLimit } from '../../../src/providers/azure/pace.js'
+import { RateLimit } from '../../../src/providers/azure/rate-limit.js'
 import { SharedRead } from '../../../src/providers/azure/shared-read.js'
 import { waitUntil } from '../../support/wait.js'
 import { signal } from '../machines-contract.js'

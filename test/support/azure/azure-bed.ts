@@ -40,7 +40,8 @@ export class AzureBed {
       AZURE_TOKEN_CREDENTIALS: 'ManagedIdentityCredential',
       NODEROLL_AZURE_ENDPOINT: arm.url,
       NODEROLL_AZURE_CA_FILE: caFile,
-      NODEROLL_AZURE_REQUESTS_PER_SECOND: '1000',
+      // Azure allows 25 reads a second. The worker speeds up by the same factor as the simulated minute.
+      NODEROLL_AZURE_REQUESTS_PER_SECOND: String((25 * 60_000) / arm.settings.minuteMs),
     })
   }
 

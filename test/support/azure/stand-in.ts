@@ -77,5 +77,5 @@ export function scaleSetsOn(arm: ArmCloud, options: Record<string, unknown> = {}
 
 function environmentOf(arm: ArmCloud): AzureEnvironment {
   const scope = 'https://management.azure.com/.default'
-  return { endpoint: arm.url, scope, ca: [arm.ca], requestsPerSecond: 10_000 }
+  return { endpoint: arm.url, scope, ca: [arm.ca], requestsPerSecond: (25 * 60_000) / arm.settings.minuteMs }
 }

@@ -1,25 +1,30 @@
 import { failure } from '../../../api/failures.js'
 import type { RunningNode } from '../../../core/batch.js'
-import { nameOf } from '../../../core/model.js'
-import { sayReasons } from '../../../core/progress.js'
+import { type Machine, type Member, nameOf } from '../../../core/model.js'
+import { sayNames, sayReasons } from '../../../core/progress.js'
+import { addedMachines } from '../../../core/record.js'
+import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
 import {
+  isInService,
+  isOld,
   mustWaitForSpare,
   type ReplacePool,
   replacePoolNow,
   whyNotReplaced,
 } from '../../../core/strategies/replace/replace-pool.js'
-import { PortError } from '../../../ports/errors.js'
-import type { Operation } from '../../../ports/machines.js'
-import { readFacts } from '../../cluster/facts.js'
+import { PortError, portErrorKind } from '../../../ports/errors.js'
+import { grouped } from '../../../ports/grouped-machines.js'
+import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
 import { normal } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
 import { type Seen, waitFor } from '../../run/wait.js'
 import { adjustGroup } from './adjust-group.js'
+import { type Shortage, useNextOffering } from './next-offering.js'
 import { protectMachines } from './protect-machines.js'
 import { settleGroup } from './stored-groups.js'
 
 const LEAST_SECONDS = 1
-/** noderoll reads all machines again after at most this time. Azure limits how often noderoll can read them. */
+/** If no node changes, noderoll reads all machines again after this time, unless the provider needs a longer pause. */
 const LONGEST_REST_MS = 20_000
 
 /**
@@ -44,6 +49,13 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
     const startedAt = performance.now()
     /** The provider's operation that last changed the capacity of the group. */
     let operation = attempt.before.operation ?? null
+    const machines = grouped(connections.machines)
+    const offeringNow = () => machines.listedGroups().find(({ id }) => id === group)?.model.offering ?? ''
+    /** The offering in the model when noderoll last raised the capacity. */
+    let offering: string | null = null
+    let noCapacity: string | null = null
+    /** The machines that had failed before this step. They do not show whether there is capacity now. */
+    let failedBefore: readonly string[] | null = null
     let lastError: readonly string[] = []
     /** True if noderoll has checked the group's capacity since the old machine was deleted, and raised it if needed. */
     let isRestored = false
@@ -67,18 +79,52 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       },
       look: async () => {
         const ready = await readyNodes(step)
-        if (last !== null && last.ready === ready && performance.now() < last.until) return last.seen
-        lastError = (await whyFailed(step, operation)) ?? lastError
-        const found = await look()
+        const hasEnded = await followOperation()
+        if (!hasEnded && last !== null && last.ready === ready && performance.now() < last.until) return last.seen
+        const facts = await readFacts(step, spec.pools, 'now')
+        const found = (await fallBack(facts)) ?? (await look(facts).catch(noteShortage))
         const seen = 'why' in found ? { ...found, why: [...found.why, ...lastError] } : found
         const now = performance.now()
-        last = { seen, ready, until: now + Math.min(LONGEST_REST_MS, (now - startedAt) / 5) }
+        const restMs = Math.max(machines.pollPauseMs, Math.min(LONGEST_REST_MS, (now - startedAt) / 5))
+        last = noCapacity === null ? { seen, ready, until: now + restMs } : null
         return seen
       },
     })
 
-    async function look(): Promise<Seen<true>> {
-      const facts = await readFacts(step, spec.pools, 'now')
+    /** Returns true if the change of the capacity has just ended. */
+    async function followOperation(): Promise<boolean> {
+      const state = operation === null ? null : await machines.operation(operation, attempt.signal)
+      if (state === null || state.kind === 'running') return false
+      if (state.kind === 'capacity') noCapacity = `the provider has no capacity: ${state.why}`
+      if (state.kind === 'failed') lastError = [`the provider could not add a machine: ${state.why}`]
+      operation = null
+      return true
+    }
+
+    function noteShortage(error: unknown): Seen<true> {
+      if (portErrorKind(error) !== 'capacity') throw error
+      noCapacity = (error as Error).message
+      offering = offeringNow()
+      return { why: [noCapacity], atOnce: true }
+    }
+
+    /** Tries the next offering if the provider has no capacity. Throws if there is no next offering. */
+    async function fallBack(facts: ClusterFacts): Promise<Seen<true> | null> {
+      const failed = neverStarted(addedTo(group, facts))
+      failedBefore ??= attempt.isFirst ? failed.map(({ id }) => id) : []
+      // A newer write to the group ends the operation without a result. Only the machine then shows the failure.
+      const machine = failed.find(({ id }) => !failedBefore?.includes(id))
+      const why = noCapacity ?? (machine && `the provider has no capacity: ${machine.failure?.why}`)
+      if (why === undefined) return null
+      const shortage: Shortage = { offering: machine?.offering ?? offering ?? offeringNow(), why }
+      const tries = await useNextOffering(step, input, shortage, failed)
+      if (tries === null) throw new PortError('capacity', why)
+      noCapacity = null
+      attempt.note({ operation })
+      return { why: [tries] }
+    }
+
+    async function look(facts: ClusterFacts): Promise<Seen<true>> {
       const { groups } = facts.record.value
       const pool = replacePoolNow({ ...facts, groups, running }, position, node.pool, group)
       const isDeleted = !facts.machines.some(({ id }) => id === machineId)
@@ -86,6 +132,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       isRestored ||= isDeleted && adjusted.kind !== 'wait'
       if (adjusted.kind === 'sent') {
         operation = adjusted.operation
+        offering = offeringNow()
         attempt.note({ operation })
       }
       const why = isDeleted ? whyNotReplaced(machineId, pool) : whyNoSpare(machineId, running, pool)
@@ -95,7 +142,9 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
         if (await protectMachines(step, group, machineId, facts)) return { done: true }
         return { why: ['the protection from scale-in is delayed, because this worker limits its rate of requests'] }
       }
-      return { why: [...(why === null ? [] : [why]), ...(adjusted.kind === 'enough' ? joining(pool) : [adjusted.why])] }
+      if (why !== null && adjusted.kind === 'enough') mustExpectANode(addedTo(group, facts))
+      const details = adjusted.kind === 'enough' ? joining(group, node.pool, facts) : [adjusted.why]
+      return { why: [...(why === null ? [] : [why]), ...details] }
     }
   },
 )
@@ -103,7 +152,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
 async function readyNodes({ connections, attempt }: LeaseStep): Promise<string> {
   const nodes = await connections.cluster.recentNodes(attempt.signal)
   const ready = nodes.filter((node) => node.ready === 'ready' && !node.unschedulable)
-  return ready.map(({ uid }) => uid).join()
+  return ready.map(({ uid, providerId, taints }) => [uid, providerId, taints]).join()
 }
 
 /** Returns why the machine must still wait for a spare node, or null. Machines get spares in the order of `running`. */
@@ -115,16 +164,32 @@ function whyNoSpare(machineId: string, running: readonly RunningNode[], pool: Re
   return later?.machineIds.includes(machineId) ? later.why : null
 }
 
-function joining({ members }: ReplacePool): string[] {
-  return members
-    .filter(({ node }) => node?.ready !== 'ready')
-    .map((member) => `${nameOf(member)} ${member.node === null ? 'has not joined the cluster' : 'is not Ready'}`)
+function joining(group: string, poolName: string, facts: ClusterFacts): string[] {
+  const pool = facts.pools.find(({ name }) => name === poolName)
+  return groupMembers(group, facts).flatMap((member) => whyNotJoined(member, pool) ?? [])
 }
 
-/** Returns why the provider could not add a machine, or null. Throws if the provider has no capacity for it. */
-async function whyFailed({ connections, attempt }: LeaseStep, operation: Operation): Promise<string[] | null> {
-  if (operation === null) return null
-  const state = await connections.machines.operation(operation, attempt.signal)
-  if (state.kind === 'capacity') throw new PortError('capacity', `the provider has no capacity: ${state.why}`)
-  return state.kind === 'failed' ? [`the provider could not add a machine: ${state.why}`] : null
+function addedTo(group: string, facts: ClusterFacts): Member[] {
+  const added = addedMachines(facts.record.value.groups, facts.machines)
+  return groupMembers(group, facts).filter(({ machine }) => added.has(machine.id))
+}
+
+/** Returns the new machines for which the provider found no capacity. */
+function neverStarted(added: readonly Member[]): Machine[] {
+  const machines = added.filter(({ node }) => node === null).map(({ machine }) => machine)
+  return machines.filter(
+    ({ failure, power, operation }) => failure?.isCapacity && power !== 'running' && operation === null,
+  )
+}
+
+/** Throws if noderoll waits only for new machines that have been stopped, because they do not start by themselves. */
+function mustExpectANode(added: readonly Member[]): void {
+  const awaited = added.filter((member) => !isOld(member) && !isInService(member))
+  const isStopped = ({ machine }: Member) =>
+    machine.power === 'stopped' && machine.operation === null && !machine.failure
+  if (awaited.length === 0 || !awaited.every(isStopped)) return
+  throw failure(
+    'MachineFailed',
+    `the new machine ${sayNames(awaited.map(nameOf))} was stopped, for example by a Spot eviction. If it still exists, start or delete it. Then start the rollout again`,
+  )
 }

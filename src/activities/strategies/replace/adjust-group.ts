@@ -1,6 +1,11 @@
 import type { Machine } from '../../../core/model.js'
 import type { ClusterRecord, GroupRecord } from '../../../core/record.js'
-import { type GroupState, withoutWrite } from '../../../core/strategies/replace/group-record.js'
+import {
+  type GroupState,
+  withoutRemoval,
+  withoutWrite,
+  withRemoval,
+} from '../../../core/strategies/replace/group-record.js'
 import { nextCapacity } from '../../../core/strategies/replace/next-capacity.js'
 import type { Replacing } from '../../../core/strategies/replace/replace-pool.js'
 import { isNotAccepted } from '../../../ports/errors.js'
@@ -51,6 +56,19 @@ export async function adjustGroup(
     return { kind: 'sent', operation, why: `noderoll has set the capacity of ${groupId} to ${capacity}` }
   } catch (error) {
     if (isNotAccepted(error)) await changeGroup(step, groupId, (record) => withoutWrite(record, next.write))
+    throw error
+  }
+}
+
+/** Deletes a machine without a drain. The caller must have checked that it runs no pods. */
+export async function removeUnused(step: LeaseStep, groupId: string, machineId: string): Promise<void> {
+  await changeGroup(step, groupId, (record) => withRemoval(record, machineId))
+  await step.mustHoldLease()
+  step.attempt.mayStillAct()
+  try {
+    await replaceable(step.connections.machines).remove(machineId, step.attempt.signal)
+  } catch (error) {
+    if (isNotAccepted(error)) await changeGroup(step, groupId, (record) => withoutRemoval(record, machineId))
     throw error
   }
 }

@@ -2,20 +2,17 @@ import { failure } from '../../../api/failures.js'
 import { type Member, nameOf } from '../../../core/model.js'
 import { sayNames, sayReasons } from '../../../core/progress.js'
 import type { ClusterRecord } from '../../../core/record.js'
-import {
-  protectedByRollout,
-  renewed,
-  withoutRemoval,
-  withRemoval,
-} from '../../../core/strategies/replace/group-record.js'
+import { groupMembers, mayHaveUnknownNode } from '../../../core/strategies/replace/group-members.js'
+import { protectedByRollout, renewed, withoutRemoval } from '../../../core/strategies/replace/group-record.js'
 import { surplusOf } from '../../../core/strategies/replace/surplus.js'
 import { portErrorKind } from '../../../ports/errors.js'
 import { replaceable } from '../../../ports/replaceable-machines.js'
-import { readFacts } from '../../cluster/facts.js'
+import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
 import { updateRecord } from '../../cluster/update-record.js'
+import { mayHoldData } from '../../data/data-loss.js'
 import type { LeaseStep } from '../../run/define-step.js'
 import { waitFor } from '../../run/wait.js'
-import { adjustGroup, changeGroup, stateOf } from './adjust-group.js'
+import { adjustGroup, changeGroup, removeUnused, stateOf } from './adjust-group.js'
 import { setProtection } from './protect-machines.js'
 
 /** Maximum time that noderoll waits for the provider to finish its changes to a group. */
@@ -85,17 +82,16 @@ export async function settleGroup(step: LeaseStep, groupId: string): Promise<str
         const unclear = `noderoll could not confirm the capacity in time (${adjusted.why}). Check the capacity at the provider`
         return isLate ? { done: unclear } : { why: [adjusted.why] }
       }
-      const members = await membersOf(step, groupId)
+      const members = groupMembers(groupId, await readFacts(step, [], 'now'))
       const { remove, left } = surplusOf(adjusted.record, members)
       const deleted: string[] = []
       for (const { machine } of isLate ? [] : remove) {
         // Read the machine again: its node may have joined the cluster while noderoll deleted other machines.
-        const member = (await membersOf(step, groupId)).find((one) => one.machine.id === machine.id)
-        if (member === undefined || !(await isUseless(step, member))) continue
-        await changeGroup(step, groupId, (record) => withRemoval(record, machine.id))
-        await step.mustHoldLease()
-        step.attempt.mayStillAct()
-        await replaceable(step.connections.machines).remove(machine.id, step.attempt.signal)
+        const facts = await readFacts(step, [], 'now')
+        const member = groupMembers(groupId, facts).find((one) => one.machine.id === machine.id)
+        if (member === undefined || !(await isUseless(step, member, facts)) || (await mayHoldData(step, member)))
+          continue
+        await removeUnused(step, groupId, machine.id)
         deleted.push(nameOf(member))
       }
       if (deleted.length > 0) return { why: [`noderoll deletes ${sayNames(deleted)}`] }
@@ -123,14 +119,13 @@ async function forgetFailedDeletions(step: LeaseStep, groupId: string): Promise<
   }
 }
 
-async function membersOf(step: LeaseStep, groupId: string): Promise<Member[]> {
-  const { members } = await readFacts(step, [], 'now')
-  return members.filter(({ machine }) => machine.group === groupId)
-}
-
 /** True if the node is not Ready and runs no pods, so that noderoll can delete its machine without a drain. */
-async function isUseless({ connections, attempt }: LeaseStep, { node }: Member): Promise<boolean> {
-  if (node === null) return true
+async function isUseless(
+  { connections, attempt }: LeaseStep,
+  { node, machine }: Member,
+  facts: ClusterFacts,
+): Promise<boolean> {
+  if (node === null) return !mayHaveUnknownNode(machine, facts)
   if (node.ready === 'ready') return false
   const pods = await connections.cluster.podsOn(node.name, attempt.signal)
   return pods.every(({ controller, mirror }) => mirror || controller?.kind === 'DaemonSet')

@@ -59,7 +59,7 @@ function wait(why: string): NextCapacity {
 /** Stores the current capacity. If another client has changed the capacity, also changes `wanted` by the same number. */
 function followChanges(record: GroupRecord, group: GroupState): GroupRecord {
   const { wanted, removing, writes } = record
-  const { capacity, version } = group
+  const { capacity } = group
   // An increase up to `highest` can come from an autoscaler that replaces a deleted machine. Above `highest`, another
   // client wants more machines.
   const highest = Math.max(wanted, writtenCapacity(record, group) ?? record.capacity - removing.length)
@@ -69,14 +69,18 @@ function followChanges(record: GroupRecord, group: GroupState): GroupRecord {
     ...record,
     wanted: wanted + Math.max(0, capacity - highest) - Math.max(0, lowest - capacity),
     capacity,
-    writes: writes.filter((write) => write.version === version),
+    writes: writes.filter((write) => !mayBeAccepted(write, record, group)),
     removing: [],
   }
 }
 
 /** Returns the highest capacity that the provider may have accepted from noderoll, or null. */
-function writtenCapacity({ writes }: GroupRecord, { version }: GroupState): number | null {
-  // If the group still has the version of a write, the provider has not accepted this write yet.
-  const sent = writes.filter((write) => write.version !== version)
+function writtenCapacity(record: GroupRecord, group: GroupState): number | null {
+  const sent = record.writes.filter((write) => mayBeAccepted(write, record, group))
   return sent.length === 0 ? null : Math.max(...sent.map(({ capacity }) => capacity))
+}
+
+/** A group can lack a version, or keep it after a change of the capacity. So a raised capacity also shows the write. */
+function mayBeAccepted(write: CapacityWrite, record: GroupRecord, group: GroupState): boolean {
+  return write.version !== group.version || (record.capacity < write.capacity && write.capacity <= group.capacity)
 }

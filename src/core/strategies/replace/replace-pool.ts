@@ -1,8 +1,9 @@
 import type { Position, RunningNode } from '../../batch.js'
 import type { Fleet, TooMany } from '../../budget.js'
 import { whyUnfitForPods } from '../../fit-for-pods.js'
-import { isMarked, type Member, type NodeRecord, nameOf } from '../../model.js'
+import { isBeingDeleted, isMarked, type Member, type NodeRecord, nameOf } from '../../model.js'
 import { sayNames } from '../../progress.js'
+import { addedMachines } from '../../record.js'
 import { type SurgeBounds, surgeBounds } from './surge-bounds.js'
 
 /** An old machine that noderoll is replacing. If `surge` is true, noderoll adds a machine before the drain. */
@@ -16,6 +17,8 @@ export interface ReplacePool {
   /** The machines that noderoll is replacing. Includes nodes in quarantine, because they count towards the limits. */
   readonly running: readonly Replacing[]
   readonly bounds: SurgeBounds
+  /** Up-to-date machines that are stopped, and that noderoll has not added. No replacement waits for them. */
+  readonly stopped?: readonly Member[]
 }
 
 /** Returns the state of the pool `name`. `group` is a group of this pool that may have no machines now. */
@@ -36,7 +39,12 @@ export function replacePoolNow(
   const quarantined = idle.filter(({ node }) => node?.marks.quarantine)
   const blocked = quarantined.map(({ machine }) => ({ machineId: machine.id, surge: bounds.surge > 0 }))
   const old = idle.filter((member) => isOld(member) && !quarantined.includes(member))
-  return { members, old, running: [...running, ...blocked], bounds }
+  const added = addedMachines(
+    groups,
+    members.map(({ machine }) => machine),
+  )
+  const stopped = idle.filter((one) => !isOld(one) && one.machine.power === 'stopped' && !added.has(one.machine.id))
+  return { members, old, running: [...running, ...blocked], bounds, stopped }
 }
 
 export function isOld({ machine }: Member): boolean {
@@ -44,9 +52,15 @@ export function isOld({ machine }: Member): boolean {
 }
 
 /** True if the node is Ready and not cordoned by noderoll. Ignores cordons of other clients: they can last long. */
-export function isInService({ machine, node }: Member): boolean {
-  // The node of a machine that the provider is deleting can still be Ready.
-  if (machine.power !== 'running' || machine.operation !== null || node?.ready !== 'ready') return false
+export function isInService(member: Member): boolean {
+  const { machine, node } = member
+  // Other operations, such as the attachment of a disk, do not disturb a node.
+  if (node?.ready !== 'ready' || isBeingDeleted(machine)) return false
+  // In doubt, an old node needs a spare, and a new node is not yet a spare.
+  const isRunning = isOld(member)
+    ? machine.power !== 'stopped' && machine.power !== 'stopping'
+    : machine.power === 'running' && machine.operation !== 'creating'
+  if (!isRunning) return false
   return !isCordonedByNoderoll(node) && whyUnfitForPods(node, machine, undefined).length === 0
 }
 
@@ -55,10 +69,10 @@ export function isCordonedByNoderoll(node: NodeRecord | null): boolean {
 }
 
 /** Counts the nodes in service, plus the old nodes that failed before noderoll began to replace them. */
-function nodesInService({ members, old }: ReplacePool): number {
+function nodesInService({ members, old, stopped = [] }: ReplacePool): number {
   // Count failed old nodes too. Otherwise, many failed nodes could prevent every replacement.
   const broken = old.filter((member) => !isInService(member))
-  return members.filter(isInService).length + broken.length
+  return members.filter(isInService).length + broken.length + stopped.length
 }
 
 /** Returns how many nodes noderoll may take out of service now. The number can be negative. */

@@ -1,5 +1,6 @@
 import { type PoolCounts, type Position, START_POSITION } from '../../batch.js'
 import { countOf, sayLimit } from '../../budget.js'
+import { allowedByMinAvailable, minAvailableProblems } from '../../min-available.js'
 import type { Member, PoolLimits, PoolSpec, Problem } from '../../model.js'
 
 /** The limits of a pool while noderoll replaces its machines (VMSS-02). */
@@ -16,7 +17,7 @@ type Pool = Pick<PoolSpec, 'name' | 'limits'>
 
 /** Calculates the limits of a pool. Rounds `maxSurge` up and `maxUnavailable` down. */
 export function surgeBounds(pool: Pool, machines: number, position: Position = START_POSITION): SurgeBounds {
-  const { maxSurge, maxUnavailable } = limitsOf(pool, position)
+  const { maxSurge, maxUnavailable } = limitsOf(pool, machines, position)
   return {
     wanted: machines,
     surge: Math.min(machines, countOf(maxSurge, machines, Math.ceil)),
@@ -26,8 +27,10 @@ export function surgeBounds(pool: Pool, machines: number, position: Position = S
 
 /** Refuses limits that do not allow noderoll to replace any machine of the pool. */
 export function poolProblems(pool: Pool, { length: machines }: readonly Member[]): Problem[] {
-  if (!allowsNone(surgeBounds(pool, machines))) return []
-  const { maxSurge, maxUnavailable } = limitsOf(pool, START_POSITION)
+  const bounds = surgeBounds(pool, machines)
+  if (pool.limits?.minAvailable !== undefined) return minAvailableProblems(pool, machines, bounds.surge > 0 ? 0 : 1)
+  if (!allowsNone(bounds)) return []
+  const { maxSurge, maxUnavailable } = limitsOf(pool, machines, START_POSITION)
   const of = machines === 1 ? 'the only machine' : `the ${machines} machines`
   const limits = `maxSurge (${sayLimit(maxSurge)}) and maxUnavailable (${sayLimit(maxUnavailable)})`
   const what = `noderoll cannot replace ${of} of the pool, because ${limits} both allow 0 machines. Increase one of them`
@@ -50,10 +53,16 @@ function allowsNone({ wanted, surge, unavailable }: SurgeBounds): boolean {
   return wanted > 0 && surge === 0 && unavailable === 0
 }
 
-function limitsOf({ name, limits }: Pool, position: Position): Required<PoolLimits> {
+function limitsOf(
+  { name, limits }: Pool,
+  machines: number,
+  position: Position,
+): Required<Omit<PoolLimits, 'minAvailable'>> {
   const count = position.maxSurge?.[name]
   return {
     maxSurge: count === undefined ? (limits?.maxSurge ?? { count: 1 }) : { count },
-    maxUnavailable: position.maxUnavailable[name] ?? limits?.maxUnavailable ?? { count: 0 },
+    maxUnavailable: position.maxUnavailable[name] ??
+      limits?.maxUnavailable ??
+      allowedByMinAvailable(limits, machines) ?? { count: 0 },
   }
 }

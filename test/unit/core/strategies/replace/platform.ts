@@ -57,7 +57,7 @@ export class Platform {
   get members(): Member[] {
     return this.instances.map((instance) =>
       aWorker(idOf(instance), {
-        machine: { id: idOf(instance), operation: instance.state === 'deleting' ? 'Deleting' : null },
+        machine: { id: idOf(instance), operation: instance.state === 'deleting' ? 'deleting' : null },
         node:
           instance.state === 'creating'
             ? null

@@ -20,7 +20,15 @@ describe('a node in service', () => {
     ['a node that noderoll has cordoned', aWorker('w', CORDONED), false],
     ['a node that is not Ready', aWorker('w', NOT_READY), false],
     ['a machine without a Node', STARTING, false],
-    ['a Ready node whose machine is being deleted', aWorker('w', { machine: { operation: 'Deleting' } }), false],
+    ['a Ready node whose machine is being deleted', aWorker('w', { machine: { operation: 'deleting' } }), false],
+    ['a Ready node whose machine gets a disk', aWorker('w', { machine: { operation: 'updating' } }), true],
+    ['a Ready node whose machine is still being created', aWorker('w', { machine: { operation: 'creating' } }), false],
+    ['a new Ready node with an unknown power state', aWorker('w', { machine: { power: 'unknown' } }), false],
+    [
+      'an old Ready node with an unknown power state',
+      aWorker('w', { machine: { power: 'unknown', behind: ['image'] } }),
+      true,
+    ],
     [
       'a Ready node that the cloud provider has not initialized',
       aWorker('w', { node: { taints: ['node.cloudprovider.kubernetes.io/uninitialized:NoSchedule'] } }),

@@ -1,0 +1,73 @@
+import { isOfferingDifference } from '../../core/group-model.js'
+import { type Machine, NO_SETTINGS } from '../../core/model.js'
+import { differences } from '../../core/strategies/rules.js'
+import type { MachineWants } from '../../ports/machines.js'
+import { osDiskRefusals, type SizeNeeds, sizeRefusals } from '../azure/size-refusals.js'
+import { regionRefusals, type Size } from '../azure/sizes.js'
+import { sizeDifference } from './behind.js'
+import { isSameImage, versionRefusals } from './image.js'
+import type { AzureVmssOptions } from './options.js'
+import { type Instance, isFlexible, type ScaleSet } from './schema.js'
+
+/** An instance, its scale set with the current model, and the settings that noderoll would write to this model. */
+export interface PlannedChange extends Pick<AzureVmssOptions, 'inPlace' | 'allowTempDiskChange'> {
+  readonly machine: Machine
+  readonly instance: Instance
+  readonly scaleSet: ScaleSet
+  readonly wants: MachineWants
+  readonly sizes: ReadonlyMap<string, Size>
+}
+
+/** Returns why the instance or its replacement cannot have the new model, one sentence each. */
+export function* changeRefusals(change: PlannedChange): Generator<string> {
+  const { machine, scaleSet, wants, sizes, inPlace } = change
+  const { name, sku, location, virtualMachineProfile } = scaleSet
+  const storage = virtualMachineProfile?.storageProfile
+  if (wants.imageVersion !== undefined) yield* versionRefusals(storage?.imageReference, wants.imageVersion)
+  if (wants.rootDiskGiB !== null) yield* osDiskRefusals(wants.rootDiskGiB)
+  if (wants.offering !== null) yield* regionRefusals(wants.offering, sizes, location)
+  if (inPlace !== undefined) yield* inPlaceRefusals(change)
+  const size = sizes.get((wants.offering ?? sku.name).toLowerCase())
+  if (size === undefined || size.name === machine.offering) return
+  yield* sizeRefusals(needsOf(change), size)
+  if (storage?.osDisk?.diffDiskSettings && !size.ephemeralOsDisk)
+    yield `size ${size.name} does not support the ephemeral OS disks of scale set ${name}; choose another size`
+}
+
+/** Returns why noderoll cannot change an instance in place (VMSS-04). */
+function* inPlaceRefusals({ machine, scaleSet, wants, inPlace }: PlannedChange): Generator<string> {
+  const { name, sku, virtualMachineProfile } = scaleSet
+  if (isFlexible(scaleSet))
+    yield `scale set ${name} has Flexible orchestration, so noderoll can only replace its instances; remove machines.inPlace, or set machines.provider to azure-vm`
+  const { offering, rootDiskGiB, imageVersion } = wants
+  const all = differences(machine, { ...NO_SETTINGS, rootDiskGiB, imageVersion }).map(({ text }) => text)
+  const others = all.filter((text) => !isOfferingDifference(text))
+  if (inPlace === 'update' && others.length > 0)
+    yield `with machines.inPlace: update, noderoll cannot change ${others.join(', ')}; set machines.inPlace to reimage`
+  const isResized = sizeDifference(machine.offering, offering ?? sku.name) !== null
+  if (isResized && virtualMachineProfile?.storageProfile?.osDisk?.diffDiskSettings)
+    yield `scale set ${name} has ephemeral OS disks, so Azure cannot change the size of its instances; remove machines.inPlace`
+}
+
+/** In place, the size must fit the instance. A replacement has only what the model describes. */
+function needsOf({ machine, instance, scaleSet, sizes, inPlace, allowTempDiskChange }: PlannedChange): SizeNeeds {
+  const model = scaleSet.virtualMachineProfile
+  const storage = inPlace ? instance.storageProfile : model?.storageProfile
+  const disks = [model?.storageProfile?.osDisk, ...(storage?.dataDisks ?? [])]
+  const has = sizes.get(machine.offering.toLowerCase())
+  const before = inPlace ? has : sizes.get(scaleSet.sku.name.toLowerCase())
+  // Another image can be for another architecture or generation than the old instance.
+  const bootsAlike = inPlace || isSameImage(instance.storageProfile?.imageReference, storage?.imageReference)
+  return {
+    location: scaleSet.location,
+    zones: scaleSet.zones ?? [],
+    architecture: bootsAlike ? has?.architecture : undefined,
+    generation: bootsAlike ? instance.instanceView?.hyperVGeneration : undefined,
+    // If the model names no controller, Azure chooses one for each new instance.
+    controller: storage?.diskControllerType ?? (inPlace ? 'SCSI' : undefined),
+    tempDiskAs: allowTempDiskChange ? undefined : before,
+    diskTypes: disks.flatMap((disk) => disk?.managedDisk?.storageAccountType ?? []),
+    dataDisks: storage?.dataDisks?.length ?? 0,
+    interfaces: model?.networkProfile?.networkInterfaceConfigurations?.length ?? 0,
+  }
+}

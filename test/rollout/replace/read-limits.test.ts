@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest'
+import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+
+/** The simulated time runs 40 times as fast as the real time. */
+const minuteMs = 1_500
+const ms = (seconds: number) => (seconds * minuteMs) / 60
+const delays = {
+  deallocateMs: ms(40),
+  startMs: ms(20),
+  updateMs: ms(2),
+  createMs: ms(90),
+  deleteMs: ms(45),
+  bootMs: ms(75),
+}
+const verify = { settle: ms(30) / 1000 }
+
+describeRollout('a rollout with the usual times of Azure', {}, (bed) => {
+  it.each(['a scale set', 'a VM'])('B26 leaves half of each read limit of %s', async (what) => {
+    const azure = what === 'a VM' ? new AzureBed(bed) : new ScaleSetBed(bed)
+    if (azure instanceof ScaleSetBed) await azure.startScaleSets({ workers: { capacity: 2 } }, { minuteMs, delays })
+    else await azure.startCluster({ workers: 1, minuteMs, delays })
+    await bed.startWorker()
+
+    const handle = await bed.start(azure.spec({ pools: { worker: { offering: D4 } }, verify }))
+
+    expect(await handle.result()).toMatchObject({ state: 'Running', pools: [{ outOfDate: 0 }] })
+    expect(azure.arm.log.all().filter(({ status }) => status === 429)).toEqual([])
+    expect(azure.arm.readLimits.leastShareLeft).toBeGreaterThanOrEqual(0.5)
+  })
+})
