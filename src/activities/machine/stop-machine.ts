@@ -20,6 +20,7 @@ import type { Attempt } from '../run/attempt.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
 import { admissionCheck, NotAdmitted } from './ask-admission.js'
+import { mustBeOnlyOperation } from './cluster-operation.js'
 import { ensureMachine } from './machine-act.js'
 
 type StopInput = Parameters<RolloutActivities['stopMachine']>[0]
@@ -154,6 +155,7 @@ export function safetyCheck(input: StopInput): (step: LeaseStep) => Promise<Seen
         'the machine was off when the batch was planned, but another client has started it since. Start the rollout again',
       )
     }
+    await mustBeOnlyOperation(step)
     if (node !== null) await mustBeEmpty(step, input, node)
     await mustLoseNoData(step, input)
     if (type === 'worker') return { done: node }

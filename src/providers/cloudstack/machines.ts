@@ -33,6 +33,9 @@ import { oneWayWarnings } from './warnings.js'
 /** Maximum number of ids in one request, because servers limit the length of a URL. */
 const MOST_IDS = 100
 
+/** The state scanner passes `Recovering` on its way from `Alert` to `Running`. */
+const IDLE_STATES = ['Running', 'Alert', 'Recovering']
+
 /** The VMs of a cluster that CloudStack's Kubernetes Service has created. The id of a machine is the id of its VM. */
 export class CloudStackMachines implements ResizableMachines {
   readonly #options: CloudStackOptions
@@ -95,7 +98,7 @@ export class CloudStackMachines implements ResizableMachines {
   /** Alert is not an operation. It lasts as long as any Node is not Ready, so it would block the repair (B27). */
   async clusterOperation(signal: Deadline): Promise<string | null> {
     const { state } = await this.#cluster(signal)
-    return state === 'Running' || state === 'Alert' ? null : `CloudStack reports the state ${state}`
+    return IDLE_STATES.includes(state) ? null : `CloudStack reports the state ${state}`
   }
 
   /** CloudStack starts external etcd members without TLS. */
