@@ -8,6 +8,7 @@ import type { Operation } from '../../../ports/machines.js'
 import { replaceable } from '../../../ports/replaceable-machines.js'
 import { mustLoseNoData } from '../../data/data-loss.js'
 import { admissionCheck } from '../../machine/ask-admission.js'
+import { mustBeOnlyOperation } from '../../machine/cluster-operation.js'
 import { markActing, mustBeEmpty, mustHaveTime, takeBackActing, whyNotStopped } from '../../machine/stop-machine.js'
 import { hasJoined, myNode } from '../../node/my-node.js'
 import { normal, warning } from '../../node/node-events.js'
@@ -96,6 +97,7 @@ async function isBegun({ node: { group = '', machineId } }: RemoveInput, step: L
 async function remove(input: RemoveInput, step: LeaseStep): Promise<Operation> {
   const { machineId, group = '' } = input.node
   const { connections, attempt } = step
+  await mustBeOnlyOperation(step)
   const found = await myNode(step, input)
   if (found !== null) await mustBeEmpty(step, input, found)
   else if (await hasJoined(step, input.node))
