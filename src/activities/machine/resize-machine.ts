@@ -3,6 +3,7 @@ import { failure } from '../../api/failures.js'
 import { isInGroups, recordedGroups } from '../../core/affinity-groups.js'
 import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/batch.js'
 import { sayBootstrap } from '../../core/group-model.js'
+import { hasOffering } from '../../core/model.js'
 import { renewable } from '../../ports/grouped-machines.js'
 import { type MachineWants, resizable } from '../../ports/machines.js'
 import { type NodeEvent, normal } from '../node/node-events.js'
@@ -49,7 +50,7 @@ export async function changeSettings(step: Step, node: BatchNode, wants: Machine
     await changeStopped(step, node, {
       act: `offering ${offering}`,
       does: `change ${name} to offering ${offering}`,
-      done: (now) => now.offering === offering,
+      done: (now) => hasOffering(now, offering),
       send: (signal) => resizable(machines).setOffering(machineId, offering, signal),
     })
   }
