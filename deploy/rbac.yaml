@@ -23,6 +23,10 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [get]
+  # noderoll checks that the workloads of a node recover before it takes more pods from them.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, replicasets]
+    verbs: [get]
   # With `drain.volumes: detach`, a drain waits until the volumes of evicted pods are detached. noderoll reads claims to
   # find the volumes of pods that stay on the node, and does not wait for these.
   - apiGroups: [storage.k8s.io]

@@ -33,6 +33,9 @@ import { restoreServices } from './strategies/services/restore-services.js'
 import { revertServices } from './strategies/services/revert-services.js'
 import { updateServices } from './strategies/services/update-services.js'
 import { verifyHealth } from './verify/verify-health.js'
+import { awaitWorkloads } from './workloads/await-workloads.js'
+import { findUnfitNodes } from './workloads/find-unfit-nodes.js'
+import { readWorkloads } from './workloads/read-workloads.js'
 
 export function createActivities(world: World): RolloutActivities {
   return {
@@ -47,6 +50,9 @@ export function createActivities(world: World): RolloutActivities {
     chooseNodes: chooseNodes(world),
     preflightBatch: preflightBatch(world),
     cordonNodes: cordonNodes(world),
+    readWorkloads: readWorkloads(world),
+    awaitWorkloads: awaitWorkloads(world),
+    findUnfitNodes: findUnfitNodes(world),
     drainNode: drainNode(world),
     drainNodeGently: drainNode(world),
     reattachPods: reattachPods(world),

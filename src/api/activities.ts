@@ -6,9 +6,11 @@ import type { PlanInBatches } from '../core/plan-batches.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Ending } from '../core/release.js'
 import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
+import type { Disturbance } from '../core/workloads/ledger.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { ServiceActivities } from './service-activities.js'
 import type { VerifyActivities, VerifyJob } from './verify-activities.js'
+import type { Choice, WorkloadActivities } from './workloads.js'
 
 export type { InCluster, NodeJob, RolloutId, WithSpec }
 
@@ -131,6 +133,8 @@ export interface PlanReport extends PlanInBatches {
   readonly notes: readonly string[]
   /** Problems that would block the rollout after its start, and how to fix each problem. */
   readonly warnings: readonly string[]
+  /** What the drains will do to workloads. Older noderoll versions do not set this field. */
+  readonly impact?: readonly string[]
   readonly refusals: readonly string[]
   readonly pools: readonly PlannedPool[]
 }
@@ -163,7 +167,10 @@ type ChangeJob = NodeJob & {
 }
 
 /** The activities of a worker. Each one throws an `ApplicationFailure` with a type from `failures.ts`. */
-export interface RolloutActivities extends VerifyActivities, ServiceActivities<NodeJob, ChangeJob, Stopped> {
+export interface RolloutActivities
+  extends WorkloadActivities,
+    VerifyActivities,
+    ServiceActivities<NodeJob, ChangeJob, Stopped> {
   checkSpec(input: {
     readonly spec: unknown
   }): Promise<{ readonly spec: RolloutSpec; readonly searchAttributes: boolean }>
@@ -181,7 +188,8 @@ export interface RolloutActivities extends VerifyActivities, ServiceActivities<N
   prepareHosts(input: WithSpec): Promise<void>
   /** Releases the Lease. If `putBack` is true, first undoes the rollout's changes to the ConfigMap `noderoll`. */
   letGo(input: InCluster & { readonly putBack: boolean }): Promise<void>
-  chooseNodes(input: WithSpec & AtPosition): Promise<NextBatch>
+  /** Without `disturbance`, the choice ignores workloads. */
+  chooseNodes(input: WithSpec & AtPosition & { readonly disturbance?: Disturbance | undefined }): Promise<Choice>
   /** Only rollouts of older noderoll versions use this name of `chooseNodes`. */
   nextBatch(input: WithSpec & AtPosition): Promise<NextBatch>
   preflightBatch(input: WithSpec & AtPosition & { readonly batch: Batch }): Promise<void>

@@ -13,6 +13,7 @@ export const FAILURE_TYPES = [
   'CapacityUnavailable',
   'MachineFailed',
   'VerifyFailed',
+  'WorkloadsUnhealthy',
   'OutcomeUnknown',
   'LeaseLost',
   'NotAllowed',

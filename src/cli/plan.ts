@@ -65,6 +65,7 @@ export function planText(plan: PlanReport): string {
     [
       ...plan.startsStopped.map((node) => styleText('yellow', `will start the stopped machine of ${node}`)),
       ...plan.skipped.map((skip) => styleText('yellow', `will skip ${skip.name}: ${skip.why}`)),
+      ...(plan.impact ?? []).map((line) => styleText('yellow', `impact: ${line}`)),
       ...plan.warnings.map((warning) => styleText('yellow', `warning: ${warning}`)),
       ...(plan.notMeasured ?? []).map(
         (pool) => `note: the duration is only a guess, because noderoll has not rolled pool ${pool} yet`,

@@ -115,6 +115,9 @@ export interface NodeRecord extends Size {
   /** True if the node has the etcd role label. Without a control-plane label, the node runs only etcd. */
   readonly etcdRole: boolean
   readonly ephemeralStorageKiB: number | null
+  /** The part of the capacity that pods can request. */
+  readonly allocatable?: Size
+  readonly createdAtMs?: number
   /** Another tool that is taking this node down. Its name comes from taints or annotations. Null if there is none. */
   readonly busyWith: string | null
   readonly marks: Marks

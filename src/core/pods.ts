@@ -31,6 +31,8 @@ export interface PodRecord {
   readonly hasStarted: boolean
   /** Kubernetes' reason, such as `CrashLoopBackOff: back-off 40s …`. Null if the pod is Ready or reports no reason. */
   readonly whyNotReady: string | null
+  /** Set if the kubelet does not restart containers that have succeeded, as for the pods of a Job. */
+  readonly runsToEnd?: true
   readonly hostNetwork: boolean
   readonly requests: Resources
   readonly tolerations: readonly Toleration[]

@@ -1,4 +1,4 @@
-import type { PoolSpec } from './model.js'
+import type { MaxUnavailable, PoolSpec } from './model.js'
 import type { LabelSelector } from './pods.js'
 
 /** How a worker connects to the cluster and the provider. Contains no secrets, because Temporal stores it. */
@@ -68,6 +68,13 @@ export interface PodSelector extends LabelSelector {
   readonly namespace: string | null
 }
 
+export interface WorkloadPolicy {
+  readonly recovery: 'wait' | 'ignore'
+  readonly timeoutSeconds: number
+  readonly maxUnavailable: MaxUnavailable
+  readonly skip: readonly PodSelector[]
+}
+
 export interface Limits {
   readonly batchSeconds: number
   /** noderoll stops a machine only if at least this much time remains before the time limit of the batch (CKS-19). */
@@ -108,6 +115,8 @@ export interface RolloutSpec {
   readonly zones?: 'together' | undefined
   readonly acceptDataLoss?: AcceptedLoss | undefined
   readonly drain: DrainPolicy
+  /** Missing means the defaults. */
+  readonly workloads?: WorkloadPolicy
   readonly limits: Limits
 }
 

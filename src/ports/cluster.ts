@@ -3,6 +3,7 @@ import type { Health, NodeChange, NodeRecord } from '../core/model.js'
 import type { BudgetRecord, PodRecord } from '../core/pods.js'
 import type { Deadline } from './deadline.js'
 import type { PodMoves } from './pod-moves.js'
+import type { Workloads } from './workloads.js'
 
 export type EvictionAnswer =
   | { readonly kind: 'accepted' }
@@ -53,7 +54,7 @@ export interface Kept<T> extends Watching {
 export const RECENT_SECONDS = 60
 
 /** Sends requests to one Kubernetes cluster. Every error is a `PortError`, for example of kind `notFound`. */
-export interface Cluster extends PodMoves {
+export interface Cluster extends Workloads, PodMoves {
   /** UID of the namespace `kube-system`, which identifies the cluster (CKS-00). */
   identity(signal: Deadline): Promise<string>
   /** Reads all nodes from the API server, without a cache. */

@@ -1,4 +1,4 @@
-import type { Machine, MachineType } from '../core/model.js'
+import type { Machine, MachineType, Size } from '../core/model.js'
 import type { Deadline } from './deadline.js'
 import { PortError } from './errors.js'
 
@@ -47,6 +47,8 @@ export interface Machines {
   get(id: string, signal: Deadline): Promise<Machine | null>
   /** Returns the reasons why this machine cannot get these settings (CKS-04, CKS-05), one sentence each. */
   refusals(machine: Machine, wants: MachineWants, signal: Deadline): Promise<string[]>
+  /** Returns the CPUs and the memory that this machine would have with an offering. Null if they are unknown. */
+  sizeOf?(machine: Machine, offering: string, signal: Deadline): Promise<Size | null>
   /** Checks all planned changes against shared limits, such as quotas. */
   together?(changes: readonly MachineChange[], signal: Deadline): Promise<Together>
   /**

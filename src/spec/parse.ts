@@ -169,6 +169,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     zones: request.zones === 'together' ? 'together' : undefined,
     acceptDataLoss: request.acceptDataLoss,
     drain: toDrainPolicy(request.drain),
+    ...(request.workloads && { workloads: request.workloads }),
     limits: {
       batchSeconds: request.batchTimeout,
       changeReserveSeconds: request.changeReserve,

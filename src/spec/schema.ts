@@ -3,6 +3,7 @@ import type { Selector } from '../core/model.js'
 import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
 import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, providerOptions } from './fields.js'
+import { workloads } from './workloads.js'
 
 const names = z.array(z.string().min(1))
 
@@ -120,6 +121,7 @@ export const rolloutSchema = z.strictObject({
     .optional()
     .describe('data that noderoll may erase when it replaces or reimages machines. See docs/data.md'),
   drain: drain.prefault({}).describe('how noderoll drains nodes. See docs/drain.md'),
+  workloads: workloads.optional().describe('how noderoll checks that workloads recover. See docs/workloads.md'),
   preflight: z
     .strictObject({
       timeout: duration(1)

@@ -24,6 +24,7 @@ import {
   type Step,
   skippedIn,
 } from '../core/progress.js'
+import { EMPTY_LEDGER, type Ledger } from '../core/workloads/ledger.js'
 import { NodeSteps } from './node-steps.js'
 
 /** The state from the previous run. Older noderoll versions do not set all fields. */
@@ -47,6 +48,7 @@ export class Control {
   plan: PlanReport | null = null
   nodeTimes: NodeTimes = {}
   turns: Turns = NO_TURNS
+  ledger: Ledger = EMPTY_LEDGER
   /** For each group whose machines noderoll replaces: its old nodes, and the ids of its verified new machines. */
   groups: Record<string, { readonly peers: Peers; verified: string[] }> = {}
   private startedAtMs = Date.now()
@@ -80,6 +82,7 @@ export class Control {
       plan: this.plan,
       nodeTimes: this.nodeTimes,
       turns: this.turns,
+      ledger: this.ledger,
       groups: this.groups,
       startedAtMs: this.startedAtMs,
       pausedMs: this.pausedMs,

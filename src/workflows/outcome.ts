@@ -11,6 +11,7 @@ import type { Control } from './control.js'
 /** The state in which noderoll left a failed node, as text for operators. */
 const OUTCOMES = {
   untouched: 'no node was changed',
+  stopped: 'noderoll changed no more nodes',
   putBack: 'noderoll returned the nodes to their previous state',
   left: 'noderoll could not restore every node. Check the nodes that are still cordoned',
   asBefore: 'noderoll restored the old settings, and the node is back in service',

@@ -5,6 +5,7 @@ import { restore } from './node/restore.js'
 import type { NodeEnd, RollingNode } from './node/rolling-node.js'
 import { uncordon, verify } from './node/verify.js'
 import { strategyOf } from './strategies/table.js'
+import { awaitEvictedPods, noteWorkloads } from './workloads/recovery.js'
 
 /**
  * The life of one node, with every strategy. Each call is one or more steps in Temporal's Web UI.
@@ -19,7 +20,9 @@ export async function rollNode(node: RollingNode): Promise<NodeEnd> {
     await strategy.prepare?.(node) // replace: add a spare, and verify it
     await preflight(node)
     await cordon(node)
+    await noteWorkloads(node)
     await drain(node)
+    await awaitEvictedPods(node) // only until a new pod has started on a changed node
     await strategy.takeDown(node) // restart: stop. replace: delete. services: install and restart
   } catch (error) {
     return restore(node, strategy, error) // K1: as before, unless the machine may have changed

@@ -7,6 +7,7 @@ import type { RolloutSpec } from '../core/spec.js'
 import type { Control } from './control.js'
 import type { BatchFailure, Ending } from './outcome.js'
 import { Spares } from './spares.js'
+import { WorkloadTracker } from './workloads/tracker.js'
 
 /** Thrown if a node cannot go on now, although nothing is wrong with it. The scheduler may choose it again later. */
 export class Withdrawn extends Error {}
@@ -17,6 +18,7 @@ export class Rollout {
   readonly id: RolloutId
   readonly control: Control
   readonly spares: Spares
+  readonly workloads: WorkloadTracker
   /** The failures by node, in the order in which they happened. */
   private readonly failures = new Map<string, BatchFailure>()
   private isCancelledByTemporal = false
@@ -26,6 +28,7 @@ export class Rollout {
     this.id = id
     this.control = control
     this.spares = new Spares(control)
+    this.workloads = new WorkloadTracker(spec, control)
   }
 
   /** Makes Temporal's cancellation of `scope` work like `cancel --now`. */

@@ -3,9 +3,9 @@ import { CancellationScope, condition, setHandler, Trigger } from '@temporalio/w
 import type { RolloutId } from '../api/activities.js'
 import { failedOf } from '../api/failures.js'
 import { admissionQuery } from '../api/messages.js'
+import type { Choice } from '../api/workloads.js'
 import { type Batch, batchNodeName, type Skip } from '../core/batch.js'
 import { turnKindOf, whyNoProgress } from '../core/loop-guard.js'
-import type { NextBatch } from '../core/next-batch.js'
 import type { RolloutSpec } from '../core/spec.js'
 import type { Control } from './control.js'
 import { continueInNewRun, isHistoryLong } from './next-run.js'
@@ -15,6 +15,8 @@ import type { Ending } from './outcome.js'
 import { rollNode } from './roll-node.js'
 import { Rollout, Withdrawn } from './rollout.js'
 import { SLACK_SECONDS, step } from './steps.js'
+import { awaitRecovery, confirmSuccess } from './workloads/recovery.js'
+import { takeBackUnfitNodes } from './workloads/take-back.js'
 
 /** Rolls nodes until none is left or the admission says stop. Always waits for the nodes in progress. */
 export async function rollNodes(spec: RolloutSpec, id: RolloutId, control: Control): Promise<Ending> {
@@ -43,6 +45,8 @@ class Scheduler {
   async run(): Promise<void> {
     await Promise.race([this.bug, this.keepSlotsFull()])
     await Promise.race([this.bug, this.untilIdle()])
+    await confirmSuccess(this.rollout)
+    await takeBackUnfitNodes(this.rollout)
   }
 
   private async keepSlotsFull(): Promise<void> {
@@ -69,6 +73,7 @@ class Scheduler {
       control.position.maxSurge !== maxSurge
     const next = await this.choose()
     if (next === null || isOutdated()) return 'chooseAgain'
+    rollout.workloads.hear(next.workloads)
     switch (next.kind) {
       case 'done':
         this.failQuarantined(next.blocked ?? [])
@@ -78,7 +83,8 @@ class Scheduler {
         await (next.batch.overlaps ? this.untilSlotIsFree(ended, isOutdated) : this.untilIdle())
         return 'chooseAgain'
       case 'full':
-        if (next.until === 'oneEnds') await this.untilSlotIsFree(ended, isOutdated)
+        if (next.workloads?.awaited.length) await awaitRecovery(rollout, next.workloads.awaited)
+        else if (next.until === 'oneEnds') await this.untilSlotIsFree(ended, isOutdated)
         else await condition(() => this.inProgress === 0 || isOutdated())
         return 'chooseAgain'
       default:
@@ -87,7 +93,7 @@ class Scheduler {
   }
 
   /** Returns null if the choice was interrupted or has failed. */
-  private async choose(): Promise<NextBatch | null> {
+  private async choose(): Promise<Choice | null> {
     const { rollout } = this
     const { spec, control } = rollout
     const budgetSeconds = spec.limits.preflightSeconds + SLACK_SECONDS
@@ -98,7 +104,8 @@ class Scheduler {
         control.warn(control.plan.warnings ?? [])
         control.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
         const summary = `choose the next nodes (${control.done.count} done so far)`
-        const next = await step('chooseNodes', { summary, budgetSeconds }, { ...rollout.fleet, rollout: rollout.id })
+        const input = { ...rollout.fleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
+        const next = await step('chooseNodes', { summary, budgetSeconds }, input)
         control.look(next.view)
         return next
       })
@@ -129,6 +136,8 @@ class Scheduler {
     const { control } = this.rollout
     this.inProgress++
     const end = await rollNode(node)
+    if (end === 'done') this.rollout.workloads.changed(node.job, node.chosenAtMs)
+    this.rollout.workloads.ended(node.job)
     this.inProgress--
     this.ended++
     // A node that the admission held back has not had its turn.

@@ -1,5 +1,6 @@
-import type { WithSpec } from '../../api/activities.js'
-import type { Position, RunningNode } from '../../core/batch.js'
+import type { RolloutActivities } from '../../api/activities.js'
+import type { Choice } from '../../api/workloads.js'
+import type { Batch } from '../../core/batch.js'
 import { nextBatch as decide, type NextBatch } from '../../core/next-batch.js'
 import { bounded } from '../../core/progress.js'
 import type { RolloutFacts } from '../../core/work.js'
@@ -7,9 +8,10 @@ import { type ReadNodes, readFacts } from '../cluster/facts.js'
 import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
+import { type WorkloadCheck, workloadCheck } from '../workloads/workload-check.js'
 import { budgetCheck } from './budgets.js'
 
-type Input = Pick<WithSpec, 'spec'> & { readonly position: Position; readonly running?: readonly RunningNode[] }
+type Input = Parameters<RolloutActivities['chooseNodes']>[0]
 
 /**
  * Chooses the nodes of the next batch. Temporal records each choice in the workflow history, so a new noderoll version
@@ -30,7 +32,7 @@ export const chooseNodes = defineStep<'chooseNodes', 'needsLease'>(
 )
 
 /** Reads the cluster and chooses the next nodes. Returns the reasons to wait if noderoll cannot choose yet. */
-async function chooseNow(input: Input, step: Step): Promise<Seen<NextBatch>> {
+async function chooseNow(input: Input, step: Step): Promise<Seen<Choice>> {
   // Cached nodes are sufficient here, because each later step reads a node again before it changes the node.
   const seen = await look(input, step, 'recent')
   const next = 'done' in seen ? seen.done : null
@@ -40,7 +42,7 @@ async function chooseNow(input: Input, step: Step): Promise<Seen<NextBatch>> {
   return mayBeOutdated ? look(input, step, 'now') : seen
 }
 
-async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<Seen<NextBatch>> {
+async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<Seen<Choice>> {
   const { connections, attempt, holder } = step
   const { spec, running } = input
   const [facts, operation] = await Promise.all([
@@ -54,30 +56,35 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     holder,
     ...(running === undefined ? {} : { running, oneAtATime: connections.machines.oneAtATime === true }),
   }
-  const { next, notes } = await withinBudgets(input, step, known)
+  const workloads = input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? []))
+  const { next, notes } = await withinBudgets(input, step, known, workloads)
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
   const view = {
     ...next.view,
     skipped: bounded(skipped),
     skippedCount: skipped.length,
-    notes: [...next.view.notes, ...notes],
+    notes: [...next.view.notes, ...notes, ...(workloads?.notes() ?? [])],
   }
-  return { done: { ...next, view } }
+  const news = await workloads?.news(next.kind === 'batch' ? next.batch.nodes : [])
+  return { done: { ...next, view, ...(news && { workloads: news }) } }
 }
 
 /** Maximum number of searches for nodes that no disruption budget blocks. Each search reads pods. */
 const MOST_ROUNDS = 5
 
-/** Chooses nodes whose drains do not block each other. If a disruption budget blocks a drain, chooses another node. */
+/** Chooses nodes whose drains do not block each other. If a budget or a workload blocks a node, chooses another. */
 async function withinBudgets(
   { position, running = [] }: Input,
   step: Step,
   facts: RolloutFacts,
+  workloads: WorkloadCheck | undefined,
 ): Promise<{ readonly next: NextBatch; readonly notes: ReadonlySet<string> }> {
   const postponed = new Set<string>()
   const notes = new Set<string>()
-  const check = budgetCheck(step, running)
+  const checkBudgets = budgetCheck(step, running)
+  const check = async (batch: Batch, mayWait: boolean) =>
+    checkBudgets((await workloads?.admit(batch)) ?? batch, mayWait)
   const first = decide(facts, position)
   let next = first
   for (let round = 1; next.kind === 'batch'; round++) {
@@ -87,7 +94,8 @@ async function withinBudgets(
     const removed = next.batch.nodes.filter((node) => !kept.has(node))
     if (removed.length === 0 || (round === MOST_ROUNDS && kept.size > 0))
       return { next: { ...next, batch: found.batch }, notes }
-    if (round === MOST_ROUNDS) break
+    // With no node in progress, wait for the workloads. Other nodes would only spread a bad change.
+    if (round === MOST_ROUNDS || (kept.size === 0 && running.length === 0)) break
     for (const { machineId } of removed) postponed.add(machineId)
     next = decide({ ...facts, postponed }, position)
   }

@@ -9,6 +9,7 @@ import { budgetsInPlan } from '../batch/budgets.js'
 import { checkData } from '../data/data-loss.js'
 import { startFirstWarnings } from '../drain/check-start-first.js'
 import { defineStep } from '../run/define-step.js'
+import { readImpact } from '../workloads/read-impact.js'
 import { allRefusals } from './check-settings.js'
 import { readFacts } from './facts.js'
 import { rolloutFacts } from './rollout-facts.js'
@@ -32,6 +33,7 @@ export const readPlan = defineStep<'readPlan'>(
     const budgets = await budgetsInPlan(step, drained)
     const data = await checkData(step, spec, facts, works)
     const notStartedFirst = await startFirstWarnings(step, spec, drained)
+    const workloads = await readImpact(step, spec, facts, works)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
     const order = named(plan.groups)
@@ -56,7 +58,8 @@ export const readPlan = defineStep<'readPlan'>(
           ({ name }) => `machine ${name} is stopped, has no Node and belongs to no pool. noderoll does not change it`,
         ),
       ]),
-      warnings: bounded([...data.warnings, ...notStartedFirst, ...budgets.warnings]),
+      warnings: bounded([...workloads.warnings, ...data.warnings, ...notStartedFirst, ...budgets.warnings]),
+      impact: workloads.impact,
       refusals: bounded(await allRefusals(step, spec, facts, verdict)),
       pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
     }

@@ -15,6 +15,7 @@ import { podMoves } from './pod-moves.js'
 import { podRecord, readPod, type WirePod } from './pod-record.js'
 import { CLAIM, readAttachment, readVolume } from './volume-record.js'
 import { Watch } from './watch.js'
+import { kubernetesWorkloads } from './workloads.js'
 
 const ANY = z.object({ metadata: METADATA })
 const NODE_LEASE = z.object({ spec: z.object({ renewTime: z.string().nullish() }).nullish() })
@@ -39,6 +40,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     made: (one) => one,
   })
   return {
+    ...kubernetesWorkloads(api),
     identity: async (signal) => {
       const call = { doing: 'read the identity of the cluster', path: '/api/v1/namespaces/kube-system' }
       return (await get(api, call, IDENTIFIED, signal)).metadata.uid

@@ -1,17 +1,18 @@
 import { z } from 'zod'
 import { ADDED_ANNOTATIONS } from '../../core/marks/additions.js'
-import type { NodeRecord, Readiness } from '../../core/model.js'
+import type { NodeRecord, Readiness, Size } from '../../core/model.js'
 import { isBlank } from './boot-ids.js'
 import { parseMarks } from './mark-data.js'
 import { METADATA, understood } from './objects.js'
 import { otherToolAt } from './other-tools.js'
 
 const TEXT = z.string().nullish()
+const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
 const CONDITION = z.object({ type: z.string(), status: z.string(), lastTransitionTime: TEXT })
 
 /** The fields of a Node that noderoll reads. `nodeRecord` treats missing fields as unknown. */
 export const NODE = z.object({
-  metadata: METADATA,
+  metadata: METADATA.extend({ creationTimestamp: TEXT }),
   spec: z
     .object({
       providerID: TEXT,
@@ -23,7 +24,8 @@ export const NODE = z.object({
     .object({
       conditions: z.array(CONDITION).nullish(),
       nodeInfo: z.object({ bootID: TEXT, systemUUID: TEXT, containerRuntimeVersion: TEXT }).nullish(),
-      capacity: z.record(z.string(), z.union([z.string(), z.number()])).nullish(),
+      capacity: AMOUNTS,
+      allocatable: AMOUNTS,
     })
     .nullish(),
 })
@@ -46,7 +48,6 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const taints = spec?.taints ?? []
   const said = status?.conditions?.find(({ type }) => type === 'Ready')
   const systemUuid = status?.nodeInfo?.systemUUID ?? ''
-  const memoryKiB = kibibytes(status?.capacity?.memory)
   const ready = READINESS[said?.status ?? ''] ?? 'unknown'
   return {
     name: metadata.name,
@@ -69,12 +70,18 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     controlPlane:
       Object.keys(labels).some((label) => CONTROL_PLANE_LABEL.test(label)) || labels['kubernetes.io/role'] === 'master',
     etcdRole: 'node-role.kubernetes.io/etcd' in labels,
-    cpu: quantity(status?.capacity?.cpu),
-    memoryMiB: memoryKiB === null ? null : Math.floor(memoryKiB / 1024),
+    ...sizeIn(status?.capacity),
+    ...(status?.allocatable ? { allocatable: sizeIn(status.allocatable) } : {}),
+    ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
     ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),
     busyWith: otherToolAt(taints, annotations),
     marks: parseMarks(annotations),
   }
+}
+
+function sizeIn(amounts: z.infer<typeof AMOUNTS>): Size {
+  const memoryKiB = kibibytes(amounts?.memory)
+  return { cpu: quantity(amounts?.cpu), memoryMiB: memoryKiB === null ? null : Math.floor(memoryKiB / 1024) }
 }
 
 /** Converts a Kubernetes quantity, such as `8Gi` or `500m`, to a number; null if it is missing or invalid. */

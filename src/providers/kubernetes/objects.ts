@@ -4,7 +4,7 @@ import type { KubernetesApi } from './api.js'
 import type { Answer, Call } from './call.js'
 import { answerError, oneLine } from './errors.js'
 
-const PAGE = '500'
+export const PAGE = '500'
 /** How many times `list` may start again from the first page, if the list expires on the API server. */
 const RESTARTS = 2
 
@@ -18,7 +18,7 @@ export const METADATA = z.object({
   annotations: z.record(z.string(), z.string()).nullish(),
 })
 
-const LIST = z.object({
+export const LIST = z.object({
   metadata: z.object({ continue: z.string().nullish(), resourceVersion: z.string().nullish() }).nullish(),
   items: z.array(z.unknown()).nullish(),
 })

@@ -31,6 +31,7 @@ const POD = z.object({
   }),
   spec: NEEDS.extend({
     nodeName: TEXT,
+    restartPolicy: TEXT,
     hostNetwork: z.boolean().nullish(),
     priority: COUNT,
     priorityClassName: TEXT,
@@ -66,6 +67,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     ),
     ...podStatus(status ?? {}),
     ...podNeeds(spec ?? {}),
+    ...((spec?.restartPolicy ?? 'Always') === 'Always' ? {} : { runsToEnd: true }),
     hostNetwork: spec?.hostNetwork === true,
     terminating: typeof metadata.deletionTimestamp === 'string',
     ageSeconds: secondsSince(Date.parse(metadata.creationTimestamp ?? ''), nowMs),

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { Machine } from '../../core/model.js'
+import type { Machine, Size } from '../../core/model.js'
 import { unlessAborted } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import type { MachineWants, Operation, OperationState, ResizableMachines } from '../../ports/machines.js'
@@ -42,6 +42,11 @@ export class SimulatedMachines implements ResizableMachines {
     if (answer === null || answer.cluster !== this.#cluster) return null
     const { cluster, ...machine } = answer
     return machine
+  }
+
+  async sizeOf(_: Machine, offering: string, signal: AbortSignal): Promise<Size | null> {
+    const found = (await this.#sharedChoices(signal)).offerings.find(({ name }) => name === offering)
+    return found === undefined ? null : { cpu: found.cpu ?? null, memoryMiB: found.memoryMiB ?? null }
   }
 
   async refusals(machine: Machine, wants: MachineWants, signal: AbortSignal): Promise<string[]> {

@@ -23,7 +23,9 @@ export const hostsAnswer = z.object({ machines: z.array(z.object({ id: z.string(
 
 export const machinesAnswer = z.object({ machines: z.array(machineAnswer) })
 
-export const offeringsAnswer = z.object({ offerings: z.array(z.object({ name: z.string() })) })
+export const offeringsAnswer = z.object({
+  offerings: z.array(z.object({ name: z.string(), cpu: z.number().nullish(), memoryMiB: z.number().nullish() })),
+})
 
 export const affinityGroupsAnswer = z.object({ affinityGroups: z.array(affinityGroup) })
 

@@ -5,6 +5,7 @@ import type { Step } from '../../core/progress.js'
 import { Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import type { Strategy } from '../strategies/strategy.js'
+import { explainBlockedDrain } from '../workloads/recovery.js'
 import { compensate } from './compensate.js'
 import { UpToDate } from './cordon.js'
 import { quarantine } from './quarantine.js'
@@ -23,7 +24,7 @@ export async function restore(node: RollingNode, strategy: Strategy, error: unkn
   const { rollout } = node
   if (node.spare !== undefined) rollout.spares.forget(node.spare)
   if (error instanceof Withdrawn) return withdraw(node, strategy, error)
-  const failed = await quarantine(node, failureOf(error))
+  const failed = await quarantine(node, await explainBlockedDrain(node, failureOf(error)))
   if (failed === null) return 'unchanged'
   // Record the failure first, so that noderoll stops no other machine while it restores this node.
   rollout.fail({ ...failed, outcome: node.reached === 'nothing' ? 'untouched' : 'putBack' })

@@ -21,6 +21,7 @@ export class RollingNode {
   readonly name: string
   readonly cohort: Cohort
   readonly rollout: Rollout
+  readonly chosenAtMs = Date.now()
   job: NodeJob
   reached: Reached = 'nothing'
   /** What is left of `batchTimeout`. Only the work of steps counts, not holds or worker outages (CKS-19). */

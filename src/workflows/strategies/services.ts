@@ -10,6 +10,7 @@ export const services: Strategy = {
   takeDown: (node) => takeDown(node, 'installServices', `${node.name}: ${node.job.node.why}`),
   toVerify: async (node) => [checkOf(node, node.job.node.wants)],
   confirm: (node) => node.run('verify', step('confirmServices', optionsOf(node), node.job)),
+  compensatesLater: true,
   /** Restores the old files of all services, also of those that passed their own health check. */
   async compensate(node, failed) {
     const { restored } = await node.run('restore', step('revertServices', optionsOf(node), node.job))

@@ -18,5 +18,7 @@ export interface Strategy {
   toVerify(node: RollingNode): Promise<readonly VerifyJob[]>
   /** Runs after the verification. Until then, the way back must stay open. */
   confirm?(node: RollingNode): Promise<void>
+  /** True if `compensate` also works after the node has returned to service. */
+  readonly compensatesLater?: true
   compensate(node: RollingNode, failed: FailedStep): Promise<Compensated>
 }

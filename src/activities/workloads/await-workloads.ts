@@ -1,0 +1,119 @@
+import type { Recovery, RecoveryJob } from '../../api/workloads.js'
+import { whyNotReady } from '../../core/health.js'
+import { isBeingDeleted, nameOf } from '../../core/model.js'
+import { bounded, sayReasons } from '../../core/progress.js'
+import { type ChangedNode, changedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
+import type { Disturbed } from '../../core/workloads/ledger.js'
+import { type Circumstances, judgeWorkload, provesNode, type Verdict } from '../../core/workloads/verdict.js'
+import { isDaemonSet, lostPods, sayReplicas, workloadPolicy } from '../../core/workloads/workload.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { readFacts } from '../cluster/facts.js'
+import { defineStep, type Step } from '../run/define-step.js'
+import { type Seen, waitFor } from '../run/wait.js'
+import { unfitNodes } from './unfit-nodes.js'
+import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
+
+/** For larger workloads, noderoll polls only the status. It lists their pods at the time limit. */
+const MOST_POLLED_PODS = 500
+/** noderoll looks for a new pod on this many of the latest changed nodes. */
+const MOST_PROOF_NODES = 5
+
+/** Waits until disturbed workloads have recovered. At the time limit, returns what is broken, and why. */
+export const awaitWorkloads = defineStep<'awaitWorkloads'>(
+  { does: 'check the workloads of', refusedAs: 'WorkloadsUnhealthy' },
+  (job, step) => {
+    const wait: Wait = { left: job.workloads, warnings: new Set(), changed: null }
+    return waitFor(step.attempt, { limit: null, leastSeconds: 0, look: () => look(job, step, wait) })
+  },
+)
+
+/** What one check passes on to the next. */
+interface Wait {
+  left: readonly Disturbed[]
+  readonly warnings: Set<string>
+  changed: readonly ChangedNode[] | null
+}
+
+async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Recovery>> {
+  const { spec, occasion } = job
+  const { timeoutSeconds } = workloadPolicy(spec)
+  const isLate = step.attempt.sinceScheduledMs() >= timeoutSeconds * 1000
+  const isEnd = occasion.kind === 'atEnd'
+  // Do not read the machines for each check, because providers limit the rate of requests.
+  if (wait.changed === null || isLate || (isEnd && wait.left.length === 0))
+    wait.changed = changedNodes(await readFacts(step, spec.pools, 'recent'), job.changes)
+  const isCurrent = isLate || wait.left === job.workloads || wait.left.length === 0
+  const reader = new WorkloadReader(step, spec)
+  const around: Circumstances = {
+    nowMs: reader.nowMs,
+    changed: sinceByName(wait.changed),
+    inProgress: new Set(job.inProgress),
+  }
+  const judged = await inParallel(wait.left, READS_AT_ONCE, async (one) => ({ one, ...(await judge(one)) }))
+  if (occasion.kind === 'beforeChange' && (await isProven(occasion.pool, wait.changed)))
+    return { done: { kind: 'proven', warnings: [] } }
+  // Before noderoll takes more pods from a workload, it also gives the harm of others time to heal.
+  const isAwaited = ({ id }: Disturbed) => occasion.kind === 'beforeNode' && !isLate && !isDaemonSet(id)
+  const foreign = judged.filter((found) => found.kind === 'foreign')
+  const harmed = judged.filter((found) => found.kind === 'harmed')
+  for (const { one, why } of foreign) if (!isAwaited(one)) wait.warnings.add(why)
+  for (const warning of reader.warnings) wait.warnings.add(warning)
+  const lagging = [...harmed, ...foreign.filter(({ one }) => isAwaited(one))]
+  wait.left = lagging.map(({ one }) => one)
+  const why = [...(isEnd ? brokenNodes(wait.changed) : []), ...lagging.map((found) => found.why)]
+  if (why.length === 0)
+    return isEnd && !isCurrent
+      ? { why, atOnce: true }
+      : { done: { kind: 'recovered', warnings: bounded([...wait.warnings]) } }
+  if (!isLate) return { why }
+  const unfit = await unfitNodes(
+    harmed.flatMap(({ pods }) => pods),
+    wait.changed,
+    reader,
+    around,
+  )
+  return { done: { kind: 'broken', ...sayBroken(harmed.length > 0, timeoutSeconds, why), unfit } }
+
+  async function judge(one: Disturbed): Promise<Verdict> {
+    const workload = await reader.workload(one.id)
+    if (workload === null) return { kind: 'recovered' }
+    const isSmall = workload.wanted <= MOST_POLLED_PODS
+    const isWhole = lostPods(one, workload) === 0
+    // Right after a drain, the status can still count the evicted pods.
+    if (isWhole && !(isSmall && occasion.kind === 'beforeChange')) return { kind: 'recovered' }
+    if (!isSmall && !isLate) return { kind: 'harmed', why: sayReplicas(one.id, workload), pods: [] }
+    const { now, unready } = await reader.withPods(one.id, workload)
+    // The next choice reads the status. If that still lagged behind, the lower count would become the new normal.
+    if (!isWhole && !isLate && lostPods(one, now) === 0)
+      return { kind: 'harmed', why: sayReplicas(one.id, workload), pods: [] }
+    return judgeWorkload(one, now, unready, around)
+  }
+
+  async function isProven(pool: string, changed: readonly ChangedNode[]): Promise<boolean> {
+    const latest = changed.filter(({ member }) => member.pool === pool).slice(-MOST_PROOF_NODES)
+    const pods = await Promise.all(latest.map(({ member }) => reader.podsOn(nameOf(member))))
+    return pods.flat().some((pod) => provesNode(pod, around))
+  }
+}
+
+/** A node that another tool takes down, such as an autoscaler, is not broken. */
+function brokenNodes(changed: readonly ChangedNode[]): string[] {
+  const kept = changed.filter(({ member }) => !isBeingDeleted(member.machine) && !member.node?.busyWith)
+  return kept.flatMap(({ member }) => whyNotReady(member) ?? [])
+}
+
+function sayBroken(
+  isHarmed: boolean,
+  seconds: number,
+  why: readonly string[],
+): Pick<Extract<Recovery, { kind: 'broken' }>, 'type' | 'why'> {
+  const reasons = `within ${seconds} s (workloads.timeout): ${sayReasons(why)}`
+  if (!isHarmed)
+    return {
+      type: 'VerifyFailed',
+      why: `nodes failed after their change, and did not recover ${reasons}. Check their machines and kubelets`,
+    }
+  const advice =
+    'Find the cause with kubectl describe pod, and fix it before you start the rollout again. If the pods only start slowly, increase workloads.timeout'
+  return { type: 'WorkloadsUnhealthy', why: `workloads did not recover ${reasons}. ${advice}` }
+}

@@ -1,0 +1,101 @@
+import { takesDown } from '../../core/batch.js'
+import { daemonSetOf } from '../../core/drain/filters.js'
+import type { Member, NodeRecord, Size } from '../../core/model.js'
+import { type PodRecord, podName } from '../../core/pods.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { isToDelete } from '../../core/strategies/rules.js'
+import type { RolloutFacts, Work } from '../../core/work.js'
+import { type PlannedDrain, planImpact } from '../../core/workloads/impact.js'
+import { APPS_KINDS, byWorkload, partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import type { Step } from '../run/define-step.js'
+import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
+
+/** Limits the time and the memory that a plan needs. */
+const MOST_PODS = 20_000
+
+export interface Impact {
+  readonly impact: readonly string[]
+  /** The checks that the rollout will leave out. */
+  readonly warnings: readonly string[]
+}
+
+/** Finds out what the planned changes do to the workloads. */
+export async function readImpact(
+  step: Step,
+  spec: RolloutSpec,
+  facts: Pick<RolloutFacts, 'pools'> & { readonly nodes: readonly NodeRecord[] },
+  works: readonly Work[],
+): Promise<Impact> {
+  const members = works.filter(takesDown).map(({ member }) => member)
+  if (members.length === 0) return { impact: [], warnings: [] }
+  const { pods, notes } = await readPods(step)
+  const names = new Set(members.map(({ node }) => node?.name))
+  const disturbed = pods.filter(({ nodeName }) => names.has(nodeName ?? ''))
+  const [drains, daemonSets, warnings] = await Promise.all([
+    plannedDrains(step, facts.pools, members),
+    existingDaemonSets(step, disturbed),
+    missingPermissions(step, spec, disturbed),
+  ])
+  const impact = planImpact({ nodes: facts.nodes, pods, drains, policy: spec.drain, daemonSets, silentSeconds: 0 })
+  return { impact: [...impact, ...notes], warnings }
+}
+
+async function readPods({ connections, attempt }: Step): Promise<{ pods: PodRecord[]; notes: string[] }> {
+  const pods: PodRecord[] = []
+  const search = { namespace: null, selector: null, mostPods: MOST_PODS }
+  const isWhole = await connections.cluster.searchPods(search, (pod) => pods.push(pod), attempt.signal)
+  const last = pods.at(-1)
+  if (isWhole || last === undefined) return { pods, notes: [] }
+  // The last workload may have more pods.
+  const cut = workloadOf(last)
+  return {
+    pods: pods.filter((pod) => cut === null || workloadOf(pod) !== cut),
+    notes: [`unknown for the pods after ${podName(last)}: a plan reads only the first ${MOST_PODS} pods of a cluster`],
+  }
+}
+
+async function plannedDrains(
+  { connections: { machines }, attempt }: Step,
+  pools: RolloutFacts['pools'],
+  members: readonly Member[],
+): Promise<Map<string, PlannedDrain>> {
+  const drains = new Map<string, PlannedDrain>()
+  const sizes = new Map<string, Size | null>()
+  for (const { node, machine, pool: name } of members) {
+    if (node === null || machine.keepsPods) continue
+    const pool = pools.find((one) => one.name === name)
+    const offerings = pool?.settings.offerings ?? []
+    const newSizes = new Map<string, Size>()
+    for (const offering of offerings.includes(machine.offering) ? [] : offerings) {
+      if (!sizes.has(offering))
+        sizes.set(offering, (await machines.sizeOf?.(machine, offering, attempt.signal)) ?? null)
+      const size = sizes.get(offering)
+      if (size) newSizes.set(offering, size)
+    }
+    const surge = pool?.limits?.maxSurge
+    const hasSpare = isToDelete({ ...machine, how: 'roll' }) && !(surge && 'count' in surge && surge.count === 0)
+    drains.set(node.name, { hasSpare, size: machine, newSizes })
+  }
+  return drains
+}
+
+async function existingDaemonSets({ connections, attempt }: Step, pods: readonly PodRecord[]): Promise<Set<string>> {
+  const owners = [...new Set(pods.flatMap((pod) => daemonSetOf(pod) ?? []))]
+  const exists = await inParallel(owners, READS_AT_ONCE, (owner) => {
+    const [namespace = '', name = ''] = owner.split('/')
+    return connections.cluster.daemonSetExists(namespace, name, attempt.signal)
+  })
+  return new Set(owners.filter((_, index) => exists[index]))
+}
+
+/** Reads one workload of each kind. */
+async function missingPermissions(step: Step, spec: RolloutSpec, pods: readonly PodRecord[]): Promise<string[]> {
+  if (workloadPolicy(spec).recovery === 'ignore') return []
+  const ids = [...byWorkload(pods).keys()]
+  const reader = new WorkloadReader(step, spec)
+  await Promise.all(
+    APPS_KINDS.flatMap((kind) => ids.find((id) => partsOf(id).kind === kind) ?? []).map(reader.workload),
+  )
+  return [...reader.warnings]
+}

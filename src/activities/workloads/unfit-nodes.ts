@@ -1,0 +1,42 @@
+import type { UnfitNode } from '../../api/workloads.js'
+import { NO_BASELINE } from '../../core/batch.js'
+import { NO_SETTINGS } from '../../core/model.js'
+import { settingsOfMachine } from '../../core/next-batch.js'
+import type { PodRecord } from '../../core/pods.js'
+import type { ChangedNode } from '../../core/workloads/changed-nodes.js'
+import { type Circumstances, isStuckOn, provesNode } from '../../core/workloads/verdict.js'
+import { sayUnready } from '../../core/workloads/workload.js'
+import type { WorkloadReader } from './workload-reader.js'
+
+export const MOST_UNFIT_NODES = 20
+
+/** Returns the changed nodes on which one of these pods cannot start, and on which no other new pod runs. */
+export async function unfitNodes(
+  unready: readonly PodRecord[],
+  changed: readonly ChangedNode[],
+  reader: WorkloadReader,
+  around: Circumstances,
+): Promise<UnfitNode[]> {
+  const stuck = new Map(unready.filter((pod) => isStuckOn(around.changed, pod)).map((pod) => [pod.nodeName, pod]))
+  const unfit: UnfitNode[] = []
+  for (const { member } of changed) {
+    const { node, machine, pool, type } = member
+    const pod = stuck.get(node?.name ?? '')
+    if (node === null || pod === undefined || unfit.length === MOST_UNFIT_NODES) continue
+    if ((await reader.podsOn(node.name)).some((other) => provesNode(other, around))) continue
+    const { id: machineId, name: machineName, providerId, strategy = 'restart' } = machine
+    const why = `no pod has started on ${node.name} since its change: ${sayUnready(pod)}`
+    const kept = { how: 'return', etcdMember: false, why, was: settingsOfMachine(machine), wants: NO_SETTINGS } as const
+    unfit.push({
+      node: { node: node.name, machineId, machineName, providerId, strategy, pool, type, ...kept },
+      baseline: {
+        ...NO_BASELINE,
+        uid: node.uid,
+        bootId: node.bootId,
+        cordonedByOthers: node.unschedulable,
+        expectNewBoot: false,
+      },
+    })
+  }
+  return unfit
+}

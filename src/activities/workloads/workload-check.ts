@@ -1,0 +1,125 @@
+import { type Batch, type BatchNode, isDrained, type RunningNode, takesDown } from '../../core/batch.js'
+import { selectsPod } from '../../core/disruption-budgets.js'
+import type { BudgetRecord, PodRecord } from '../../core/pods.js'
+import { sayNames } from '../../core/progress.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { maySpare } from '../../core/workloads/allowance.js'
+import {
+  type Disturbance,
+  isOverdue,
+  MOST_OPEN,
+  type OpenWorkload,
+  type WorkloadNews,
+} from '../../core/workloads/ledger.js'
+import {
+  byWorkload,
+  isDaemonSet,
+  isServing,
+  lostPods,
+  partsOf,
+  type Replicas,
+  type WorkloadId,
+  workloadPolicy,
+} from '../../core/workloads/workload.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import type { Step } from '../run/define-step.js'
+import { once, READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from './workload-reader.js'
+
+export interface WorkloadCheck {
+  /** Removes the nodes whose workloads cannot spare their pods now. */
+  admit(batch: Batch): Promise<Batch>
+  /** Explains in `progress` why slots stay free. */
+  notes(): string[]
+  news(chosen: readonly BatchNode[]): Promise<WorkloadNews>
+}
+
+type Standing = 'recovered' | 'recovering' | 'progressing' | 'holdsRollout'
+
+/** Checks the workloads for one choice of nodes. It reads only those of the candidates and of the latest nodes. */
+export async function workloadCheck(
+  step: Step,
+  spec: RolloutSpec,
+  { inProgress, due, occupied }: Disturbance,
+  running: readonly RunningNode[],
+): Promise<WorkloadCheck> {
+  const { timeoutSeconds, maxUnavailable } = workloadPolicy(spec)
+  const reader = new WorkloadReader(step, spec)
+  const budgetsIn = once<BudgetRecord[]>((namespace) =>
+    step.connections.cluster.budgets(namespace, step.attempt.signal),
+  )
+  const standings = await inParallel(due, READS_AT_ONCE, standingOf)
+  const idsOf = (standing: Standing) => due.filter((_, index) => standings[index] === standing).map(({ id }) => id)
+  const open = new Map<WorkloadId, Replicas>(due.map((one) => [one.id, one]))
+  for (const [id, [ready, wanted]] of Object.entries(inProgress)) open.set(id, { ready, wanted })
+  for (const id of idsOf('recovered')) open.delete(id)
+  const awaited = new Set(open.size >= MOST_OPEN ? open.keys() : idsOf('holdsRollout'))
+  const isHeld = awaited.size > 0
+  const notes = () => (awaited.size === 0 ? [] : [`more nodes wait for the pods of ${sayNames([...awaited])}`])
+  return { admit, notes, news }
+
+  async function standingOf(one: OpenWorkload): Promise<Standing> {
+    const now = await reader.workload(one.id)
+    const isBack = !(one.id in inProgress)
+    if (now === null || lostPods(one, now) === 0) return isBack ? 'recovered' : 'progressing'
+    if (isBack && (now.ready === 0 || one.inPlace)) return 'holdsRollout'
+    if (!isOverdue(one, reader.nowMs - timeoutSeconds * 1000)) return 'recovering'
+    const { unready } = await reader.withPods(one.id, now)
+    const isStuck = ({ nodeName, ageSeconds }: PodRecord) =>
+      (ageSeconds ?? 0) >= timeoutSeconds && !running.some(({ node }) => node === nodeName)
+    // The pod of a DaemonSet survives a restart, so its age says nothing while more nodes keep coming back.
+    const expected = one.wanted - one.ready + (isDaemonSet(one.id) && !isBack ? running.length : 0)
+    return unready.filter(isStuck).length > expected || (isBack && unready.length === 0)
+      ? 'holdsRollout'
+      : 'progressing'
+  }
+
+  async function workloadsOf(node: BatchNode): Promise<WorkloadOnNode[]> {
+    return takesDown(node) && node.node !== null ? reader.workloadsOn(node.node) : []
+  }
+
+  async function admit(batch: Batch): Promise<Batch> {
+    if (isHeld) return { ...batch, nodes: batch.nodes.filter((node) => !takesDown(node)) }
+    const found = await inParallel(batch.nodes, READS_AT_ONCE, workloadsOf)
+    const isShared = found.flat().some(({ now: { id } }) => id in inProgress && !isDaemonSet(id))
+    const others = isShared ? await inParallel(occupied, READS_AT_ONCE, reader.podsOn) : []
+    const leaving = new Map([...byWorkload(others.flat().filter(isServing))].map(([id, pods]) => [id, pods.length]))
+    const tracked = new Set(open.keys())
+    const nodes: BatchNode[] = []
+    for (const [index, node] of batch.nodes.entries()) {
+      const workloads = found[index] ?? []
+      const spares = await Promise.all(workloads.map((one) => canSpare(one, node, leaving.get(one.now.id) ?? 0)))
+      for (const { now } of workloads.filter((_, at) => !spares[at])) awaited.add(now.id)
+      if (spares.includes(false) || tracked.size >= MOST_OPEN) continue
+      nodes.push(node)
+      for (const { now, pods } of workloads) {
+        leaving.set(now.id, (leaving.get(now.id) ?? 0) + pods.filter(isServing).length)
+        tracked.add(now.id)
+      }
+    }
+    return { ...batch, nodes }
+  }
+
+  async function canSpare({ now, pods }: WorkloadOnNode, node: BatchNode, leaving: number): Promise<boolean> {
+    const { id } = now
+    if (leaving === 0 && !open.has(id)) return true
+    const budgets = await budgetsIn(partsOf(id).namespace)
+    const budget = budgets.find((one) => pods.some((pod) => selectsPod(one, pod))) ?? null
+    const taken = { pods: pods.filter(isServing).length, leaving, nodesInProgress: running.length }
+    return maySpare(
+      { id, before: open.get(id) ?? now, now, ...taken, budget, isEvicted: isDrained(node) },
+      maxUnavailable,
+    )
+  }
+
+  async function news(chosen: readonly BatchNode[]): Promise<WorkloadNews> {
+    const found = await Promise.all(chosen.map(workloadsOf))
+    const byNode = chosen.map(({ node }, index) => [node, found[index]?.map(({ now }) => now) ?? []] as const)
+    return {
+      byNode: Object.fromEntries(byNode.filter(([, workloads]) => workloads.length > 0)),
+      recovered: idsOf('recovered'),
+      progressing: idsOf('progressing'),
+      awaited: running.length + chosen.length === 0 ? [...awaited] : [],
+      warnings: [...reader.warnings],
+    }
+  }
+}

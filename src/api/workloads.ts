@@ -1,0 +1,44 @@
+import type { BatchJob } from '../core/batch.js'
+import type { NextBatch } from '../core/next-batch.js'
+import type { RolloutSpec } from '../core/spec.js'
+import type { Changes, Disturbed, Disturbs, WorkloadNews } from '../core/workloads/ledger.js'
+
+export type Choice = NextBatch & { readonly workloads?: WorkloadNews }
+
+export type Occasion =
+  /** The next node would take more from these workloads. */
+  | { readonly kind: 'beforeNode' }
+  /** No new pod has started on a changed node of this pool yet. The wait ends when one has. */
+  | { readonly kind: 'beforeChange'; readonly pool: string }
+  /** The changed nodes must be Ready, too. */
+  | { readonly kind: 'atEnd' }
+
+export interface RecoveryJob {
+  readonly spec: RolloutSpec
+  readonly occasion: Occasion
+  readonly workloads: readonly Disturbed[]
+  readonly changes: Changes
+  /** Names of the nodes that the rollout has taken out of service. */
+  readonly inProgress: readonly string[]
+}
+
+/** A changed node on which no pod starts. `node.why` names a stuck pod. */
+export type UnfitNode = Omit<BatchJob, 'token'>
+
+export type Recovery =
+  | { readonly kind: 'recovered' | 'proven'; readonly warnings: readonly string[] }
+  | {
+      readonly kind: 'broken'
+      readonly type: 'WorkloadsUnhealthy' | 'VerifyFailed'
+      readonly why: string
+      readonly unfit: readonly UnfitNode[]
+    }
+
+export interface WorkloadActivities {
+  /** Reads which workloads have pods on a node. */
+  readWorkloads(input: { readonly spec: RolloutSpec; readonly nodeName: string }): Promise<Disturbs>
+  /** Waits until the workloads have recovered, at most for `workloads.timeout`. Changes nothing. */
+  awaitWorkloads(input: RecoveryJob): Promise<Recovery>
+  /** Finds changed nodes on which the pods of these workloads cannot start. Does not wait. */
+  findUnfitNodes(input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'>): Promise<readonly UnfitNode[]>
+}

@@ -1,0 +1,115 @@
+import { type DrainFacts, podVerdict } from '../drain/filters.js'
+import { startsFirst } from '../drain/start-first.js'
+import type { NodeRecord, Size } from '../model.js'
+import { type PodRecord, podName, type Resources } from '../pods.js'
+import type { DrainPolicy } from '../spec.js'
+import { belongsToNode, freeAfterResize, isEnough, mayFit, type Room, roomOn } from './room.js'
+import { byWorkload, isFinished, isServing } from './workload.js'
+
+export interface PlannedDrain {
+  /** True if noderoll adds a node before this drain. */
+  readonly hasSpare: boolean
+  readonly size: Size
+  /** The sizes that the machine may get, by offering. Empty if it keeps its size. */
+  readonly newSizes: ReadonlyMap<string, Size>
+}
+
+export interface ImpactFacts extends DrainFacts {
+  readonly nodes: readonly NodeRecord[]
+  readonly pods: readonly PodRecord[]
+  /** By node name. */
+  readonly drains: ReadonlyMap<string, PlannedDrain>
+  readonly policy: DrainPolicy
+}
+
+const MOST_OF_A_KIND = 20
+
+/** Describes what the planned drains do to the pods, the most serious effects first. */
+export function planImpact(facts: ImpactFacts): string[] {
+  const podsOn = new Map(facts.nodes.map(({ name }) => [name, [] as PodRecord[]]))
+  for (const pod of facts.pods) if (!isFinished(pod)) podsOn.get(pod.nodeName ?? '')?.push(pod)
+  const rooms = facts.nodes.map((node) => roomOn(node, podsOn.get(node.name) ?? []))
+  return [
+    ...firstOf(refusedPods(facts), 'the drains will refuse more pods'),
+    ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
+    ...firstOf(downWorkloads(facts), 'more workloads will be down'),
+    ...firstOf(podsWithoutRoom(facts, rooms), 'more pods fit on no other node'),
+  ]
+}
+
+function firstOf(lines: Iterable<string>, more: string): string[] {
+  const first: string[] = []
+  for (const line of lines) {
+    if (first.length === MOST_OF_A_KIND) return [...first, `${more}; the plan names only the first ${MOST_OF_A_KIND}`]
+    first.push(line)
+  }
+  return first
+}
+
+function* refusedPods(facts: ImpactFacts): Iterable<string> {
+  for (const pod of facts.pods.filter(({ nodeName }) => facts.drains.has(nodeName ?? ''))) {
+    const verdict = podVerdict(pod, facts.policy, facts)
+    if (verdict.kind === 'refuse')
+      yield `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`
+  }
+}
+
+function* downWorkloads({ pods, drains, policy }: ImpactFacts): Iterable<string> {
+  for (const [id, serving] of byWorkload(pods.filter((pod) => isServing(pod) && !belongsToNode(pod)))) {
+    const node = serving[0]?.nodeName ?? ''
+    if (!drains.has(node) || serving.some(({ nodeName }) => nodeName !== node)) continue
+    if (serving.some((pod) => startsFirst(pod, policy))) continue
+    const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
+    yield `${id} will be down until a new pod is Ready: ${which} on ${node}`
+  }
+}
+
+function* tooLargePods(facts: ImpactFacts, rooms: readonly Room[]): Iterable<string> {
+  for (const { pod, room, drain } of movingPods(facts, rooms)) {
+    for (const [offering, size] of drain.newSizes) {
+      const free = freeAfterResize(room, drain.size, size)
+      if (isEnough(free, pod)) continue
+      const amounts = `it requests ${sayResources(pod.requests)}, and the empty node has about ${sayResources(free)}`
+      yield `pod ${podName(pod)} will not fit on ${room.node.name} with offering ${offering}: ${amounts}`
+    }
+  }
+}
+
+function* podsWithoutRoom(facts: ImpactFacts, rooms: readonly Room[]): Iterable<string> {
+  // Search once for all pods with the same needs. Of two nodes that fit, at least one is another node.
+  const found = new Map<string, readonly Room[]>()
+  for (const { pod, room, drain } of movingPods(facts, rooms)) {
+    if (drain.hasSpare) continue
+    const needs = JSON.stringify([pod.namespace, pod.requests, pod.tolerations, pod.nodeTerms, pod.avoids])
+    const fitting = found.get(needs) ?? twoThatFit(pod, rooms)
+    found.set(needs, fitting)
+    if (fitting.every((other) => other === room))
+      yield `pod ${podName(pod)} fits on no other node now: it will stay Pending while ${room.node.name} is out of service`
+  }
+}
+
+function twoThatFit(pod: PodRecord, rooms: readonly Room[]): Room[] {
+  const fitting: Room[] = []
+  for (const room of rooms) {
+    if (mayFit(pod, room)) fitting.push(room)
+    if (fitting.length === 2) break
+  }
+  return fitting
+}
+
+/** Yields the pods that a drain evicts and a controller creates again. */
+function* movingPods(
+  facts: ImpactFacts,
+  rooms: readonly Room[],
+): Iterable<{ pod: PodRecord; room: Room; drain: PlannedDrain }> {
+  for (const room of rooms) {
+    const drain = facts.drains.get(room.node.name)
+    if (drain === undefined) continue
+    for (const pod of room.pods)
+      if (pod.controller !== null && podVerdict(pod, facts.policy, facts).kind === 'evict') yield { pod, room, drain }
+  }
+}
+
+function sayResources({ cpu, memoryMiB }: Resources): string {
+  return `${Number(Math.max(0, cpu).toFixed(3))} CPU and ${Math.round(Math.max(0, memoryMiB))} MiB`
+}

@@ -1,0 +1,132 @@
+import type { Replicas, WorkloadId } from './workload.js'
+
+/** A workload as it was before the rollout disturbed it. */
+export interface Disturbed extends Replicas {
+  readonly id: WorkloadId
+  readonly revision: string
+  readonly atMs: number
+}
+
+/** A workload that has not been seen whole since the rollout disturbed it. */
+export interface OpenWorkload extends Disturbed {
+  /** Since when noderoll expects the recovery. Missing until the first of its nodes is back in service. */
+  readonly dueSinceMs?: number
+  /** True if noderoll changed a node of the workload without a drain. */
+  readonly inPlace?: true
+}
+
+/** What the rollout has changed, each with a time before the change. */
+export interface Changes {
+  readonly nodes: readonly (readonly [name: string, sinceMs: number])[]
+  /** Pools whose machines noderoll replaces. All their new, up-to-date nodes count as changed. */
+  readonly replacedPools: Readonly<Record<string, number>>
+}
+
+/** What a rollout remembers about workloads. It survives a continue-as-new. */
+export interface Ledger {
+  readonly open: readonly OpenWorkload[]
+  /** The end of the rollout checks these workloads once more. */
+  readonly recovered: readonly Disturbed[]
+  readonly changes: Changes
+  /** The tokens of the latest changed nodes. A strategy needs the token to undo a change. */
+  readonly tokens: readonly (readonly [name: string, token: string])[]
+  /** `proven`: a new pod has started on a changed node of the pool. A pool without a changed node is missing. */
+  readonly pools: Readonly<Record<string, 'changed' | 'proven'>>
+}
+
+export const EMPTY_LEDGER: Ledger = {
+  open: [],
+  recovered: [],
+  changes: { nodes: [], replacedPools: {} },
+  tokens: [],
+  pools: {},
+}
+
+/** These limits keep each payload far below Temporal's limit of 2 MB. */
+export const MOST_OPEN = 2_000
+const MOST_RECOVERED = 1_000
+const MOST_NODES = 5_000
+export const LATEST_NODES = 100
+
+/** What the choice of the next nodes must know. It is part of every choice, so it is as short as possible. */
+export interface Disturbance {
+  /** The earlier replicas of the workloads of the nodes in progress. */
+  readonly inProgress: Readonly<Record<WorkloadId, readonly [ready: number, wanted: number]>>
+  /** Workloads whose nodes are all back in service, or whose recovery is overdue. */
+  readonly due: readonly OpenWorkload[]
+  /** Nodes in progress whose pods may still be Ready. */
+  readonly occupied: readonly string[]
+}
+
+/** The workloads that the change of some nodes disturbs. */
+export interface Disturbs {
+  readonly byNode: Readonly<Record<string, readonly Disturbed[]>>
+  readonly warnings: readonly string[]
+}
+
+/** What the choice of the next nodes has found out. */
+export interface WorkloadNews extends Disturbs {
+  readonly recovered: readonly WorkloadId[]
+  /** Overdue workloads of which no pod is stuck: later nodes keep disturbing them. */
+  readonly progressing: readonly WorkloadId[]
+  /** The workloads that keep all nodes from starting. Empty while a node is in progress. */
+  readonly awaited: readonly WorkloadId[]
+}
+
+export function disturbanceOf(
+  { open }: Ledger,
+  inProgress: ReadonlySet<WorkloadId>,
+  overdueBeforeMs: number,
+): Omit<Disturbance, 'occupied'> {
+  const busy = open.filter(({ id }) => inProgress.has(id))
+  return {
+    inProgress: Object.fromEntries(busy.map(({ id, ready, wanted }) => [id, [ready, wanted]])),
+    due: open.filter((one) => !inProgress.has(one.id) || isOverdue(one, overdueBeforeMs)),
+  }
+}
+
+export function isOverdue({ dueSinceMs }: OpenWorkload, overdueBeforeMs: number): boolean {
+  return dueSinceMs !== undefined && dueSinceMs < overdueBeforeMs
+}
+
+/** An open workload keeps its earlier state. Otherwise, the harm of one node would count as normal for the next. */
+export function withDisturbed(ledger: Ledger, disturbed: readonly Disturbed[]): Ledger {
+  const open = new Map([...disturbed, ...ledger.open].map((one) => [one.id, one]))
+  return { ...ledger, open: [...open.values()], recovered: ledger.recovered.filter(({ id }) => !open.has(id)) }
+}
+
+export function withRecovered(ledger: Ledger, ids: readonly WorkloadId[]): Ledger {
+  const closed = new Set(ids)
+  const recovered = ledger.open.filter(({ id }) => closed.has(id)).map(({ dueSinceMs, inPlace, ...one }) => one)
+  return {
+    ...ledger,
+    open: ledger.open.filter(({ id }) => !closed.has(id)),
+    recovered: [...ledger.recovered, ...recovered].slice(-MOST_RECOVERED),
+  }
+}
+
+export function withOpenChanged(
+  ledger: Ledger,
+  ids: readonly WorkloadId[],
+  change: (one: OpenWorkload) => OpenWorkload,
+): Ledger {
+  return { ...ledger, open: ledger.open.map((one) => (ids.includes(one.id) ? change(one) : one)) }
+}
+
+interface Change {
+  readonly pool: string
+  /** Null if a new node replaces the old one. */
+  readonly name: string | null
+  readonly token: string
+  readonly sinceMs: number
+}
+
+export function withChange(ledger: Ledger, { pool, name, token, sinceMs }: Change): Ledger {
+  const { nodes, replacedPools } = ledger.changes
+  const changes: Changes =
+    name === null
+      ? { nodes, replacedPools: { [pool]: sinceMs, ...replacedPools } }
+      : { nodes: [...nodes, [name, sinceMs] as const].slice(-MOST_NODES), replacedPools }
+  const tokens = name === null ? ledger.tokens : [...ledger.tokens, [name, token] as const].slice(-LATEST_NODES)
+  return { ...ledger, changes, tokens, pools: { [pool]: 'changed', ...ledger.pools } }
+}

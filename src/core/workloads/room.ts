@@ -1,0 +1,52 @@
+import type { NodeRecord, Size } from '../model.js'
+import { type PodRecord, type Resources, selectsLabels, tolerates } from '../pods.js'
+import { isDaemonSet, workloadOf } from './workload.js'
+
+/** A node, its pods, and the resources that more pods can request. An unknown amount is infinite. */
+export interface Room {
+  readonly node: NodeRecord
+  readonly labels: Readonly<Record<string, string>>
+  readonly pods: readonly PodRecord[]
+  readonly free: Resources
+}
+
+export function roomOn(node: NodeRecord, pods: readonly PodRecord[]): Room {
+  const free = (resource: keyof Resources) =>
+    pods.reduce((left, pod) => left - pod.requests[resource], (node.allocatable ?? node)[resource] ?? Infinity)
+  const labels = { ...node.labels, 'metadata.name': node.name }
+  return { node, labels, pods, free: { cpu: free('cpu'), memoryMiB: free('memoryMiB') } }
+}
+
+/** Returns the resources of the drained node after a resize, if the system reserves as much as it does now. */
+export function freeAfterResize({ node, pods }: Room, from: Size, to: Size): Resources {
+  const { free } = roomOn(node, pods.filter(belongsToNode))
+  const after = (resource: keyof Resources) =>
+    free[resource] + (to[resource] ?? Infinity) - (from[resource] ?? node[resource] ?? 0)
+  return { cpu: after('cpu'), memoryMiB: after('memoryMiB') }
+}
+
+export function belongsToNode(pod: PodRecord): boolean {
+  return pod.mirror || isDaemonSet(workloadOf(pod) ?? '')
+}
+
+/** Sums of decimal fractions, such as 0.1 CPUs, are not exact. */
+const ROUNDING = 1e-6
+
+export function isEnough(free: Resources, { requests }: PodRecord): boolean {
+  const has = (resource: keyof Resources) => requests[resource] <= Math.max(0, free[resource]) + ROUNDING
+  return has('cpu') && has('memoryMiB')
+}
+
+/** False only if the scheduler would certainly refuse this node. It has more rules, such as those for volumes. */
+export function mayFit(pod: PodRecord, { node, labels, pods, free }: Room): boolean {
+  const isAvoided = (other: PodRecord) =>
+    other.namespace === pod.namespace && pod.avoids.some((selector) => selectsLabels(selector, other.labels))
+  return (
+    node.ready === 'ready' &&
+    !node.unschedulable &&
+    isEnough(free, pod) &&
+    node.taints.every((taint) => tolerates(pod, taint)) &&
+    (pod.nodeTerms.length === 0 || pod.nodeTerms.some((term) => selectsLabels(term, labels))) &&
+    !pods.some(isAvoided)
+  )
+}

@@ -1,0 +1,104 @@
+import { type LabelSelector, type PodRecord, podName } from '../pods.js'
+import type { RolloutSpec, WorkloadPolicy } from '../spec.js'
+
+/** Identifies a workload, in the form that messages use: `Deployment shop/web`. */
+export type WorkloadId = string
+
+export interface Replicas {
+  readonly ready: number
+  readonly wanted: number
+}
+
+export interface Workload extends Replicas {
+  /** Changes with the pod template. Empty if noderoll cannot read the template. */
+  readonly revision: string
+  readonly selector: LabelSelector
+  /** Why the controller cannot create pods, for example because of a quota. */
+  readonly whyNoPods: string | null
+}
+
+export const DEFAULT_POLICY = {
+  recovery: 'wait',
+  timeoutSeconds: 600,
+  maxUnavailable: { percent: 25 },
+  skip: [],
+} as const satisfies WorkloadPolicy
+
+export function workloadPolicy(spec: Pick<RolloutSpec, 'workloads'>): WorkloadPolicy {
+  return spec.workloads ?? DEFAULT_POLICY
+}
+
+/** noderoll reads the status of these kinds. For other kinds, it counts the pods. */
+export const APPS_KINDS: readonly string[] = ['Deployment', 'StatefulSet', 'ReplicaSet', 'DaemonSet']
+
+/** Returns null for a pod that no controller keeps running, such as a static pod or the pod of a Job. */
+export function workloadOf({ controller, namespace, labels, mirror, runsToEnd }: PodRecord): WorkloadId | null {
+  if (controller === null || mirror || runsToEnd) return null
+  const { apiVersion, kind, name } = controller
+  if (!apiVersion.startsWith('apps/')) {
+    const group = apiVersion.includes('/') ? `.${apiVersion.split('/')[0]}` : ''
+    return `${kind}${group} ${namespace}/${name}`
+  }
+  // A Deployment names each of its ReplicaSets `<deployment>-<pod-template-hash>`.
+  const suffix = `-${labels['pod-template-hash']}`
+  if (kind === 'ReplicaSet' && name.endsWith(suffix)) return `Deployment ${namespace}/${name.slice(0, -suffix.length)}`
+  return `${kind} ${namespace}/${name}`
+}
+
+export function partsOf(id: WorkloadId): { readonly kind: string; readonly namespace: string; readonly name: string } {
+  const [kind = '', namespace = '', name = ''] = id.split(/[ /]/)
+  return { kind, namespace, name }
+}
+
+export function isDaemonSet(id: WorkloadId): boolean {
+  return partsOf(id).kind === 'DaemonSet'
+}
+
+export function isFinished({ phase }: PodRecord): boolean {
+  return phase === 'Succeeded' || phase === 'Failed'
+}
+
+export function isServing(pod: PodRecord): boolean {
+  return pod.ready && !pod.terminating
+}
+
+export function byWorkload(pods: readonly PodRecord[]): Map<WorkloadId, PodRecord[]> {
+  const groups = new Map<WorkloadId, PodRecord[]>()
+  for (const pod of pods) {
+    const id = workloadOf(pod)
+    if (id === null || isFinished(pod)) continue
+    const group = groups.get(id) ?? []
+    group.push(pod)
+    groups.set(id, group)
+  }
+  return groups
+}
+
+/** Returns how many Ready pods a workload has lost. Pods that were not Ready before, or were scaled away, do not count. */
+export function lostPods(before: Replicas, now: Replicas): number {
+  return Math.max(0, Math.min(before.ready, now.wanted - missingPods(before)) - now.ready)
+}
+
+export function missingPods({ ready, wanted }: Replicas): number {
+  return Math.max(0, wanted - ready)
+}
+
+export function sayReplicas(id: WorkloadId, { ready, wanted }: Replicas): string {
+  return `${id} has ${ready} of ${wanted} pods Ready`
+}
+
+/** Example: `pod shop/web-1 on w-1 has not started (ContainerCreating)`. */
+export function sayUnready(pod: PodRecord): string {
+  const reason = pod.whyNotReady ?? pod.phase
+  if (pod.nodeName === null) return `pod ${podName(pod)} has no node (${reason})`
+  if (pod.terminating) return `pod ${podName(pod)} on ${pod.nodeName} is terminating`
+  return `pod ${podName(pod)} on ${pod.nodeName} ${pod.hasStarted ? 'is not Ready' : 'has not started'} (${reason})`
+}
+
+export function sayLeftOut(id: WorkloadId): string {
+  const { kind } = partsOf(id)
+  return (
+    `noderoll does not check that ${kind}s recover, because it may not read them. ` +
+    `Add this rule to its ClusterRole: {apiGroups: [apps], resources: [${kind.toLowerCase()}s], verbs: [get]}`
+  )
+}

@@ -1,0 +1,73 @@
+import { createHash } from 'node:crypto'
+import { z } from 'zod'
+import type { LabelSelector } from '../../core/pods.js'
+import { partsOf } from '../../core/workloads/workload.js'
+import type { Workloads } from '../../ports/workloads.js'
+import type { KubernetesApi } from './api.js'
+import { objectPath } from './call.js'
+import { isForbiddenByRules, oneLine } from './errors.js'
+import { labelSelector, SELECTOR } from './label-selector.js'
+import { LIST, objectIn, PAGE } from './objects.js'
+import { podRecord, readPod } from './pod-record.js'
+
+const TEXT = z.string().nullish()
+const COUNT = z.number().nullish()
+const WORKLOAD = z.object({
+  metadata: z.object({ uid: TEXT, deletionTimestamp: TEXT }),
+  spec: z.object({ replicas: COUNT, selector: SELECTOR, template: z.unknown() }),
+  status: z
+    .object({
+      readyReplicas: COUNT,
+      numberReady: COUNT,
+      desiredNumberScheduled: COUNT,
+      conditions: z.array(z.object({ type: z.string(), status: z.string(), message: TEXT })).nullish(),
+    })
+    .nullish(),
+})
+
+export function kubernetesWorkloads(api: KubernetesApi): Workloads {
+  return {
+    workload: async (id, signal) => {
+      const { kind, namespace, name } = partsOf(id)
+      const call = { doing: `read ${id}`, path: objectPath('/apis/apps/v1', `${kind.toLowerCase()}s`, namespace, name) }
+      const answer = await api.call(call, signal)
+      if (isForbiddenByRules(answer)) return 'forbidden'
+      if (answer.code === 404 && answer.status !== null) return 'gone'
+      const { metadata, spec, status } = objectIn(answer, WORKLOAD, call.doing)
+      if (metadata.deletionTimestamp) return 'gone'
+      const failure = status?.conditions?.find((one) => one.type === 'ReplicaFailure' && one.status === 'True')
+      return {
+        ready: status?.readyReplicas ?? status?.numberReady ?? 0,
+        wanted: spec.replicas ?? status?.desiredNumberScheduled ?? 0,
+        // `metadata.generation` would also change each time that an autoscaler sets the replicas.
+        revision: createHash('sha256')
+          .update(JSON.stringify([metadata.uid, spec.template]))
+          .digest('hex')
+          .slice(0, 8),
+        selector: labelSelector(spec.selector),
+        whyNoPods: failure?.message ? oneLine(failure.message) : null,
+      }
+    },
+    searchPods: async ({ namespace, selector, mostPods }, see, signal) => {
+      const doing = `list the pods of ${namespace === null ? 'the cluster' : `namespace ${namespace}`}`
+      const path = `/api/v1${namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`}/pods`
+      const query: Record<string, string> = { limit: PAGE, ...(selector && { labelSelector: selectorText(selector) }) }
+      for (let seen = 0; seen < mostPods; seen += Number(PAGE)) {
+        const answer = await api.call({ doing, path, query }, signal)
+        const { items, metadata } = objectIn(answer, LIST, doing)
+        for (const item of items ?? []) see(podRecord(readPod(item), answer.dateMs ?? Date.now()))
+        if (!metadata?.continue) return true
+        query.continue = metadata.continue
+      }
+      return false
+    },
+  }
+}
+
+function selectorText({ matchLabels, matchExpressions }: LabelSelector): string {
+  const expressions = matchExpressions.map(({ key, operator, values }) => {
+    if (operator === 'Exists') return key
+    return operator === 'DoesNotExist' ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(',')})`
+  })
+  return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(',')
+}

@@ -1,0 +1,31 @@
+import { z } from 'zod'
+import type { WorkloadPolicy } from '../core/spec.js'
+import { DEFAULT_POLICY } from '../core/workloads/workload.js'
+import { podSelector, toPodSelector } from './drain.js'
+import { duration, maxUnavailable } from './fields.js'
+
+export const workloads = z
+  .strictObject({
+    recovery: z
+      .enum(['wait', 'ignore'])
+      .default(DEFAULT_POLICY.recovery)
+      .describe('wait: workloads must recover before noderoll takes more pods from them. ignore: do not check them'),
+    timeout: duration(1)
+      .prefault(DEFAULT_POLICY.timeoutSeconds)
+      .describe('how long noderoll waits for a workload to recover before it stops the rollout'),
+    maxUnavailable: maxUnavailable
+      .refine((limit) => limit.count !== 0, 'must be at least 1, because a drain evicts pods')
+      .prefault(`${DEFAULT_POLICY.maxUnavailable.percent}%`)
+      .describe(
+        'how many pods of a workload without a disruption budget noderoll may disturb at the same time: a number, or ' +
+          'a percentage, rounded down. A whole workload can always spare the pods of one node',
+      ),
+    skip: z.array(podSelector).default([]).describe('pods whose workloads noderoll does not check'),
+  })
+  .transform(
+    ({ timeout, skip, ...others }): WorkloadPolicy => ({
+      ...others,
+      timeoutSeconds: timeout,
+      skip: skip.map(toPodSelector),
+    }),
+  )

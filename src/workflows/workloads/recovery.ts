@@ -1,0 +1,114 @@
+import type { Occasion } from '../../api/workloads.js'
+import { isDrained, takesDown } from '../../core/batch.js'
+import { sayNames } from '../../core/progress.js'
+import type { Disturbed } from '../../core/workloads/ledger.js'
+import { type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
+import type { RollingNode } from '../node/rolling-node.js'
+import { asStepOf, failureOf, StepFailed } from '../node/step-failed.js'
+import type { FailedStep } from '../outcome.js'
+import { type Rollout, Withdrawn } from '../rollout.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+
+/** For this time, the choice of a node knows its pods well enough. */
+const FRESH_MS = 30_000
+
+/** Reads the workloads of a cordoned node again if it has waited since its choice, for example for a spare. */
+export async function noteWorkloads({ name, job, rollout, chosenAtMs }: RollingNode): Promise<void> {
+  const { spec, workloads } = rollout
+  // A spare is a changed node, and gets pods before the first old machine is deleted.
+  if (job.node.surge) workloads.changed(job, chosenAtMs)
+  if (!workloads.isOn || !takesDown(job.node) || job.node.node === null || Date.now() - chosenAtMs < FRESH_MS) return
+  const read = () => asStepOf(name, 'drain', step('readWorkloads', { summary: name }, { spec, nodeName: name }))
+  workloads.disturb(await rollout.whileAdmitted('takeDown', read))
+}
+
+/** An empty node can pass all checks and start no pod. Until a changed node has started one, waits for evicted pods. */
+export async function awaitEvictedPods({ name, job, rollout }: RollingNode): Promise<void> {
+  const { control, workloads } = rollout
+  const { pool } = job.node
+  if (!isDrained(job.node)) return
+  workloads.drained(name)
+  const evicted = workloads.evictedFrom(name)
+  if (evicted.length === 0 || control.ledger.pools[pool] !== 'changed') return
+  const end = await rollout.whileAdmitted('takeDown', () =>
+    waitFor(rollout, name, { kind: 'beforeChange', pool }, evicted),
+  )
+  if (end === 'proven') control.ledger = { ...control.ledger, pools: { ...control.ledger.pools, [pool]: 'proven' } }
+}
+
+/** A budget blocks a drain if the first evicted pods cannot start. If a changed node is the cause, the rollout stops. */
+export async function explainBlockedDrain(
+  { name, job, rollout }: RollingNode,
+  failed: FailedStep,
+): Promise<FailedStep> {
+  const { control, workloads } = rollout
+  const { pool } = job.node
+  const evicted = workloads.evictedFrom(name)
+  if (failed.type !== 'DrainBlocked' || evicted.length === 0 || control.ledger.pools[pool] !== 'changed') return failed
+  const input = workloads.recoveryJob({ kind: 'beforeChange', pool }, evicted)
+  const unfit = await asStepOf(name, 'recovery', step('findUnfitNodes', { summary: name }, input)).catch(
+    (error: unknown) => {
+      control.warn([failureOf(error).message])
+      return []
+    },
+  )
+  workloads.foundUnfit(unfit)
+  return unfit.length === 0 ? failed : { ...failed, type: 'WorkloadsUnhealthy' }
+}
+
+/** Waits for the workloads that keep the next node from starting. No node may be in progress. */
+export async function awaitRecovery(rollout: Rollout, ids: readonly WorkloadId[]): Promise<void> {
+  const { control, workloads } = rollout
+  await failRolloutOnError(rollout, async () => {
+    await rollout.whileAdmitted('begin', () =>
+      waitFor(rollout, control.cluster, { kind: 'beforeNode' }, workloads.open(ids)),
+    )
+    workloads.recovered(ids)
+  })
+}
+
+/** Fails a rollout that would succeed although a node that it changed, or a workload that it disturbed, is broken. */
+export async function confirmSuccess(rollout: Rollout): Promise<void> {
+  const { cluster, ledger } = rollout.control
+  const disturbed = [...ledger.open, ...ledger.recovered]
+  const wouldSucceed = (): boolean => rollout.ending.kind === 'done'
+  if (!rollout.workloads.isOn || !wouldSucceed() || disturbed.length + Object.keys(ledger.pools).length === 0) return
+  // A pause does not interrupt this check, but each kind of cancel does.
+  await failRolloutOnError(rollout, () =>
+    rollout.whileAdmitted('takeDown', () => waitFor(rollout, cluster, { kind: 'atEnd' }, disturbed), wouldSucceed),
+  )
+}
+
+/** Throws `StepFailed` if the workloads do not recover. */
+async function waitFor(
+  { spec, control, workloads }: Rollout,
+  subject: string,
+  occasion: Occasion,
+  disturbed: readonly Disturbed[],
+): Promise<'recovered' | 'proven'> {
+  const names = disturbed.map(({ id }) => id)
+  const summary = occasion.kind === 'atEnd' ? 'all changed nodes and disturbed workloads' : sayNames(names, 1)
+  const options = { summary, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
+  const waiting = step('awaitWorkloads', options, workloads.recoveryJob(occasion, disturbed))
+  const answer = await asStepOf(subject, 'recovery', waiting)
+  control.enter(control.phase)
+  switch (answer.kind) {
+    case 'recovered':
+    case 'proven':
+      control.warn(answer.warnings)
+      return answer.kind
+    case 'broken':
+      workloads.foundUnfit(answer.unfit)
+      throw new StepFailed({ node: subject, step: 'recovery', type: answer.type, message: answer.why })
+    default:
+      throw new Error('this worker does not know the answer of awaitWorkloads; upgrade the worker')
+  }
+}
+
+async function failRolloutOnError(rollout: Rollout, steps: () => Promise<unknown>): Promise<void> {
+  try {
+    await steps()
+  } catch (error) {
+    if (!(error instanceof Withdrawn)) rollout.fail({ ...failureOf(error), outcome: 'stopped' })
+  }
+}

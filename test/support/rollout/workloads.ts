@@ -1,0 +1,39 @@
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
+import { isReady, type PodObject } from '../../../simulation/kubelets/pod-object.js'
+import { waitUntil } from '../wait.js'
+import { PODS, podsOf, runWorkload, type WorkloadOptions } from './batch-pods.js'
+import type { RolloutBed } from './rollout-bed.js'
+
+export const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments'
+export const NEVER_READY = 'simulation.noderoll.io/never-ready'
+
+export async function serving(api: KubeApi, app: string): Promise<KubeObject[]> {
+  return (await podsOf(api, app)).filter((pod) => !pod.metadata.deletionTimestamp && isReady(pod as PodObject))
+}
+
+/** Lets the existing pods of an app pass or fail their readiness probes. */
+export async function setReady(api: KubeApi, app: string, ready: boolean, node?: string): Promise<void> {
+  const patch = { metadata: { annotations: { [NEVER_READY]: String(!ready) } } }
+  for (const { metadata, spec } of await podsOf(api, app))
+    if (node === undefined || spec.nodeName === node) await api.call('PATCH', `${PODS}/${metadata.name}`, patch)
+}
+
+export async function untilReadyReplicas(api: KubeApi, app: string, count: number): Promise<void> {
+  const ready = async () => (await api.ok('GET', `${DEPLOYMENTS}/${app}`)).status?.readyReplicas ?? 0
+  await waitUntil(async () => (await ready()) === count, { for: `${count} Ready pods in the status of ${app}` })
+}
+
+/** Runs a Deployment whose pods are Ready now. Later pods become Ready only through `setReady`. */
+export async function runSlowDeployment(api: KubeApi, app: string, options: WorkloadOptions): Promise<void> {
+  await runWorkload(api, 'Deployment', app, { ...options, annotations: { [NEVER_READY]: 'true' }, untilReady: false })
+  await setReady(api, app, true)
+  await untilReadyReplicas(api, app, options.replicas ?? 1)
+}
+
+/** Runs `act` once: before the activity starts for the `nth` time. */
+export function beforeNth(bed: RolloutBed, activity: string, nth: number, act: () => Promise<unknown>): void {
+  let count = 0
+  bed.beforeStep = async (name) => {
+    if (name === activity && ++count === nth) await act()
+  }
+}
