@@ -23,6 +23,14 @@ masters:
     files: [{ from: bin/kube-scheduler, to: /usr/local/bin/kube-scheduler, mode: "0755" }]
 
 nodes:
+  containerd:
+    version: 1.4.13
+    files:
+      - { from: bin/containerd, to: /usr/local/bin/containerd, mode: "0755" }
+      - { from: bin/containerd-shim, to: /usr/local/bin/containerd-shim, mode: "0755" }
+      - { from: bin/containerd-shim-runc-v1, to: /usr/local/bin/containerd-shim-runc-v1, mode: "0755" }
+      - { from: bin/containerd-shim-runc-v2, to: /usr/local/bin/containerd-shim-runc-v2, mode: "0755" }
+      - { from: bin/ctr, to: /usr/local/bin/ctr, mode: "0755" }
   kubelet:
     version: 1.21.14
     files: [{ from: bin/kubelet, to: /usr/local/bin/kubelet, mode: "0755" }]

@@ -59,7 +59,7 @@ if [ -d ${STATE} ]; then
 fi
 echo
 while [ "$1" != -- ]; do case "$units " in *" $1 "*) ;; *) units="$units $1"; esac; shift; done; shift
-properties=Id,LoadState,ActiveState,SubState,InvocationID,NeedDaemonReload,MainPID,ExecMainStartTimestamp,FragmentPath,DropInPaths
+properties=Id,LoadState,ActiveState,SubState,InvocationID,NeedDaemonReload,MainPID,ExecMainStartTimestamp,FragmentPath,DropInPaths,ExecStart
 shown=$(TZ=UTC systemctl show -p "$properties" $units)
 printf '%s\\n' "$shown" | while read -r line; do
   printf '%s\\n' "$line"
@@ -68,6 +68,7 @@ printf '%s\\n' "$shown" | while read -r line; do
       program=$(readlink "/proc/\${line#*=}/exe" 2>/dev/null) || continue
       printf 'Program=%s\\n' "$program"
       if [ "/proc/\${line#*=}/exe" -ef "$program" ]; then stat -Lc 'uses %d:%i' -- "$program"; else echo ProgramReplaced=yes; fi;;
+    ExecStart=*path=*) program=\${line#*path=}; stat -Lc 'uses %d:%i' -- "\${program%% *}" 2>/dev/null || :;;
     FragmentPath=?*|DropInPaths=?*) stat -Lc 'uses %d:%i' -- \${line#*=} 2>/dev/null || :
   esac
 done

@@ -35,7 +35,7 @@ interface Unit {
   readonly programReplaced: boolean
   /** Path of the running program. Empty if there is none. */
   readonly program: string
-  /** Device and inode of the running program, and of the unit file and the drop-ins that systemd has loaded. */
+  /** Device and inode of the unit file, its drop-ins, the running program, and a script that has started it. */
   readonly uses: readonly string[]
 }
 

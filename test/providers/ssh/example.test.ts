@@ -6,6 +6,7 @@ import { parse } from 'yaml'
 import { sshOptions } from '../../../src/providers/ssh/options.js'
 import { Release } from '../../../src/providers/ssh/release.js'
 import { parseRollout } from '../../../src/spec/parse.js'
+import { folderWith } from '../../support/ssh/folder-with.js'
 
 const EXAMPLE = join(import.meta.dirname, '../../../examples/ktrw')
 const HOST = { name: 'node-1', address: '10.0.0.1', port: 22, user: 'root', variables: {} }
@@ -28,6 +29,19 @@ it('the example for kubernetes-the-right-way is valid', async () => {
   expect((await Promise.all(roles)).map((found) => found.map(({ name }) => name))).toEqual([
     ['etcd'],
     ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
-    ['kubelet', 'kube-proxy'],
+    ['containerd', 'kubelet', 'kube-proxy'],
+  ])
+  expect((await roles[2])?.[0]).toMatchObject({ drain: true })
+})
+
+it('the services.yaml in the documentation is valid', async () => {
+  const page = await readFile(join(EXAMPLE, '../../docs/ssh.md'), 'utf8')
+  const [, services = ''] = /```yaml\n(nodes:.*?)```/s.exec(page) ?? []
+  const release = await Release.read(
+    await folderWith({ 'services.yaml': services, 'bin/kubelet': '', 'kubelet.yml': '' }),
+  )
+
+  expect(await release.wanted({ ...HOST, roles: ['worker'] })).toMatchObject([
+    { name: 'kubelet', files: { length: 3 } },
   ])
 })

@@ -12,12 +12,12 @@ const POINTS = [
   after('takeLease'),
   after('storeSettings'),
   during('prepareHosts', 50),
-  after('nextBatch'),
+  after('chooseNodes'),
   after('cordonNodes'),
   after('drainNode'),
   // Kill the worker process before, during and after the restart of the first service.
-  ...[60, 150, 400].map((afterMs) => during('updateServices', afterMs)),
-  after('verifyNode'),
+  ...[60, 150, 400].map((afterMs) => during('installServices', afterMs)),
+  after('confirmServices'),
   after('release'),
 ]
 
@@ -45,7 +45,7 @@ describeRollout('a rollout of services over SSH during crashes', {}, (bed) => {
     await ssh.release.install({ nodes: { kubelet: { version: '2', command: '/bin/false' } } })
 
     const ended = bed.endOf(await bed.start(ssh.spec({ machineTimeout: '60s' })))
-    const killPoint = { activity: 'restoreServices', phase: 'in', afterMs: 100 } as const
+    const killPoint = { activity: 'revertServices', phase: 'in', afterMs: 100 } as const
     const worker = await bed.startWorkerProcess(bed.namespace, { killPoint })
     await worker.exited()
     await bed.startWorker()

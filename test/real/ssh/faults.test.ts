@@ -58,7 +58,7 @@ describeRollout('a rollout of services over SSH with faults', { keepsWorker: tru
     await start()
     const ready = '/var/lib/ready'
     await ssh.release.install({
-      nodes: { kubelet: { version: '3', health: { command: `test -e ${ready}`, timeout: 20 } } },
+      nodes: { kubelet: { version: '3', health: { command: `test -e ${ready}`, timeout: 20, precheck: false } } },
     })
     const [first, second] = ssh.hosts.hosts
     await second?.run(`touch ${ready}`)

@@ -35,6 +35,13 @@ describe('an update of services', () => {
     await expect(host.install({ kubelet: service })).rejects.toThrow(why)
   })
 
+  it('accepts a script that starts the program from another path', async () => {
+    const files = { '/srv/bin/kubelet': '#!/bin/sh\nexec /srv/lib/bin/kubelet "$@"' }
+    await host.runs({ kubelet: { files: { ...kubeletOf('1.30.0', '/srv/lib/bin/kubelet').files, ...files } } })
+    await host.prepare({ kubelet: { files } })
+    expect(await host.machine()).toMatchObject({ behind: [] })
+  })
+
   it('KTRW-07 needs a drain for a new minor version of the kubelet, unless services.yaml turns it off', async () => {
     await host.runs({ kubelet: kubeletOf('1.30.0') })
     const drains = async (settings: Partial<TestService>) => {

@@ -101,6 +101,24 @@ describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) =
     await expectClean()
   })
 
+  it('updates a host with a long name from an inventory of Kubespray, after it has refused two bad releases', async () => {
+    await ssh.start({ nodes: ['w-1'] })
+    const { folder } = ssh.release
+    await ssh.release.write('hosts', `[kube_node]\nw-1.example.test ansible_host=${ssh.hosts.host('w-1').address}`)
+    const machines = { provider: 'ssh', inventory: join(folder, 'hosts'), release: folder }
+    await bed.startWorker()
+    const refusals = async (kubelet: string) => {
+      await ssh.release.write('services.yaml', `nodes: { kubelet: ${kubelet} }`)
+      return (await (await bed.startType('planRollout', ssh.spec({ machines }))).result()).refusals.join()
+    }
+
+    expect(await refusals('{ files: [{ from: absent, to: /x }] }')).toContain('absent does not exist on this worker')
+    expect(await refusals('{ version: 1.99.0 }')).toContain('kubelet 1.99 would be newer than an API server')
+    await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
+    expect(await ssh.roll({ machines })).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
+    await expectClean()
+  })
+
   it('B29, KTRW-06 continues only after an unbroken period of good health checks', async () => {
     const names = ['w-1', 'w-2', 'w-3', 'w-4', 'w-5', 'w-6']
     await ssh.start({ nodes: names })

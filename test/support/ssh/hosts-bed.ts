@@ -28,7 +28,7 @@ export class HostsBed {
     const [hosts, release] = await Promise.all([
       startHosts([...all]),
       ExampleRelease.create(),
-      this.bed.startCluster({ workers: names.nodes?.length ?? 0 }),
+      this.bed.startCluster({ workers: names.nodes?.length ?? 0, kubelets: { leaseRenewMs: 300 } }),
     ])
     this.hosts = hosts
     this.release = release

@@ -2,6 +2,7 @@ import type { RolloutActivities, Stopped } from '../../../api/activities.js'
 import { failure } from '../../../api/failures.js'
 import { mustCheckBefore } from '../../../core/strategies/services/restart-check.js'
 import { type HostService, updatable } from '../../../ports/updatable-machines.js'
+import { admissionCheck } from '../../machine/ask-admission.js'
 import { markActing, mustHaveTime, safetyCheck, whyNotStopped } from '../../machine/stop-machine.js'
 import { myNode } from '../../node/my-node.js'
 import { type NodeEvent, normal, warning } from '../../node/node-events.js'
@@ -52,7 +53,7 @@ export async function installAll(input: InstallInput, step: LeaseStep, extra: Ex
   const { connections, attempt } = step
   const machines = updatable(connections.machines)
   const { machineId } = input.node
-  const checkSafety = safetyCheck(input)
+  let hasRestarted = false
   const accepted = new Set<string>()
   for (;;) {
     const services = await machines.services(machineId, attempt.signal)
@@ -68,12 +69,9 @@ export async function installAll(input: InstallInput, step: LeaseStep, extra: Ex
       if (next.needsDrain) mustBeDrainedFor(input, next)
       if (accepted.size === 0 && !services.some(({ isUnconfirmed }) => isUnconfirmed))
         await extra.beforeFirst?.(outdated)
-      if (next.restartsPods || mustCheckBefore(next, accepted.size === 0)) {
-        const node = await waitFor(attempt, { slowestSeconds: 1, limit: null, look: () => checkSafety(step) })
-        const isBegun = accepted.size > 0 || services.some((one) => one.isOnTrial || one.lastJob === input.token)
-        if (!isBegun) mustHaveTime(input, attempt)
-        await markActing(step, input, node, input.node.keepsPods !== true)
-      } else await myNode(step, input)
+      if (next.restartsPods || mustCheckBefore(next, !hasRestarted)) await checkAndMark(input, step, services)
+      else await myNode(step, input)
+      hasRestarted = true
       attempt.mayStillAct()
       await machines.update(machineId, next, input.token, attempt.signal)
     }
@@ -86,6 +84,25 @@ export async function installAll(input: InstallInput, step: LeaseStep, extra: Ex
     await extra.afterEach?.()
     accepted.add(next.name)
   }
+}
+
+/** Waits until a restart is safe, then writes the annotation `noderoll.io/acting`. A begun update always continues. */
+async function checkAndMark(input: InstallInput, step: LeaseStep, services: readonly HostService[]): Promise<void> {
+  const { attempt } = step
+  const checkSafety = safetyCheck(input)
+  const askAdmission = admissionCheck(input)
+  const isBegun = services.some(({ lastJob }) => lastJob === input.token)
+  const node = await waitFor(attempt, {
+    slowestSeconds: 1,
+    limit: null,
+    look: async () => {
+      const seen = await checkSafety(step)
+      const why = isBegun || 'why' in seen ? [] : await askAdmission(attempt)
+      return why.length > 0 ? { why } : seen
+    },
+  })
+  if (!isBegun && !services.some(({ isOnTrial }) => isOnTrial)) mustHaveTime(input, attempt)
+  await markActing(step, input, node, input.node.keepsPods !== true)
 }
 
 function mustBeDrainedFor({ node }: InstallInput, service: HostService | undefined): void {
