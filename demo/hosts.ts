@@ -12,7 +12,7 @@ const HEALTH = { delay: 0.2, interval: 0.2, period: 0.5 }
 
 /** Starts hosts with a real systemd and a real SSH server. Small programs run instead of the Kubernetes services. */
 export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachines> {
-  const machines = await startSimulatedCluster(options)
+  const machines = await startSimulatedCluster({ ...options, kubelets: { leaseRenewMs: 1_000 } })
   const names = machines.machines.map(({ name }) => name)
   const roles = {
     etcd: names.filter(isControl),

@@ -11,7 +11,7 @@ export interface ExampleService {
   /** This text is added to the program file, so that each version has a different file. */
   readonly version: string
   readonly drain?: boolean
-  readonly health?: Readonly<Record<string, string | number>>
+  readonly health?: Readonly<Record<string, string | number | boolean>>
   /** Command line in the systemd unit. Default: the program runs until systemd stops it. */
   readonly command?: string
   readonly unit?: string

@@ -1,3 +1,4 @@
+import { matchHosts } from './match-hosts.js'
 import type { EtcdMember, EtcdView, Machine, MachineType, Member, NodeRecord } from './model.js'
 import { nameOf, sayPower } from './model.js'
 import { byName } from './order.js'
@@ -84,11 +85,12 @@ export function hasDedicatedEtcd({ members, outsiders }: ClusterNodes): boolean 
 /** Returns the names of the voters that etcd should have, including nodes that are in no pool (CKS-00). */
 export function expectedVoters(nodes: ClusterNodes): string[] {
   const isDedicated = hasDedicatedEtcd(nodes)
+  const voting = nodes.members.filter((member) => runsEtcd(member, isDedicated))
   const external = nodes.members[0]?.machine.externalEtcd ?? []
   return [
     ...external.filter((name) => !nodes.members.some(({ machine }) => machine.name === name)),
-    ...nodes.members.filter((member) => runsEtcd(member, isDedicated)).map(nameOf),
-    ...nodes.outsiders
+    ...voting.map(nameOf),
+    ...notOnHosts(nodes.outsiders, voting)
       .filter((node) => isDedicatedEtcd(node) || (node.controlPlane && (!isDedicated || node.etcdRole)))
       .map((node) => node.name),
   ]
@@ -100,10 +102,16 @@ export function runsEtcd({ type, node }: Member, isDedicated: boolean): boolean 
 }
 
 export function controlNodes({ members, outsiders }: ClusterNodes): string[] {
-  return [
-    ...members.filter((member) => member.type === 'control').map(nameOf),
-    ...outsiders.filter((node) => node.controlPlane).map((node) => node.name),
-  ]
+  const control = members.filter((member) => member.type === 'control')
+  const others = notOnHosts(outsiders, control).filter((node) => node.controlPlane)
+  return [...control.map(nameOf), ...others.map((node) => node.name)]
+}
+
+/** The Node of a control-plane host can be in no pool, as with Kubespray. The host must not count twice. */
+function notOnHosts(outsiders: readonly NodeRecord[], members: readonly Member[]): NodeRecord[] {
+  const machines = members.map(({ machine }) => machine)
+  const onHosts = matchHosts(outsiders, machines)
+  return outsiders.filter(({ name }) => !onHosts.has(name))
 }
 
 /** Returns why the cluster cannot lose a node of this type, such as "the only etcd member", or null (CKS-14). */

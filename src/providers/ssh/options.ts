@@ -28,7 +28,7 @@ export const sshOptions = z
       .string()
       .min(1)
       .optional()
-      .describe('Ansible inventory on the worker, in INI or YAML format, with the groups etcd, masters and nodes'),
+      .describe('Ansible inventory on the worker, as a file or a folder, with the groups etcd, masters and nodes'),
     etcd: hosts('etcd'),
     masters: hosts('the control plane'),
     nodes: hosts('a kubelet'),

@@ -6,11 +6,15 @@ import type { ClusterFacts } from '../../cluster/facts.js'
 import type { Step } from '../../run/define-step.js'
 
 /** Refuses a release with mistakes, and versions that Kubernetes or etcd do not support together. */
-export async function hostRefusals(_step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<string[]> {
+export async function hostRefusals(
+  { connections, attempt }: Step,
+  spec: RolloutSpec,
+  facts: ClusterFacts,
+): Promise<string[]> {
   const { machines } = facts
   const problems = machines.flatMap(({ name, host }) => (host?.refusal ? [{ machine: name, why: host.refusal }] : []))
   if (spec.rollout && machines.some(({ host }) => host?.versions.some(({ wanted }) => wanted !== null))) {
-    const apiVersion = null
+    const apiVersion = await connections.cluster.serverVersion(attempt.signal)
     problems.push(...skewProblems(clusterVersions(facts, spec.only, apiVersion)))
   }
   return [...new Set(problems.map(({ why }) => why))].map((why) => {

@@ -1,4 +1,4 @@
-import { type Member, type NodeRecord, nameOf } from '../../model.js'
+import { type Member, type NodeRecord, nameOf, TYPE_ORDER } from '../../model.js'
 import { type ClusterNodes, cannotLoseANode } from '../../quorum.js'
 import { isRolled, type RolloutSpec } from '../../spec.js'
 import type { ServiceVersion } from './version-skew.js'
@@ -12,8 +12,9 @@ export function clusterVersions(
   only: RolloutSpec['only'],
   apiVersion: string | null,
 ): ServiceVersion[] {
+  const rolledTypes = TYPE_ORDER.filter((type) => cannotLoseANode(type, cluster) === null)
   const ofMember = (member: Member): ServiceVersion[] => {
-    const changes = isRolled(only, member.pool) && cannotLoseANode(member.type, cluster) === null
+    const changes = isRolled(only, member.pool) && rolledTypes.includes(member.type)
     const listed = member.machine.host?.versions ?? []
     const reported: Readonly<Record<string, string | null | undefined>> = {
       kubelet: member.node?.kubeletVersion,

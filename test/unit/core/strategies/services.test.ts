@@ -96,6 +96,12 @@ describe('the next hosts', () => {
     expect(nextOf([...etcd, ...control])).toBe('cp-1 roll')
   })
 
+  it('KTRW-08 does not count the Node of the only control-plane host as a second API server', () => {
+    const etcd = [1, 2, 3].map((at) => aHost('etcd', `e-${at}`, { behind: [] }))
+    const members = [...etcd, aHost('control', 'cp-1.example.org', { host: HOST })]
+    expect(next(someFacts(members, { pools, outsiders: [aNode('cp-1', { controlPlane: true })] }))).toBe('done')
+  })
+
   it('KTRW-10 waits for a host that does not respond, and reports why', () => {
     const off = aHost('worker', 'w-1', { power: 'unknown', whyUnknown: 'could not connect to w-1' })
     expect(nextOf([off, aHost('worker', 'w-2')])).toContain('could not connect to w-1')
