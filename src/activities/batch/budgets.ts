@@ -7,7 +7,9 @@ import {
   usersOf,
   withoutSharedBudgets,
 } from '../../core/disruption-budgets.js'
+import { startsFirst } from '../../core/drain/start-first.js'
 import type { BudgetRecord } from '../../core/pods.js'
+import type { DrainPolicy } from '../../core/spec.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 
@@ -39,14 +41,16 @@ export function budgetCheck(
 export async function budgetsInPlan(
   step: Step,
   names: readonly string[],
+  policy: DrainPolicy,
 ): Promise<{ readonly warnings: readonly string[]; readonly notes: readonly string[] }> {
   const budgets = names.length === 0 ? [] : await step.connections.cluster.budgets(null, step.attempt.signal)
   if (budgets.length === 0) return { warnings: [], notes: [] }
   const pods = await podsOf(step, names.slice(0, MOST_NODES))
+  const evictedFirst = pods.map((one) => ({ ...one, pods: one.pods.filter((pod) => !startsFirst(pod, policy)) }))
   const isWhole = names.length <= MOST_NODES
   return {
     warnings: budgets.filter(isHopeless).flatMap((budget) => {
-      const held = usersOf(budget, pods).map(({ node }) => node)
+      const held = usersOf(budget, evictedFirst).map(({ node }) => node)
       // If noderoll has not read the pods of all nodes, always warn: the budget may protect pods on the other nodes.
       return held.length > 0 || !isWhole ? [sayHopeless(budget, held)] : []
     }),

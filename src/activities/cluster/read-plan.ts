@@ -30,7 +30,7 @@ export const readPlan = defineStep<'readPlan'>(
     const drained = works.flatMap(({ how, member: { node, machine } }) =>
       node !== null && takesDown({ how }) && !machine.keepsPods ? [node.name] : [],
     )
-    const budgets = await budgetsInPlan(step, drained)
+    const budgets = await budgetsInPlan(step, drained, spec.drain)
     const data = await checkData(step, spec, facts, works)
     const notStartedFirst = await startFirstWarnings(step, spec, drained)
     const workloads = await readImpact(step, spec, facts, works)

@@ -13,6 +13,7 @@ import { AlreadyDone, myNode } from '../node/my-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
+import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
 import { evictions } from './evictions.js'
 import { forcedDeletion } from './forced-deletion.js'
 import { podSorter } from './pods-left.js'
@@ -31,6 +32,9 @@ const LONGEST_REST_SECONDS = 0.05
 const REST_SECONDS_PER_POD = 0.001
 
 type DrainJob = Parameters<RolloutActivities['drainNode']>[0]
+
+/** The message contains what the drain still waits for. */
+class OutOfTime extends Error {}
 
 const NOTHING: Drained = { evicted: 0, warnings: [] }
 
@@ -82,7 +86,7 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
   let nodeChanged = false
   let reassuredAtMs = performance.now()
   let podsLeft = 0
-  let isProtected = false
+  let budgets: readonly string[] = []
   let { order } = policy
   let stalledAtMs: number | null = null
   let settled: NodeJS.Timeout | undefined
@@ -113,9 +117,13 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
       get leastSeconds() {
         return Math.min(LONGEST_REST_SECONDS, podsLeft * REST_SECONDS_PER_POD)
       },
-      limit: { seconds: limitSeconds, fail: blocked },
+      limit: { seconds: limitSeconds, fail: (why) => new OutOfTime(why.join('; ')) },
       look,
     })
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error
+    await evicting.end()
+    throw await blocked(error.message)
   } finally {
     clearTimeout(settled)
     // Even after a failure, wait for running eviction requests: they must end before the next step restores the node.
@@ -127,18 +135,21 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     warnings: [...forced.warnings, ...givenUp, ...starting.warnings, ...returned],
   }
 
-  function blocked(why: readonly string[]): Error {
+  async function blocked(why: string): Promise<Error> {
     const limit = `${Math.round(limitSeconds)} s (drain.timeout or batchTimeout)`
     const others = policy.onBlocked === 'stop' ? ', or set drain.onBlocked to quarantine or force' : ''
-    const advice = isProtected ? `. Add a replica${others}` : ''
+    // This read only improves the message, so its failure must not hide the blocked drain.
+    const unready = await budgetsWaitFor(step, budgets).catch(() => [])
+    const remedy = unready.length > 0 ? '. Fix that pod first' : `. Add a replica${others}`
+    const advice = budgets.length > 0 ? remedy : ''
     const reorder = stalledAtMs === null ? '' : '. If these pods wait for a later group, set drain.order to together'
-    const left = [...why, ...forced.warnings].join('; ')
+    const left = [why, ...unready, ...forced.warnings].join('; ')
     return failure('DrainBlocked', `the drain did not end within ${limit}: ${left}${advice}${reorder}`)
   }
 
   /** Checks the node and evicts the next pods. */
   async function look(): Promise<Seen<true>> {
-    isProtected = false
+    budgets = []
     await mustBeMine()
     const { signal } = attempt
     const left = await sort(await pods.current(signal), node, signal)
@@ -219,7 +230,7 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     ]
     await endStalledOrder(standings)
     const refused = await forced.forceOne(standings, node, isStillHeld)
-    isProtected = standings.some(({ standing }) => standing.kind === 'held')
+    budgets = standings.flatMap(({ standing }) => (standing.kind === 'held' ? [standing.budget] : []))
     const why = [...refused, ...sayWaits(standings)]
     const isStuck = standings.every(({ standing: { kind } }) => kind === 'failed' || kind === 'queued')
     if (isStuck) throw failure('DrainBlocked', why.join('; '))

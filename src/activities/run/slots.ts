@@ -25,6 +25,7 @@ const NEED_NO_SLOT: readonly string[] = [
   'verifyHealth',
   'verifyNode',
   'uncordonNode',
+  'reattachPods',
   'undoNodes',
   'quarantineNode',
   'failNode',

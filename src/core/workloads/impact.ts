@@ -1,3 +1,4 @@
+import { doNotDisruptKey } from '../drain/do-not-disrupt.js'
 import { type DrainFacts, podVerdict } from '../drain/filters.js'
 import { startsFirst } from '../drain/start-first.js'
 import type { NodeRecord, Size } from '../model.js'
@@ -33,6 +34,7 @@ export function planImpact(facts: ImpactFacts): string[] {
     ...firstOf(refusedPods(facts), 'the drains will refuse more pods'),
     ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
     ...firstOf(downWorkloads(facts), 'more workloads will be down'),
+    ...firstOf(protectedPods(facts), 'more pods ask not to be disrupted'),
     ...firstOf(podsWithoutRoom(facts, rooms), 'more pods fit on no other node'),
   ]
 }
@@ -51,6 +53,17 @@ function* refusedPods(facts: ImpactFacts): Iterable<string> {
     const verdict = podVerdict(pod, facts.policy, facts)
     if (verdict.kind === 'refuse')
       yield `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`
+  }
+}
+
+function* protectedPods(facts: ImpactFacts): Iterable<string> {
+  for (const pod of facts.pods.filter(({ nodeName }) => facts.drains.has(nodeName ?? ''))) {
+    const key = doNotDisruptKey(pod)
+    if (key === null || isFinished(pod) || pod.terminating) continue
+    const { kind } = podVerdict(pod, facts.policy, facts)
+    const has = `pod ${podName(pod)} on ${pod.nodeName} has the annotation ${key}`
+    if (kind === 'wait') yield `${has}: the drain will wait for it until drain.timeout`
+    if (kind === 'evict') yield `${has}, but noderoll will evict it. To wait for it, set drain.doNotDisrupt to wait`
   }
 }
 
