@@ -43,7 +43,7 @@ export const services: StrategyRules = {
       : []
     if (pool.limits === undefined) return found
     const fix = 'remove these fields, and set machines.serial_etcd, serial_masters or serial_nodes instead'
-    return [...found, { where, what: 'has maxUnavailable or maxSurge, which do not apply to hosts', fix }]
+    return [...found, { where, what: 'has maxUnavailable, minAvailable or maxSurge, which do not apply to hosts', fix }]
   },
   limitOf: ({ members }, position, name) => {
     const pool = members.filter((member) => member.pool === name)

@@ -23,7 +23,10 @@ export const NODE = z.object({
   status: z
     .object({
       conditions: z.array(CONDITION).nullish(),
-      nodeInfo: z.object({ bootID: TEXT, systemUUID: TEXT, containerRuntimeVersion: TEXT }).nullish(),
+      addresses: z.array(z.object({ address: TEXT })).nullish(),
+      nodeInfo: z
+        .object({ bootID: TEXT, kubeletVersion: TEXT, systemUUID: TEXT, containerRuntimeVersion: TEXT })
+        .nullish(),
       capacity: AMOUNTS,
       allocatable: AMOUNTS,
     })
@@ -59,6 +62,8 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     // Keep only the annotations that noderoll uses, because the cache stores them for every node.
     annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => ADDED_ANNOTATIONS.includes(key))),
     bootId: status?.nodeInfo?.bootID ?? null,
+    ...(status?.nodeInfo?.kubeletVersion ? { kubeletVersion: status.nodeInfo.kubeletVersion } : {}),
+    ...(status?.addresses ? { addresses: status.addresses.flatMap(({ address }) => address || []) } : {}),
     ready,
     ...(ready === 'unknown' && said?.lastTransitionTime ? { unknownSince: said.lastTransitionTime } : {}),
     // The kubelet reports, for example, `containerd://Unknown` long before it sets the node to NotReady.

@@ -1,7 +1,7 @@
-import { updatable } from '../../../ports/updatable-machines.js'
-import { whyNotStopped } from '../../machine/stop-machine.js'
-import { defineStep } from '../../run/define-step.js'
-import { INSTALL_RULES, installAll } from './install-services.js'
+import { updatable } from '../../ports/updatable-machines.js'
+import { whyNotStopped } from '../machine/stop-machine.js'
+import { defineStep } from '../run/define-step.js'
+import { INSTALL_RULES, installAll } from '../strategies/services/install-services.js'
 
 /** Confirms each service as soon as it is healthy. Rollouts of older noderoll versions use this. */
 export const updateServices = defineStep<'updateServices', 'needsLease'>(INSTALL_RULES, async (input, step) => {

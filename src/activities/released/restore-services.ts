@@ -1,6 +1,6 @@
-import { normal } from '../../node/node-events.js'
-import { defineStep } from '../../run/define-step.js'
-import { revertAll } from './revert-services.js'
+import { normal } from '../node/node-events.js'
+import { defineStep } from '../run/define-step.js'
+import { revertAll } from '../strategies/services/revert-services.js'
 
 /** Restores only the services that `updateServices` has not confirmed. Rollouts of older noderoll versions use this. */
 export const restoreServices = defineStep<'restoreServices'>(
