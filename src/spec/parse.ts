@@ -105,8 +105,12 @@ function poolProblems(name: string, pool: CheckedPool): Problem[] {
   if (type !== 'etcd' && pool.select?.kind === 'machines') {
     add('select.machines', 'is only for etcd pools', 'write select.labels instead')
   }
-  if (type !== 'worker' && pool.maxUnavailable !== undefined) {
-    add('maxUnavailable', 'is only for worker pools', `remove this field: noderoll changes ${type} nodes one at a time`)
+  const limits = unavailabilityFields(pool)
+  for (const field of type === 'worker' ? [] : limits) {
+    add(field, 'is only for worker pools', `remove this field: noderoll changes ${type} nodes one at a time`)
+  }
+  if (type === 'worker' && limits.length > 1) {
+    add('minAvailable', 'cannot be used with maxUnavailable', 'remove one of them')
   }
   if (type !== 'worker' && pool.maxSurge !== undefined) {
     add('maxSurge', 'is only for worker pools', 'remove this field')
@@ -119,7 +123,7 @@ function poolProblems(name: string, pool: CheckedPool): Problem[] {
       'write at least 1. If noderoll replaces the machines of this pool, 0 is possible together with maxSurge',
     )
   }
-  if (isNone(pool.maxSurge) && isNone(pool.maxUnavailable ?? { count: 0 })) {
+  if (isNone(pool.maxSurge) && pool.minAvailable === undefined && isNone(pool.maxUnavailable ?? { count: 0 })) {
     add('maxSurge', 'must not be 0 if maxUnavailable is 0', 'increase one of them')
   }
   if (pool.type === undefined || found.length < 2) return found
@@ -132,8 +136,8 @@ function poolProblems(name: string, pool: CheckedPool): Problem[] {
 function withoutRollout({ pools, only, rollout }: Checked): Problem[] {
   if (rollout) return []
   const fields = Object.entries(pools)
-    .filter(([name, pool]) => pool.maxUnavailable !== undefined && typeOf(name, pool.type) === 'worker')
-    .map(([name]) => `pools.${name}.maxUnavailable`)
+    .filter(([name, pool]) => typeOf(name, pool.type) === 'worker')
+    .flatMap(([name, pool]) => unavailabilityFields(pool).map((field) => `pools.${name}.${field}`))
   if (only !== undefined) fields.push('only')
   if (fields.length === 0) return []
   const fix = `remove ${fields.length === 1 ? 'this field' : 'these fields'}, or write rollout: true`
@@ -185,10 +189,11 @@ function toSpec(request: CheckedRequest): RolloutSpec {
 }
 
 function toPool(name: string, { type, select, offering, ...pool }: CheckedPool): PoolSpec {
-  const { maxSurge, maxUnavailable } = pool
+  const { maxSurge, maxUnavailable, minAvailable } = pool
   const limits = {
     ...(maxSurge === undefined ? {} : { maxSurge }),
     ...(maxUnavailable === undefined ? {} : { maxUnavailable }),
+    ...(minAvailable === undefined ? {} : { minAvailable }),
   }
   return {
     name,
@@ -203,6 +208,10 @@ function toPool(name: string, { type, select, offering, ...pool }: CheckedPool):
     maxUnavailable: maxUnavailable ?? { count: 1 },
     ...(Object.keys(limits).length === 0 ? {} : { limits }),
   }
+}
+
+function unavailabilityFields(pool: CheckedPool): string[] {
+  return (['maxUnavailable', 'minAvailable'] as const).filter((field) => pool[field] !== undefined)
 }
 
 function isNone(limit: MaxUnavailable | undefined): boolean {

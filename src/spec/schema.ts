@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Selector } from '../core/model.js'
 import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
-import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, providerOptions } from './fields.js'
+import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.js'
 import { workloads } from './workloads.js'
 
 const names = z.array(z.string().min(1))
@@ -69,6 +69,12 @@ export const poolSchema = z.strictObject({
     .describe(
       'how many nodes of the pool may be unavailable at the same time: a number such as 2, or a percentage such as ' +
         '"25%", rounded down. Only for worker pools. Default: 1, or 0 if noderoll replaces the machines',
+    ),
+  minAvailable: minAvailable
+    .optional()
+    .describe(
+      'how many nodes of the pool must stay available: a number such as 8, or a percentage such as "75%", rounded up. ' +
+        'The other way to write maxUnavailable',
     ),
 })
 
