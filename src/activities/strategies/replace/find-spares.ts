@@ -1,9 +1,10 @@
 import { failure } from '../../../api/failures.js'
 import { modelChange } from '../../../core/group-model.js'
-import { nameOf } from '../../../core/model.js'
+import { NO_SETTINGS, nameOf } from '../../../core/model.js'
 import { compareNames } from '../../../core/order.js'
 import { addedMachines } from '../../../core/record.js'
 import { isCordonedByNoderoll, isInService, isOld } from '../../../core/strategies/replace/replace-pool.js'
+import { differences } from '../../../core/strategies/rules.js'
 import { grouped } from '../../../ports/grouped-machines.js'
 import { readFacts } from '../../cluster/facts.js'
 import { defineStep } from '../../run/define-step.js'
@@ -20,14 +21,16 @@ export const findSpares = defineStep<'findSpares'>(
       .sort((a, b) => compareNames(a.machine.id, b.machine.id))
     // A node that was Ready only for a moment must not escape the verification.
     const spares = joined.some(isInService) ? joined.filter(isInService) : joined.filter((one) => !isOld(one))
-    const outdated = spares.find(isOld)
-    const asked = pools.find(({ name }) => name === pool)?.asked
-    if (outdated !== undefined && asked !== undefined) {
+    const asked = pools.find(({ name }) => name === pool)?.asked ?? NO_SETTINGS
+    // Compare with the spec too: after another client has restored the old model, a new machine matches that model.
+    const outdated = spares.find(({ machine }) => differences(machine, asked).length > 0)
+    if (outdated !== undefined) {
+      const found = differences(outdated.machine, asked).map(({ text }) => text)
       const { model } = await grouped(step.connections.machines).group(group, step.attempt.signal)
       if (modelChange(asked, model) !== null)
         throw failure(
           'NodeChanged',
-          `the new node ${nameOf(outdated)} is out of date (${outdated.machine.behind?.join(', ')}), because another client changed the model of ${group}. Find that client, then start the rollout again`,
+          `the new node ${nameOf(outdated)} is out of date (${found.join(', ')}), because another client changed the model of ${group}. Find that client, then start the rollout again`,
         )
     }
     return spares.flatMap(({ machine: { id, name, providerId }, node }) =>

@@ -40,6 +40,7 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
     const seconds = input.spec.limits.machineSeconds
     const askAdmission = admissionCheck(input)
     let sent = 0
+    let isGone = false
     let operation: Operation = null
     return waitFor<Stopped>(step.attempt, {
       limit: {
@@ -52,16 +53,18 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
       },
       look: async () => {
         const { machines } = step.connections
-        const machine = await machines.get(input.node.machineId, step.attempt.signal)
-        if (machine === null) return whetherNodeIsGone(input, step)
         const state = operation === null ? null : await machines.operation(operation, step.attempt.signal)
-        const isDeleting = state?.kind === 'running' || isBeingDeleted(machine)
-        if (isDeleting || (machine.operation !== null && (sent > 0 || (await isBegun(input, step)))))
+        if (state?.kind === 'running') return { why: [`the provider is deleting machine ${input.node.machineName}`] }
+        const machine = isGone ? null : await machines.get(input.node.machineId, step.attempt.signal)
+        isGone = machine === null
+        if (machine === null) return whetherNodeIsGone(input, step)
+        const reason = state !== null && 'why' in state ? `: ${state.why}` : ''
+        if (isBeingDeleted(machine) || (machine.operation !== null && (sent > 0 || (await isBegun(input, step)))))
           return { why: [`the provider is deleting machine ${machine.name}`] }
         if (sent === MOST_SENDS)
           throw failure(
             'MachineFailed',
-            `the provider accepted ${sent} requests to delete machine ${machine.name}, but the machine still exists`,
+            `the provider accepted ${sent} requests to delete machine ${machine.name}, but the machine still exists${reason}`,
           )
         const notYet = await whyNotRecorded(input, step)
         if (notYet !== null) return { why: [notYet] }
