@@ -30,7 +30,9 @@ export function judgeWorkload(
   { nowMs, changed, inProgress }: Circumstances,
 ): Verdict {
   if (lostPods(before, now) === 0) return { kind: 'recovered' }
-  const needsNode = ({ nodeName }: PodRecord) => (nodeName === null ? inProgress.size > 0 : inProgress.has(nodeName))
+  // A pod without a node and without a reason is new: the scheduler has not looked at it yet.
+  const needsNode = ({ nodeName, whyNotReady }: PodRecord) =>
+    nodeName === null ? whyNotReady !== null && inProgress.size > 0 : inProgress.has(nodeName)
   const placed = unready.filter((pod) => !needsNode(pod))
   const waiting = unready.length - placed.length
   // Count no further than the existing pods: a StatefulSet creates its next pod only after the earlier ones are Ready.
