@@ -1,0 +1,232 @@
+import { expect, it } from 'vitest'
+import type { PlanReport } from '../../../src/api/activities.js'
+import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { answer } from '../../support/proxy.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.js'
+import { addBarePod, addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import {
+  beforeNth,
+  DEPLOYMENTS,
+  NEVER_READY,
+  runSlowDeployment,
+  serving,
+  setReady,
+} from '../../support/rollout/workloads.js'
+import { waitUntil } from '../../support/wait.js'
+
+const RESIZE = { pools: { worker: { offering: 'large' } } }
+const DATABASE = { apiVersion: 'example.com/v1', kind: 'Database', name: 'owner', uid: 'owner' }
+const MAIN = { name: 'main', image: 'registry.example/app:1' }
+
+function doneWith(...warnings: RegExp[]): object {
+  const result = {
+    outcome: 'done',
+    pools: [{ outOfDate: 0 }],
+    warnings: warnings.map((one) => expect.stringMatching(one)),
+  }
+  return { kind: 'completed', result }
+}
+
+const DONE = doneWith()
+const pool = (name: string) => ({ type: 'worker' as const, select: { labels: { pool: name } } })
+
+describeRollout('a rollout that checks workloads completes', { keepsWorker: true, proxy: true }, (bed) => {
+  async function start(workers: number): Promise<void> {
+    await bed.startCluster({ workers })
+    await bed.startWorker()
+  }
+
+  async function plan(): Promise<PlanReport> {
+    return (await bed.startType('planRollout', bed.spec(RESIZE))).result()
+  }
+
+  async function addOwnedPod(name: string, owner: object, spec: object): Promise<void> {
+    const ownerReferences = [{ ...owner, controller: true }]
+    await bed.kube.api.ok('POST', PODS, {
+      metadata: { name, labels: { app: name }, ownerReferences },
+      spec: { containers: [MAIN], terminationGracePeriodSeconds: 0, ...spec },
+    })
+    await waitUntil(async () => (await serving(bed.kube.api, name)).length === 1, { for: `pod ${name}` })
+  }
+
+  it('with workloads that were broken before, and with a finished and a running Job', async () => {
+    const { api } = bed.kube
+    await start(2)
+    await runWorkload(api, 'Deployment', 'crashes', {
+      on: {},
+      replicas: 2,
+      annotations: { [NEVER_READY]: 'true' },
+      untilReady: false,
+    })
+    await runWorkload(api, 'Deployment', 'too-many', { on: {}, replicas: 3, apart: true, untilReady: false })
+    // The embedded Kubernetes cannot store a Job of batch/v1, and would delete pods whose owner is missing.
+    const job = { apiVersion: 'batch.example.com/v1', kind: 'Job', name: 'report', uid: 'report' }
+    for (const name of ['finished', 'running'])
+      await addOwnedPod(name, job, { nodeName: 'w-1', restartPolicy: 'Never' })
+    await api.ok('PATCH', `${PODS}/finished/status`, { status: { phase: 'Succeeded' } })
+
+    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
+  })
+
+  it('with workloads that are scaled up, scaled down, updated and deleted meanwhile', async () => {
+    const { api } = bed.kube
+    await start(2)
+    for (const app of ['up', 'down', 'updated', 'deleted'])
+      await runWorkload(api, 'Deployment', app, { on: {}, replicas: 2, apart: app === 'up' })
+    beforeNth(bed, 'stopMachine', 1, async () => {
+      await api.ok('PATCH', `${DEPLOYMENTS}/up`, { spec: { replicas: 5 } })
+      await api.ok('PATCH', `${DEPLOYMENTS}/down`, { spec: { replicas: 1 } })
+      await api.ok('PATCH', `${DEPLOYMENTS}/updated`, {
+        spec: { template: { metadata: { labels: { version: '2' } } } },
+      })
+      await api.ok('DELETE', `${DEPLOYMENTS}/deleted`)
+    })
+
+    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
+  })
+
+  it('with a warning if another client breaks a workload with an update', async () => {
+    await start(1)
+    await runSlowDeployment(bed.kube.api, 'web', { on: {} })
+    const update = { spec: { template: { metadata: { labels: { version: '2' } } } } }
+    beforeNth(bed, 'stopMachine', 1, () => bed.kube.api.ok('PATCH', `${DEPLOYMENTS}/web`, update))
+
+    expect(await bed.roll(RESIZE)).toMatchObject(
+      doneWith(/Deployment default\/web has 0 of 1 pods Ready.*Another client updated it/),
+    )
+  })
+
+  it('with a pod that can run only on its own node', async () => {
+    await start(2)
+    await runWorkload(bed.kube.api, 'StatefulSet', 'db', { on: 'w-2' })
+
+    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
+
+    expect(await serving(bed.kube.api, 'db')).toHaveLength(1)
+  })
+
+  it('with pods that have no room until their node returns', async () => {
+    await start(2)
+    await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, replicas: 2, apart: true })
+
+    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
+
+    expect(await serving(bed.kube.api, 'web')).toHaveLength(2)
+  })
+
+  it.each(['a budget of zero', 'a webhook'])('with an operator that moves its pod itself, behind %s', async (guard) => {
+    const { api } = bed.kube
+    const addPod = (nodeName: string) => addOwnedPod('db', DATABASE, { nodeName })
+    await start(2)
+    await addPod('w-2')
+    const message = 'admission webhook "db.example.com" denied the request: the operator moves this pod'
+    if (guard === 'a webhook')
+      bed.proxy.on({ path: /\/eviction$/ }, answer(429, { kind: 'Status', code: 429, message }))
+    else await addBudget(api, 'db', 1)
+    const operator = async () => {
+      await waitUntil(() => bed.proxy.requests.some(({ path }) => path.endsWith('/eviction')), { for: 'an eviction' })
+      await api.ok('DELETE', `${PODS}/db`, { gracePeriodSeconds: 0 })
+      await addPod('w-1')
+    }
+
+    const { warnings } = await plan()
+    const [end] = await Promise.all([bed.roll(RESIZE), operator()])
+
+    expect(end).toMatchObject(DONE)
+    expect(warnings).toEqual(guard === 'a webhook' ? [] : [expect.stringContaining('never allows an eviction')])
+  })
+
+  it('with all slots in use while pods of a large Deployment are still starting', async () => {
+    const { api } = bed.kube
+    await start(4)
+    await api.ok('PATCH', '/api/v1/nodes/w-1', { metadata: { labels: { pool: 'first' } } })
+    for (const node of ['w-2', 'w-3', 'w-4'])
+      await api.ok('PATCH', `/api/v1/nodes/${node}`, { metadata: { labels: { pool: 'second' } } })
+    await runSlowDeployment(api, 'web', { on: {}, replicas: 4 })
+    await addReplicasOn('w-4', 20)
+    const seen: number[] = []
+    let drains = 0
+    bed.beforeStep = async (name) => {
+      if (name === 'drainNode' && ++drains === 2) seen.push((await bed.nodes()).filter(isCordoned).length)
+      if (name === 'awaitWorkloads' && drains > 1) await setReady(api, 'web', true)
+    }
+    const resize = { offering: 'large', maxUnavailable: 2 }
+
+    const end = await bed.roll({
+      pools: { first: { ...pool('first'), ...resize }, second: { ...pool('second'), ...resize } },
+    })
+
+    expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 4 } } })
+    expect(seen).toEqual([2])
+  })
+
+  async function addReplicasOn(only: string, replicas: number): Promise<void> {
+    const { api } = bed.kube
+    const others = (await bed.nodes()).map(({ metadata }) => metadata.name).filter((name) => name !== only)
+    const cordon = (unschedulable: boolean) =>
+      Promise.all(others.map((name) => api.ok('PATCH', `/api/v1/nodes/${name}`, { spec: { unschedulable } })))
+    await cordon(true)
+    await api.ok('PATCH', `${DEPLOYMENTS}/web`, { spec: { replicas } })
+    const areReady = async () => {
+      await setReady(api, 'web', true)
+      return (await serving(api, 'web')).length === replicas
+    }
+    await waitUntil(areReady, { for: 'the added replicas' })
+    await cordon(false)
+  }
+
+  it.each<[string, RolloutRequest['workloads']]>([
+    ['turns the check off', { recovery: 'ignore' }],
+    ['skips the workload', { skip: [{ matchLabels: { app: 'web' } }] }],
+  ])('with a broken workload if the spec %s', async (_, workloads) => {
+    await start(1)
+    await runSlowDeployment(bed.kube.api, 'web', { on: {} })
+
+    expect(await bed.roll({ ...RESIZE, workloads })).toMatchObject(DONE)
+  })
+
+  it('without the permission to read Deployments, and plan and result name the rule', async () => {
+    await start(1)
+    await runSlowDeployment(bed.kube.api, 'web', { on: {} })
+    const message = 'deployments.apps "web" is forbidden: User "noderoll" cannot get resource "deployments"'
+    bed.proxy.on({ path: /\/deployments\// }, answer(403, { kind: 'Status', code: 403, reason: 'Forbidden', message }))
+    const warning = /does not check that Deployments recover.*resources: \[deployments\], verbs: \[get\]/
+
+    expect((await plan()).warnings).toEqual([expect.stringMatching(warning)])
+    expect(await bed.roll(RESIZE)).toMatchObject(doneWith(warning))
+  })
+
+  it('without reading the workloads of other nodes', async () => {
+    const { api } = bed.kube
+    await start(2)
+    await api.ok('PATCH', '/api/v1/nodes/w-1', { metadata: { labels: { pool: 'first' } } })
+    await api.ok('PATCH', '/api/v1/nodes/w-2', { metadata: { labels: { pool: 'second' } } })
+    await runWorkload(api, 'Deployment', 'web', { on: {}, preferred: 'w-1' })
+    await runWorkload(api, 'Deployment', 'other', { on: 'w-2' })
+
+    const end = await bed.roll({ pools: { first: { ...pool('first'), offering: 'large' }, second: pool('second') } })
+
+    const paths = bed.proxy.requests.map(({ path }) => path)
+    expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
+    expect(new Set(paths.filter((path) => path.includes('/deployments')))).toEqual(new Set([`${DEPLOYMENTS}/web`]))
+    // Only the plan lists all pods.
+    expect(paths.filter((path) => path.includes('/pods?') && !path.includes('Selector'))).toHaveLength(1)
+  })
+
+  it('its plan, which shows the impact', async () => {
+    await bed.startCluster({ workers: 1, machine: { offering: 'huge', rootDiskGiB: 50 } })
+    await bed.startWorker()
+    await addBarePod(bed.kube.api, 'bare', 'w-1')
+    await addOwnedPod('db', DATABASE, {
+      containers: [{ ...MAIN, resources: { requests: { cpu: '6' } } }],
+    })
+
+    expect((await plan()).impact).toEqual([
+      expect.stringContaining('will refuse to drain w-1: pod default/bare has no controller'),
+      expect.stringContaining('pod default/db will not fit on w-1 with offering large: it requests 6 CPU'),
+      expect.stringContaining('Database.example.com default/owner will be down'),
+      expect.stringContaining('pod default/db fits on no other node'),
+    ])
+  })
+})
