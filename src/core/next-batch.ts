@@ -92,7 +92,7 @@ function ordinaryBatch(
   return batch !== null && mayOverlap ? { ...batch, overlaps: true } : batch
 }
 
-function toBatch(facts: RolloutFacts, works: readonly Work[], recovery: boolean): Batch | null {
+export function toBatch(facts: RolloutFacts, works: readonly Work[], recovery: boolean): Batch | null {
   const [first] = works
   if (first === undefined) return null
   const { pool, type } = first.member

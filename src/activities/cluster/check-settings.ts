@@ -1,4 +1,5 @@
 import { cannotProve, type SettingsVerdict } from '../../core/check-settings.js'
+import { versionRefusals } from '../../core/oldest-kubernetes.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { dataRefusals } from '../data/data-loss.js'
 import { startFirstRefusals } from '../drain/check-start-first.js'
@@ -36,6 +37,7 @@ export async function allRefusals(
   const operation = await step.connections.machines.clusterOperation(step.attempt.signal)
   return [
     ...(operation === null ? [] : [sayOperation(operation)]),
+    ...versionRefusals(await step.connections.cluster.serverVersion(step.attempt.signal)),
     ...notThisCluster(spec.target, facts),
     ...verdict.problems.map(sayProblem),
     ...withoutEtcd(spec.target, facts),

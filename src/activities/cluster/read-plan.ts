@@ -12,6 +12,7 @@ import { defineStep } from '../run/define-step.js'
 import { readImpact } from '../workloads/read-impact.js'
 import { allRefusals } from './check-settings.js'
 import { readFacts } from './facts.js'
+import { quorumWarnings } from './quorum-warnings.js'
 import { rolloutFacts } from './rollout-facts.js'
 import { settingsVerdict } from './settings-verdict.js'
 
@@ -58,7 +59,13 @@ export const readPlan = defineStep<'readPlan'>(
           ({ name }) => `machine ${name} is stopped, has no Node and belongs to no pool. noderoll does not change it`,
         ),
       ]),
-      warnings: bounded([...workloads.warnings, ...data.warnings, ...notStartedFirst, ...budgets.warnings]),
+      warnings: bounded([
+        ...(await quorumWarnings(step, rollout, works)),
+        ...workloads.warnings,
+        ...data.warnings,
+        ...notStartedFirst,
+        ...budgets.warnings,
+      ]),
       impact: workloads.impact,
       refusals: bounded(await allRefusals(step, spec, facts, verdict)),
       pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
