@@ -70,8 +70,7 @@ function contextIn(file: KubeconfigFile, name: string | undefined, path: string 
   // A context needs no user if a proxy adds the credentials, as `kubectl proxy` does.
   const user = context?.user === undefined ? {} : file.users.find((one) => one.name === context.user)?.user
   if (user === undefined) throw refused(`the kubeconfig context ${name} has no user; add the user to the kubeconfig`)
-  // With a CA, kubectl uses HTTPS for an address without a scheme.
-  const server = cluster.server.includes('://') || !caOf(cluster) ? cluster.server : `https://${cluster.server}`
+  const { server } = cluster
   checkServer(server)
   if (cluster['insecure-skip-tls-verify'] && !isPlainHttp(server))
     throw refused(`cluster ${clusterName} must not set insecure-skip-tls-verify; set certificate-authority instead`)
