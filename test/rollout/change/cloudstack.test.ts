@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { uuidOf } from '../../../simulation/cloudstack/bodies.js'
 import type { CloudStackOptions } from '../../../simulation/cloudstack/commands.js'
 import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
 import { isCordoned, isReady, untilReadiness } from '../../support/rollout/batch-nodes.js'
@@ -94,6 +95,48 @@ describeRollout('a rollout of a CloudStack cluster', { keepsWorker: true }, (bed
       ...['stop', 'scale', 'start'].map((act) => `${act}VirtualMachine w-1`),
     ])
     await expectClean()
+  })
+
+  it('B27, K1 stops no VM if CloudStack begins an upgrade during the drain', async () => {
+    await cloudStack.startCluster({ workers: 1 })
+    bed.beforeStep = async (step) => {
+      if (step === 'stopMachine') bed.cluster.cloud.setClusterOperation(CLUSTER, 'Upgrading')
+    }
+    await bed.startWorker()
+
+    const end = await cloudStack.roll(LARGE)
+
+    expect(end).toMatchObject({ type: 'PreflightFailed', message: expect.stringContaining('Upgrading') })
+    expect(acts()).toEqual([])
+    await expectClean()
+  })
+
+  it('CKS-01 accepts the id of an offering, and tries it after a quota has refused the first offering', async () => {
+    await cloudStack.startCluster({ workers: 1 })
+    const error = { code: 530, text: "Maximum amount of resources of Type = 'cpu' is exceeded" }
+    const effect = { kind: 'jobFails', error } as const
+    cloudStack.cloudStack.faults.add({ command: 'scaleVirtualMachine', offering: 'large', count: null, effect })
+    await bed.startWorker()
+
+    const end = await cloudStack.roll({ pools: { worker: { offering: ['large', uuidOf('offering', 'huge')] } } })
+
+    expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
+    expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'huge', power: 'running' })
+  })
+
+  it('K2 starts the VM with the new offering if its disk cannot grow and the old offering was deleted', async () => {
+    await cloudStack.startCluster({ workers: 1 }, { offeringDetails: { small: { state: 'Inactive' } } })
+    const effect = { kind: 'jobFails', error: { code: 431, text: 'the VM has VM snapshots' } } as const
+    cloudStack.cloudStack.faults.add({ command: 'resizeVolume', count: null, effect })
+    await bed.startWorker()
+
+    const end = await cloudStack.roll({
+      machines: { provider: 'cloudstack', cluster: CLUSTER, allowOneWayChange: true },
+      pools: { worker: { offering: 'large', rootDiskGiB: 80 } },
+    })
+
+    expect(end).toMatchObject({ kind: 'failed', message: expect.stringContaining('VM snapshots') })
+    expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'large', power: 'running' })
   })
 
   it('K2, CKS-01 restores the old offering if no host has room for the new one', async () => {
