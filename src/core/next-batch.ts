@@ -51,10 +51,10 @@ export function nextBatch(facts: RolloutFacts, position: Position): NextBatch {
 }
 
 /** True if noderoll may roll `next` while other nodes are in progress. All must be workers of the same pool. */
-function mayJoin({ members, running = [], oneAtATime }: RolloutFacts, next: Work | undefined): boolean {
+function mayJoin({ members, running = [] }: RolloutFacts, next: Work | undefined): boolean {
   const first = members.find(({ machine }) => machine.id === running[0]?.machineId)
   const pool = running[0]?.pool ?? first?.pool
-  return next?.member.type === 'worker' && next.member.pool === pool && oneAtATime !== true
+  return next?.member.type === 'worker' && next.member.pool === pool
 }
 
 /** Returns the next recovery batch. `maxUnavailable` does not limit nodes that need no drain (CKS-11). */
@@ -84,11 +84,7 @@ function ordinaryBatch(
     return work === undefined ? [] : [{ ...work, ...one }]
   })
   const batch = toBatch(facts, taken, recovery)
-  const mayOverlap =
-    first.member.type === 'worker' &&
-    facts.running !== undefined &&
-    facts.oneAtATime !== true &&
-    (countsExactly || !recovery)
+  const mayOverlap = first.member.type === 'worker' && facts.running !== undefined && (countsExactly || !recovery)
   return batch !== null && mayOverlap ? { ...batch, overlaps: true } : batch
 }
 

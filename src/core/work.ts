@@ -23,8 +23,6 @@ export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStop
   readonly goLast: readonly string[]
   /** Nodes that are being rolled now. Missing if an older noderoll version started the rollout. */
   readonly running?: readonly RunningNode[]
-  /** True if the provider requires that one batch ends before the next batch starts. */
-  readonly oneAtATime?: boolean
   /** Ids of machines that must wait because of a disruption budget. */
   readonly postponed?: ReadonlySet<string>
 }

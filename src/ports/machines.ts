@@ -40,8 +40,6 @@ export interface Together {
 
 /** The machines of one cluster at one provider. Every error is a `PortError`. */
 export interface Machines {
-  /** True if the provider requires that one batch ends before the next batch starts. */
-  readonly oneAtATime?: true
   list(signal: Deadline): Promise<Machine[]>
   /** Reads one machine from the provider, without a cache. Returns null if the machine does not exist. */
   get(id: string, signal: Deadline): Promise<Machine | null>

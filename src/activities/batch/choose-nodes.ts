@@ -54,7 +54,7 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const known: RolloutFacts = {
     ...(await rolloutFacts(step, spec, facts)),
     holder,
-    ...(running === undefined ? {} : { running, oneAtATime: connections.machines.oneAtATime === true }),
+    ...(running === undefined ? {} : { running }),
   }
   const workloads = input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? []))
   const { next, notes } = await withinBudgets(input, step, known, workloads)

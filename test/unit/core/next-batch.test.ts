@@ -248,11 +248,6 @@ describe('the nodes that start while others are running', () => {
       'full until allEnd',
     ],
     [
-      'none if the provider allows one change at a time',
-      facts(several(6, aWorker, 'w'), { running: running('w-1'), oneAtATime: true }),
-      'full until allEnd',
-    ],
-    [
       'none if no node is left',
       facts([aWorker('w-1'), ...several(3, aWorker, 'x', upToDate)], { running: running('w-1') }),
       'full until allEnd',
