@@ -2,13 +2,13 @@ import { detachChange, isDetached, replicaSetOf } from '../../core/drain/detache
 import {
   type DeploymentRecord,
   isPodOf,
-  isServing,
   startsFirst,
   whyNoSuccessor,
   whyStillNeeded,
 } from '../../core/drain/start-first.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
+import { isServing } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'

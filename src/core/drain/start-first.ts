@@ -1,5 +1,6 @@
 import { type LabelSelector, type PodRecord, podName } from '../pods.js'
 import type { DrainPolicy } from '../spec.js'
+import { isServing } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
 
@@ -21,10 +22,6 @@ export interface ClaimAccess {
 /** True if the spec asks for a successor before the eviction of this pod. `whyNoSuccessor` can still prevent it. */
 export function startsFirst(pod: PodRecord, { startFirst = [] }: Pick<DrainPolicy, 'startFirst'>): boolean {
   return isServing(pod) && replicaSetOf(pod) !== null && startFirst.some((selector) => selectsPod(selector, pod))
-}
-
-export function isServing({ ready, terminating }: PodRecord): boolean {
-  return ready && !terminating
 }
 
 /** Returns a warning if the pod and its successor must not run at the same time. Otherwise returns null. */

@@ -15,3 +15,11 @@ export function labelSelector({ matchLabels, matchExpressions }: z.infer<typeof 
     matchExpressions: (matchExpressions ?? []).map((one) => ({ ...one, values: one.values ?? [] })),
   }
 }
+
+export function selectorText({ matchLabels, matchExpressions }: LabelSelector): string {
+  const expressions = matchExpressions.map(({ key, operator, values }) => {
+    if (operator === 'Exists') return key
+    return operator === 'DoesNotExist' ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(',')})`
+  })
+  return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(',')
+}

@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import type { DeploymentRecord } from '../../core/drain/start-first.js'
-import { type LabelSelector, podName } from '../../core/pods.js'
+import { podName } from '../../core/pods.js'
 import type { PodMoves } from '../../ports/pod-moves.js'
 import type { KubernetesApi } from './api.js'
 import { type Call, objectPath } from './call.js'
-import { labelSelector, SELECTOR } from './label-selector.js'
+import { labelSelector, SELECTOR, selectorText } from './label-selector.js'
 import { find, list, METADATA } from './objects.js'
 import { podRecord, readPod } from './pod-record.js'
 
@@ -75,12 +75,4 @@ function deploymentRecord({ metadata, spec, status }: z.infer<typeof DEPLOYMENT>
     availableReplicas: status?.availableReplicas ?? 0,
     allowsExtraPod: spec.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%',
   }
-}
-
-function selectorText({ matchLabels, matchExpressions }: LabelSelector): string {
-  const expressions = matchExpressions.map(({ key, operator, values }) => {
-    if (operator === 'Exists') return key
-    return operator === 'DoesNotExist' ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(',')})`
-  })
-  return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(',')
 }

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import type { LabelSelector } from '../../core/pods.js'
 import { partsOf } from '../../core/workloads/workload.js'
 import type { Workloads } from '../../ports/workloads.js'
 import type { KubernetesApi } from './api.js'
 import { objectPath } from './call.js'
 import { isForbiddenByRules, oneLine } from './errors.js'
-import { labelSelector, SELECTOR } from './label-selector.js'
+import { labelSelector, SELECTOR, selectorText } from './label-selector.js'
 import { LIST, objectIn, PAGE } from './objects.js'
 import { podRecord, readPod } from './pod-record.js'
 
@@ -62,12 +61,4 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
       return false
     },
   }
-}
-
-function selectorText({ matchLabels, matchExpressions }: LabelSelector): string {
-  const expressions = matchExpressions.map(({ key, operator, values }) => {
-    if (operator === 'Exists') return key
-    return operator === 'DoesNotExist' ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(',')})`
-  })
-  return [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...expressions].join(',')
 }

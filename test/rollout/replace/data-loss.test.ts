@@ -3,6 +3,7 @@ import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { grantNoderoll } from '../../support/kubernetes/bed.js'
+import { labelNodes } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { addLocalVolume } from '../../support/rollout/local-volumes.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
@@ -52,6 +53,19 @@ describeRollout('local volumes on machines whose disks noderoll erases', { keeps
       expect(await roll(spec)).toMatchObject({ type: 'PreflightFailed', message: NAMES_VOLUME })
       expect([destructions(), marksOf(await bed.node(NODE))]).toEqual([[], []])
     })
+  })
+
+  it('refuses to reimage etcd members', async () => {
+    await azure.startScaleSets()
+    await labelNodes(bed, azure.nodeNames(), { 'node-role.kubernetes.io/control-plane': '' })
+    useNewImage(azure)
+    await bed.startWorker()
+    const spec = azure.spec({ pools: { control: {} } })
+
+    const end = await roll({ ...spec, machines: { ...spec.machines, inPlace: 'reimage' } })
+
+    expect(end).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining(`etcd members: ${NODE}`) })
+    expect(azure.acts()).toEqual([])
   })
 
   it('keeps a surplus instance with a volume, even if it has no Node', async () => {
