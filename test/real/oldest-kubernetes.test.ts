@@ -1,0 +1,69 @@
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { cacheFolder, condaInstall, fillOnce } from '../../scripts/cache.mjs'
+import type { KubeObject } from '../../simulation/kube-api.js'
+import { PODS } from '../support/kubernetes/bed.js'
+import { StackedControlPlane } from '../support/kubernetes/stacked-control-plane.js'
+import { RolloutBed } from '../support/rollout/rollout-bed.js'
+import { waitUntil } from '../support/wait.js'
+
+const VERSION = '1.20.3'
+const BUDGETS = '/apis/policy/v1beta1/namespaces/default/poddisruptionbudgets'
+
+async function installPrograms(): Promise<{ dir: string; version: string }> {
+  const install = async (folder: string) => {
+    if (!(await condaInstall('kubernetes-server', VERSION, join(folder, 'conda'), console.log)))
+      throw new Error(`could not install Kubernetes ${VERSION} from conda-forge; install micromamba`)
+  }
+  const folder = await fillOnce(join(cacheFolder(), `oldest-kubernetes-${VERSION}`), install, console.log)
+  return { dir: join(folder, 'conda', 'bin'), version: VERSION }
+}
+
+it('plans and rolls a cluster of Kubernetes 1.20, and its drain waits for a disruption budget', async () => {
+  const kube = await StackedControlPlane.start(1, {
+    kubernetes: await installPrograms(),
+    // These programs would otherwise listen on fixed ports without TLS.
+    controllerManager: { args: ['--port=0'] },
+    scheduler: { args: ['--port=0'] },
+  })
+  onTestFinished(() => kube.stop())
+  const bed = await RolloutBed.open({ controlPlane: kube })
+  onTestFinished(() => bed.close())
+  const cluster = await bed.startCluster({ workers: 1 })
+  onTestFinished(() => cluster.close())
+  const selector = { matchLabels: { app: 'web' } }
+  const template = { metadata: { labels: selector.matchLabels }, spec: { containers: [{ name: 'web', image: 'web' }] } }
+  const metadata = { name: 'web' }
+  await kube.api.ok('POST', '/apis/apps/v1/namespaces/default/deployments', {
+    metadata,
+    spec: { replicas: 1, selector, template },
+  })
+  await kube.api.ok('POST', BUDGETS, { metadata, spec: { minAvailable: 1, selector } })
+  await kube.api.ok('POST', BUDGETS, { metadata: { name: 'no-pods' }, spec: { minAvailable: 9, selector: {} } })
+  await waitUntil(async () => (await kube.api.ok('GET', `${BUDGETS}/web`)).status.currentHealthy === 1, {
+    for: 'a ready pod',
+  })
+  const podNames = async (): Promise<string[]> =>
+    (await kube.api.ok('GET', PODS)).items.map((pod: KubeObject) => pod.metadata.name)
+  const before = await podNames()
+  await bed.startWorker()
+  const spec = bed.spec({ pools: { worker: { offering: 'large' } }, drain: { timeout: '2m' }, batchTimeout: '5m' })
+
+  const plan = JSON.stringify(await (await bed.startType('planRollout', spec)).result())
+  const start = await kube.audit.mark()
+  const handle = await bed.start(spec)
+  await waitUntil(
+    async () =>
+      (await kube.audit.since(start)).some(({ subresource, code }) => subresource === 'eviction' && code === 429),
+    {
+      for: 'the budget to block the drain',
+    },
+  )
+  expect(await podNames()).toEqual(before)
+  await kube.api.ok('PATCH', `${BUDGETS}/web`, { spec: { minAvailable: 0 } })
+
+  expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
+  expect((await podNames()).filter((name) => before.includes(name))).toEqual([])
+  expect(plan).toContain('default/web')
+  expect(plan).not.toContain('no-pods')
+})
