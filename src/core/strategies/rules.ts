@@ -23,7 +23,7 @@ export function rulesOfPool(members: readonly Member[], pool: string): StrategyR
 }
 
 export function isUpToDate(machine: Machine, settings: PoolSettings): boolean {
-  return machine.power === 'running' && differences(machine, settings).length === 0
+  return machine.power === 'running' && !machine.host?.isUnconfirmed && differences(machine, settings).length === 0
 }
 
 /** True if noderoll deletes the machine of this node, and replaces it with a new machine. */

@@ -7,7 +7,7 @@ import { PortError } from '../../ports/errors.js'
 export async function readText(path: string, field: string): Promise<string> {
   const text = await readFile(path, 'utf8').catch(unreadable(path, field))
   if (text.includes('\0')) throw new PortError('refused', `${path} is not a UTF-8 text; save it with this encoding`)
-  return text.replace(/^\uFEFF/, '')
+  return text.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n')
 }
 
 export function unreadable(path: string, field: string): (error: NodeJS.ErrnoException) => never {

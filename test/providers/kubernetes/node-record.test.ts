@@ -179,6 +179,12 @@ it('CKS-18 reads the taints that block pods, the CPU, the memory and the system 
   ])
 })
 
+it('reads the addresses and the kubelet version of a node', () => {
+  const status = { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }], nodeInfo: { kubeletVersion: 'v1.31.4' } }
+  const [record] = nodeRecords([{ metadata: { name: 'n' }, status }])
+  expect(record).toMatchObject({ addresses: ['192.0.2.1'], kubeletVersion: 'v1.31.4' })
+})
+
 it('reads the noderoll annotations and the unschedulable flag of a node', () => {
   const annotations = { [MARK_KEYS.bootId]: 'b1', [MARK_KEYS.failure]: 'not JSON' }
   const [record] = nodeRecords([{ metadata: { name: 'n', annotations }, spec: { unschedulable: true } }])

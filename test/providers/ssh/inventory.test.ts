@@ -68,3 +68,7 @@ it('notices a changed file of variables', async () => {
   await writeFile(join(folder, 'group_vars/all'), 'ansible_user: b')
   expect(await readHosts(options)).toMatchObject([{ user: 'b' }])
 })
+
+it.each(['\uFEFF[nodes]\r\nw-1\r\n', '# note\rnodes:\r  hosts: w-1\r'])('reads the line ends in %j', async (hosts) => {
+  expect(await read({ hosts })).toMatchObject([{ name: 'w-1' }])
+})

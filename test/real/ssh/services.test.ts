@@ -119,6 +119,20 @@ describeRollout('a rollout of services over SSH', { keepsWorker: true }, (bed) =
     await expectClean()
   })
 
+  it('K2 confirms an update that an earlier rollout left unconfirmed, so that a rollback returns to it', async () => {
+    await ssh.start({ nodes: ['w-1'] })
+    await ssh.release.install({ nodes: { kubelet: { version: '1' } } })
+    await bed.startWorker()
+    await ssh.roll()
+    const host = ssh.hosts.host('w-1')
+    await host.run('touch /var/lib/noderoll/kubelet/unconfirmed')
+    await ssh.release.install({ nodes: { kubelet: { version: '2', command: '/bin/false' } } })
+
+    expect(await ssh.roll()).toMatchObject({ kind: 'failed', type: 'MachineFailed' })
+    expect(await host.run('systemctl is-active kubelet; tail -c 1 /usr/local/bin/kubelet')).toBe('active\n1')
+    await expectClean()
+  })
+
   it('B29, KTRW-06 continues only after an unbroken period of good health checks', async () => {
     const names = ['w-1', 'w-2', 'w-3', 'w-4', 'w-5', 'w-6']
     await ssh.start({ nodes: names })

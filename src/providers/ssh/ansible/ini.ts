@@ -2,7 +2,7 @@ import type { Groups } from './groups.js'
 
 /** Reads an inventory like Ansible's plugin `ini`. Throws an error with the line of the first mistake. */
 export function addIni(groups: Groups, text: string): void {
-  const lines = text.split(/\r\n?|\n/).map((line) => line.trim())
+  const lines = text.split('\n').map((line) => line.trim())
   const sections = lines.map((line) => /^\[([^:\]\s]+)(?::(hosts|vars|children))?\]\s*(?:#.*)?$/.exec(line))
   for (const section of sections) if (section?.[1] !== undefined && section[2] !== 'vars') groups.add(section[1])
   const existing = (name: string): string => {
