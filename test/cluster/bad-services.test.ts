@@ -20,7 +20,7 @@ const FAULTS: [fault: string, service: string, file: NewFile, reason: RegExp][] 
     'runc needs a newer C library',
     'containerd',
     { to: '/usr/sbin/runc', replace: /GLIBC_2\.3\d/, by: 'GLIBC_9.99', mode: '0755' },
-    /pod default\/(agent|web|single)-/,
+    /pod default\/.*(has not started|is not ready)/,
   ],
   [
     'kube-proxy cannot reach the API server',

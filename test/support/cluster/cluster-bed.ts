@@ -7,7 +7,7 @@ import { type Traffic, underTraffic } from './traffic.js'
 import { AGENT, SINGLE, WEB, type Workload } from './workloads.js'
 
 /** A bad release runs into these limits. They are long enough for a restored node on a busy machine. */
-const SHORT_LIMITS: Partial<Spec> = { verify: { timeout: 45 }, drain: { timeout: 90 } }
+const SHORT_LIMITS: Partial<Spec> = { verify: { timeout: 45 }, drain: { timeout: 45 }, workloads: { timeout: 30 } }
 
 /** A new real cluster with workloads and noderoll, for one test. */
 export class ClusterBed {

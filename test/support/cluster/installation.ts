@@ -111,6 +111,5 @@ export function resizeTo(offering: Offering, { cloud }: RealCluster): Spec {
 
 /** Gives the worker the optional role that `drain.startFirst` needs. */
 export async function allowStartFirst(cluster: RealCluster): Promise<void> {
-  const role = 'noderoll-start-first'
-  await cluster.kubectl('create', 'clusterrolebinding', role, `--clusterrole=${role}`, `--user=${WORKER}`)
+  await cluster.kubectl('create', '--validate=false', `--filename=${DEPLOY}start-first.yaml`)
 }
