@@ -17,19 +17,30 @@ const LISTS_AT_ONCE = 10
 /** Maximum number of nodes whose pods noderoll reads for a plan. */
 const MOST_NODES = 50
 
+export type ReadBudgets = () => Promise<readonly BudgetRecord[]>
+
+/** Returns a function that lists the disruption budgets of the cluster only at its first call. */
+export function budgetReader({ connections, attempt }: Step): ReadBudgets {
+  let budgets: Promise<readonly BudgetRecord[]> | null = null
+  return () => {
+    budgets ??= connections.cluster.budgets(null, attempt.signal)
+    return budgets
+  }
+}
+
 /** Returns a function that removes nodes from a batch if a shared disruption budget would block their drains. */
 export function budgetCheck(
   step: Step,
   running: readonly RunningNode[],
+  readBudgets: ReadBudgets,
 ): (batch: Batch, mayWait: boolean) => Promise<{ readonly batch: Batch; readonly notes: readonly string[] }> {
   const draining = running.flatMap(({ node, isDraining }) => (isDraining && node !== null ? [node] : []))
   const pods = new Map<string, NodePods>()
-  let budgets: readonly BudgetRecord[] | null = null
   return async (batch, mayWait) => {
     const drained = batch.nodes.filter(isDrained).map(batchNodeName)
     const mayBlock = drained.length > 0 && drained.length + running.length > 1
-    if (mayBlock) budgets ??= await step.connections.cluster.budgets(null, step.attempt.signal)
-    if (!mayBlock || budgets === null || budgets.length === 0) return { batch, notes: [] }
+    const budgets = mayBlock ? await readBudgets() : []
+    if (budgets.length === 0) return { batch, notes: [] }
     const unread = [...draining, ...drained].filter((node) => !pods.has(node))
     for (const found of await podsOf(step, unread)) pods.set(found.node, found)
     const podsOn = (nodes: readonly string[]) => nodes.flatMap((node) => pods.get(node) ?? [])

@@ -9,7 +9,7 @@ import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
 import { type WorkloadCheck, workloadCheck } from '../workloads/workload-check.js'
-import { budgetCheck } from './budgets.js'
+import { budgetCheck, budgetReader, type ReadBudgets } from './budgets.js'
 
 type Input = Parameters<RolloutActivities['chooseNodes']>[0]
 
@@ -56,8 +56,10 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     holder,
     ...(running === undefined ? {} : { running }),
   }
-  const workloads = input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? []))
-  const { next, notes } = await withinBudgets(input, step, known, workloads)
+  const readBudgets = budgetReader(step)
+  const workloads =
+    input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets))
+  const { next, notes } = await withinBudgets(input, step, known, readBudgets, workloads)
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
   const view = {
@@ -78,11 +80,12 @@ async function withinBudgets(
   { position, running = [] }: Input,
   step: Step,
   facts: RolloutFacts,
+  readBudgets: ReadBudgets,
   workloads: WorkloadCheck | undefined,
 ): Promise<{ readonly next: NextBatch; readonly notes: ReadonlySet<string> }> {
   const postponed = new Set<string>()
   const notes = new Set<string>()
-  const checkBudgets = budgetCheck(step, running)
+  const checkBudgets = budgetCheck(step, running, readBudgets)
   const check = async (batch: Batch, mayWait: boolean) =>
     checkBudgets((await workloads?.admit(batch)) ?? batch, mayWait)
   const first = decide(facts, position)

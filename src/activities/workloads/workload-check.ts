@@ -1,6 +1,6 @@
 import { type Batch, type BatchNode, isDrained, type RunningNode, takesDown } from '../../core/batch.js'
 import { selectsPod } from '../../core/disruption-budgets.js'
-import type { BudgetRecord, PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/pods.js'
 import { sayNames } from '../../core/progress.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { maySpare } from '../../core/workloads/allowance.js'
@@ -16,14 +16,14 @@ import {
   isDaemonSet,
   isServing,
   lostPods,
-  partsOf,
   type Replicas,
   type WorkloadId,
   workloadPolicy,
 } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
+import type { ReadBudgets } from '../batch/budgets.js'
 import type { Step } from '../run/define-step.js'
-import { once, READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from './workload-reader.js'
+import { READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from './workload-reader.js'
 
 export interface WorkloadCheck {
   /** Removes the nodes whose workloads cannot spare their pods now. */
@@ -41,12 +41,10 @@ export async function workloadCheck(
   spec: RolloutSpec,
   { inProgress, due, occupied }: Disturbance,
   running: readonly RunningNode[],
+  readBudgets: ReadBudgets,
 ): Promise<WorkloadCheck> {
   const { timeoutSeconds, maxUnavailable } = workloadPolicy(spec)
   const reader = new WorkloadReader(step, spec)
-  const budgetsIn = once<BudgetRecord[]>((namespace) =>
-    step.connections.cluster.budgets(namespace, step.attempt.signal),
-  )
   const standings = await inParallel(due, READS_AT_ONCE, standingOf)
   const idsOf = (standing: Standing) => due.filter((_, index) => standings[index] === standing).map(({ id }) => id)
   const open = new Map<WorkloadId, Replicas>(due.map((one) => [one.id, one]))
@@ -102,7 +100,7 @@ export async function workloadCheck(
   async function canSpare({ now, pods }: WorkloadOnNode, node: BatchNode, leaving: number): Promise<boolean> {
     const { id } = now
     if (leaving === 0 && !open.has(id)) return true
-    const budgets = await budgetsIn(partsOf(id).namespace)
+    const budgets = await readBudgets()
     const budget = budgets.find((one) => pods.some((pod) => selectsPod(one, pod))) ?? null
     const taken = { pods: pods.filter(isServing).length, leaving, nodesInProgress: running.length }
     return maySpare(

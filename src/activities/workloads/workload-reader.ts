@@ -110,7 +110,7 @@ export class WorkloadReader {
 }
 
 /** Returns a function that reads each key only once. */
-export function once<T>(read: (key: string) => Promise<T>): (key: string) => Promise<T> {
+function once<T>(read: (key: string) => Promise<T>): (key: string) => Promise<T> {
   const answers = new Map<string, Promise<T>>()
   return (key) => {
     const answer = answers.get(key) ?? read(key)

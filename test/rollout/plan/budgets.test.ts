@@ -52,8 +52,10 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     const asked = await evictions(bed.kube, position)
     expect(asked.length).toBeGreaterThanOrEqual(3)
     const lists = await bed.kube.audit.since(position, { resource: 'poddisruptionbudgets', user: 'noderoll' })
-    // noderoll lists all budgets once for the plan, and at most once for each batch.
-    expect(lists.length).toBeLessThanOrEqual(batches.length + 1)
+    // noderoll lists all budgets once for the plan, and at most once for each choice except the last one.
+    const { events } = await handle.fetchHistory()
+    const steps = (events ?? []).map((event) => event.activityTaskScheduledEventAttributes?.activityType?.name)
+    expect(lists.length).toBeLessThanOrEqual(steps.filter((name) => name === 'chooseNodes').length)
     expect(new Set(lists.map(({ uri }) => uri.replace(/\?.*/, '')))).toEqual(
       new Set(['/apis/policy/v1/poddisruptionbudgets']),
     )
