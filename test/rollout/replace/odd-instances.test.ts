@@ -56,8 +56,10 @@ describeRollout('instances in unusual states', { keepsWorker: true }, (bed) => {
   it('VMSS-03 does not wait for an up-to-date instance that was stopped before the rollout', async () => {
     await azure.startScaleSets({ workers: { capacity: 1 } })
     useNewImage(azure)
+    // A Node that joined seconds before the rollout would count as one that the rollout has added.
+    bed.cluster.kubelets.script('workers000001', { doesNotRegister: true })
     azure.arm.scaleSets.change('workers', { capacity: 2 })
-    await untilNodes(2)
+    azure.arm.finishOperations()
     evict('workers_1')
     await bed.startWorker()
 
