@@ -120,14 +120,14 @@ describe('KTRW-06 a health command', () => {
 describe('the login', () => {
   it('may print text', async () => {
     await host.runs({ kubelet })
-    await putForNow('/root/.bashrc', 'echo This is production; printf Welcome; echo Beware >&2')
+    await putForNow(await host.sh('echo ~root/.bashrc'), 'echo This is production; printf Welcome; echo Beware >&2')
     await host.prepare({ kubelet })
     expect(await host.machine()).toMatchObject({ behind: [] })
   })
 
   it('needs sudo without a password, and finds programs outside of its secure_path', async () => {
     await host.runs({ kubelet })
-    await host.sh('useradd -m -p x core; cp -r /root/.ssh ~core/; chown -R core ~core')
+    await host.sh('useradd -m -p x core; cp -r ~root/.ssh ~core/; chown -R core ~core')
     await putForNow('/usr/local/bin/check', '#!/bin/sh\n')
     const release = { kubelet: { ...aService('kubelet', '2'), health: { command: 'check' } } }
     host.connect({ user: 'core' })

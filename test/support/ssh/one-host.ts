@@ -126,9 +126,9 @@ export class OneHost {
 
   /** Runs a script of release 28dbdbb5 for a service. */
   async released(script: 'update' | 'accept' | 'roll-back', name: string): Promise<void> {
-    await this.put('/root/script', await readFile(new URL(`../../fixtures/host-scripts/${script}.sh`, import.meta.url)))
+    await this.put('/opt/script', await readFile(new URL(`../../fixtures/host-scripts/${script}.sh`, import.meta.url)))
     await this.sh(
-      `sh /root/script ${name} "$(${script === 'accept' ? runOf(name) : `cat /var/lib/noderoll/${name}/started`})"`,
+      `sh /opt/script ${name} "$(${script === 'accept' ? runOf(name) : `cat /var/lib/noderoll/${name}/started`})"`,
     )
   }
 
