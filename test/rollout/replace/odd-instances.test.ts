@@ -57,8 +57,8 @@ describeRollout('instances in unusual states', { keepsWorker: true }, (bed) => {
     await azure.startScaleSets({ workers: { capacity: 1 } })
     useNewImage(azure)
     // A Node that joined seconds before the rollout would count as one that the rollout has added.
-    bed.cluster.kubelets.script('workers000001', { doesNotRegister: true })
     azure.arm.scaleSets.change('workers', { capacity: 2 })
+    bed.cluster.kubelets.script('workers000001', { doesNotRegister: true })
     azure.arm.finishOperations()
     evict('workers_1')
     await bed.startWorker()
