@@ -1,8 +1,7 @@
 import type { Batch, Position, RunningNode } from './batch.js'
-import { type MaxUnavailable, type Member, nameOf } from './model.js'
+import { type MaxUnavailable, type Member, nameOf, type PoolSpec } from './model.js'
 import { counted, sayNames } from './progress.js'
 import type { ClusterRecord } from './record.js'
-import type { EffectivePool } from './settings.js'
 
 /** Maximum number of nodes that noderoll rolls at the same time (CKS-09). */
 export const LARGEST_BATCH = 50
@@ -33,7 +32,7 @@ export function sayLimit(limit: MaxUnavailable): string {
 
 /** The state of all pools, from which noderoll calculates how many nodes may go out of service. */
 export interface Fleet {
-  readonly pools: readonly Pick<EffectivePool, 'name' | 'maxUnavailable' | 'limits'>[]
+  readonly pools: readonly Pick<PoolSpec, 'name' | 'maxUnavailable' | 'limits'>[]
   readonly members: readonly Member[]
   readonly groups?: ClusterRecord['groups']
   /** The nodes that this rollout is changing now. */
