@@ -27,8 +27,9 @@ export function staticDetails({ target, pools, rollout, only }: RolloutSpec, by:
   return lines.join('\n')
 }
 
-function sayPool({ name, type, asked, maxUnavailable }: PoolSpec, rollout: boolean): string {
+function sayPool({ name, type, asked, maxUnavailable, limits }: PoolSpec, rollout: boolean): string {
   const what = `pool ${name}${name === type ? '' : ` (${type})`}: ${saySettings(asked) || 'uses its stored settings'}`
+  if (limits?.minAvailable) return `${what}; at least ${sayLimit(limits.minAvailable)} of its nodes stay available`
   return rollout && type === 'worker' ? `${what}; at most ${sayLimit(maxUnavailable)} of its nodes at a time` : what
 }
 
