@@ -1,0 +1,72 @@
+import { MockActivityEnvironment } from '@temporalio/testing'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { attempting } from '../../src/activities/run/attempt.js'
+import type { Step } from '../../src/activities/run/define-step.js'
+import { withSlots } from '../../src/activities/run/slots.js'
+import { isReportDue, type WaitReport } from '../../src/activities/run/wait-report.js'
+import { kubeletReport } from '../../src/activities/verify/kubelet-report.js'
+import type { RolloutActivities } from '../../src/api/activities.js'
+import { notYet } from '../../src/api/failures.js'
+import { PortError } from '../../src/ports/errors.js'
+import '../support/temporal/quiet-runtime.js'
+
+it('CKS-20 a step that waits for a day leaves signals for a cancel, even if its reasons always change', () => {
+  const reports: WaitReport[] = []
+  for (let second = 0; second < 24 * 3600; second++) {
+    const now = { text: `${second} pods`, atMs: second * 1000 }
+    if (isReportDue(now, reports.at(-1))) reports.push(now)
+  }
+
+  expect(reports.slice(0, 3).map(({ atMs }) => atMs)).toEqual([5_000, 35_000, 65_000])
+  expect(reports.length).toBeLessThanOrEqual(20)
+})
+
+describe('the time limit of a step', () => {
+  const failAfter = (workedMs: number) => {
+    const lastWeek = Date.now() - 7 * 24 * 3600 * 1000
+    const environment = new MockActivityEnvironment({ attempt: 2, scheduledTimestampMs: lastWeek, heartbeatDetails: { workedMs } })
+    const fail = () => Promise.reject(notYet('Unreachable', 'no response', 60))
+    return environment.run(() => attempting('w-1', fail, { seconds: 600 }))
+  }
+
+  it('CKS-24 does not count a worker outage', async () => {
+    await expect(failAfter(1_000)).rejects.toMatchObject({ message: 'no response', nonRetryable: false })
+  })
+
+  it('CKS-19 counts the work of earlier attempts, and the pause before the next', async () => {
+    await expect(failAfter(550_000)).rejects.toMatchObject({ type: 'Unreachable', nonRetryable: true })
+  })
+})
+
+it('CKS-24 a worker without a free slot postpones a drain, but starts a machine', async () => {
+  let endDrain = (): void => undefined
+  const blocked = new Promise<void>((resolve) => {
+    endDrain = resolve
+  })
+  const steps = { drainNode: () => blocked.then(() => 'drained'), startMachine: async () => 'running' }
+  const limited = withSlots(steps as unknown as RolloutActivities, 1)
+  const run = (name: keyof typeof steps) => new MockActivityEnvironment().run(async () => limited[name]({} as never))
+  const first = run('drainNode')
+
+  await expect(run('drainNode')).rejects.toMatchObject({ message: expect.stringContaining('--activity-slots') })
+  expect(await run('startMachine')).toBe('running')
+  endDrain()
+  expect([await first, await run('drainNode')]).toEqual(['drained', 'drained'])
+})
+
+describe('the report of a restarted kubelet', () => {
+  afterEach(() => vi.useRealTimers())
+
+  it('CKS-18 is replaced by a wait for the node monitor if noderoll may not read Leases', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] })
+    const leaseRenewal = () => Promise.reject(new PortError('refused', 'forbidden', { notAllowed: true }))
+    const warnings = new Set<string>()
+    const check = kubeletReport({ connections: { cluster: { leaseRenewal } }, attempt: {} } as unknown as Step, warnings)
+
+    vi.advanceTimersByTime(55_000)
+    expect(await check('w-1')).toMatchObject({ againMs: 5_000 })
+    vi.advanceTimersByTime(5_000)
+    expect(await check('w-1')).toEqual({ done: true })
+    expect([...warnings]).toEqual([expect.stringContaining('noderoll-node-leases')])
+  })
+})

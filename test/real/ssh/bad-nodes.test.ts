@@ -1,0 +1,3 @@
+import { describeBadNodes } from '../../support/strategies/bad-nodes.js'
+
+describeBadNodes('services')

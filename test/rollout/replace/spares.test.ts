@@ -1,0 +1,91 @@
+import { expect, it } from 'vitest'
+import { useNewImage } from '../../support/azure/new-image.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
+import { cordon, isCordoned, patchNode } from '../../support/rollout/batch-nodes.js'
+import { runWorkload } from '../../support/rollout/batch-pods.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { CLUSTER } from '../../support/rollout/rollout-bed.js'
+
+const REPLACE = { pools: { worker: {} } }
+const SHORT = { ...REPLACE, verify: { timeout: '2s', settle: 0 } }
+const DEBIAN = { publisher: 'Debian', offer: 'debian-13', sku: '13' }
+const TAINTS = [{ key: 'example.com/gpu', effect: 'NoSchedule' }] as const
+const SPARE = 'workers000001'
+
+describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => {
+  const azure = new ScaleSetBed(bed)
+  const newNodesGet = (node: object) => {
+    const set = azure.arm.scaleSets.get('workers')
+    Object.assign(set, { node: { ...set.node, ...node } })
+  }
+  async function start(node: object = {}): Promise<void> {
+    await azure.startScaleSets({ workers: { capacity: 1, node: { cluster: CLUSTER, ...node } } })
+    useNewImage(azure)
+    await bed.startWorker()
+  }
+  async function expectOldNodeStays(end: unknown, reason: string): Promise<void> {
+    expect(end).toMatchObject({ kind: 'failed', message: expect.stringContaining(reason) })
+    expect([azure.machines()[0], isCordoned(await bed.node('workers000000'))]).toEqual(['workers/0', false])
+  }
+
+  it('CKS-18 may have the taints of the old nodes', async () => {
+    await start({ taints: TAINTS })
+
+    expect(await azure.roll(REPLACE)).toMatchObject({ result: { outcome: 'done' } })
+    expect(azure.machines()).toEqual(['workers/1'])
+  })
+
+  it('CKS-18 must run the critical DaemonSets of the old nodes', async () => {
+    await start({ labels: { storage: 'yes' } })
+    await runWorkload(bed.kube.api, 'DaemonSet', 'csi', { on: { storage: 'yes' }, priorityClass: 'system-node-critical' })
+    newNodesGet({ labels: {} })
+
+    await expectOldNodeStays(await azure.roll(SHORT), 'DaemonSet default/csi runs on the old nodes')
+  })
+
+  it('CKS-18 must accept pods', async () => {
+    await start()
+    bed.beforeStep = async (step) => (step === 'findSpares' ? cordon(bed, SPARE) : undefined)
+
+    await expectOldNodeStays(await azure.roll(SHORT), 'the new node is cordoned')
+  })
+
+  it('VMSS-03 must still exist right before the deletion', async () => {
+    await start()
+    bed.beforeStep = async (step) => {
+      if (step === 'removeMachine') azure.arm.scaleSets.deleteInstances('workers', [1])
+    }
+
+    await expectOldNodeStays(await azure.roll(REPLACE), `another client deleted its spare ${SPARE}`)
+  })
+
+  it('VMSS-03 must still be healthy right before the deletion', async () => {
+    await start()
+    bed.beforeStep = async (step) =>
+      step === 'removeMachine' ? patchNode(bed, SPARE, { spec: { taints: TAINTS } }) : undefined
+
+    await expectOldNodeStays(await azure.roll({ ...REPLACE, machineTimeout: '5s' }), 'no longer passes the checks')
+  })
+
+  it('CKS-22 is replaced first after it has failed and the model was corrected', async () => {
+    await start()
+    newNodesGet({ taints: TAINTS })
+    await expectOldNodeStays(await azure.roll(SHORT), 'example.com/gpu')
+    newNodesGet({ taints: [] })
+    azure.arm.scaleSets.change('workers', { image: { ...DEBIAN, version: '13.2.0' } })
+
+    expect(await azure.roll(REPLACE)).toMatchObject({ result: { outcome: 'done', state: 'Running' } })
+    expect([azure.deletions().map(({ machine }) => machine), azure.capacity()]).toEqual([['workers/1', 'workers/0'], 1])
+  })
+
+  it('CKS-22 ends the rollout if another client has restored the old model', async () => {
+    await start()
+    bed.beforeStep = async (step) => {
+      if (step === 'addMachine') azure.arm.scaleSets.change('workers', { image: { ...DEBIAN, version: '13.0.1' } })
+    }
+
+    const end = await azure.roll({ pools: { worker: { imageVersion: '13.1.0' } } })
+
+    await expectOldNodeStays(end, 'another client changed the model')
+  })
+})
