@@ -82,7 +82,7 @@ module.exports = {
         'name: azure-vm may import azure. Move other shared code to a port, or copy it if it is short.',
       severity: 'error',
       from: { path: '^src/providers/(([^/-]+)[^/]*)/' },
-      to: { path: '^src/providers/', pathNot: '^src/providers/($1|$2)/' },
+      to: { path: '^src/providers/', pathNot: '^src/providers/($1|$2|http)/' },
     },
     {
       name: 'providers-no-index',
