@@ -86,7 +86,7 @@ describe('the time limit of a step', () => {
         nonRetryable: true,
         message: expect.stringMatching(
           new RegExp(
-            `^could not change and start w-1: the provider did not confirm the change within machineTimeout: .*${last.source}`,
+            `^could not start w-1: the provider did not confirm the change within machineTimeout: .*${last.source}`,
           ),
         ),
       })

@@ -13,7 +13,7 @@ import { compiled } from '../support/run/compiled.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
 import { installRelease, isInHistory, type Release, ROOT } from './releases.js'
 
-export const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
+const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 
 /** Time limits that also last while a worker starts on a slow machine. */
 export const PATIENT = {

@@ -43,12 +43,6 @@ export async function readFacts(step: Step, specPools: readonly PoolSpec[], read
   return factsOf(specPools, { record, identity, nodes, machines })
 }
 
-/** Reads the nodes again, from the API server. Quorum checks need this after `readFacts` with `recent`. */
-export async function withNodesNow(step: Step, specPools: readonly PoolSpec[], facts: ClusterFacts) {
-  const nodes = await step.connections.cluster.nodes(step.attempt.signal)
-  return factsOf(specPools, { ...facts, nodes })
-}
-
 function factsOf(
   specPools: readonly PoolSpec[],
   { record, identity, nodes, machines }: Pick<ClusterFacts, 'record' | 'identity' | 'nodes' | 'machines'>,

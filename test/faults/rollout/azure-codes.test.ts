@@ -101,7 +101,7 @@ function expected(type: CodeRow['class'], at: StepName): object {
   const back = [...(index >= 2 ? ['updateVm'] : []), ...(index >= 4 ? ['updateVm'] : []), 'start']
   const done = ACTS.slice(0, index)
   return {
-    outcome: `${failed} at start, asBefore`,
+    outcome: `${failed} at ${at === 'start' ? 'start' : 'resize'}, asBefore`,
     effective: [...done, ...back],
     sent: index + 1 + back.length,
     machine: asBefore,

@@ -170,7 +170,7 @@ describeRollout('a rollout whose worker or workflow is interrupted', { proxy: tr
       kind: 'failed',
       type: 'OutcomeUnknown',
       message: expect.stringContaining(
-        'could not change and start w-1: the provider did not confirm the change within machineTimeout',
+        'could not start w-1: the provider did not confirm the change within machineTimeout',
       ),
       result: { failed: [{ node: 'w-1', step: 'start' }] },
     })

@@ -57,7 +57,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
         faults: [{ call: 'start', effect: refused, count: 1 }],
         at: 'start',
         type: 'MachineFailed',
-        reason: /could not change and start w-1: .*403 Forbidden: missing permission/,
+        reason: /could not start w-1: .*403 Forbidden: missing permission/,
       },
     ],
     [
@@ -84,7 +84,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
         faults: [{ call: 'setOffering', effect: refused, count: 1 }],
         at: 'start',
         type: 'MachineFailed',
-        reason: /could not change and start w-1: .*403 Forbidden/,
+        reason: /could not change the machine of w-1: .*403 Forbidden/,
       },
     ],
     [
@@ -93,7 +93,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
         faults: [{ call: 'growRootDisk', effect: refused, count: null }],
         at: 'start',
         type: 'MachineFailed',
-        reason: /could not change and start w-1: .*403 Forbidden/,
+        reason: /could not change the machine of w-1: .*403 Forbidden/,
       },
     ],
     [

@@ -130,10 +130,10 @@ describeRollout('a rollout in which an Azure VM cannot be changed or started', {
       kind: 'failed',
       type: 'MachineFailed',
       message: expect.stringContaining('404 ResourceNotFound'),
-      result: { failed: [{ node: 'w-1', step: 'start' }], leftCordoned: [{ name: 'w-1' }], state: 'Alert' },
+      result: { failed: [{ node: 'w-1', step: 'resize' }], leftCordoned: [{ name: 'w-1' }], state: 'Alert' },
     })
     expect(azure.acts(false)).toEqual(['deallocate w-1', 'updateVm w-1'])
-    expect(await failureMark()).toMatchObject({ step: 'start', reason: expect.stringContaining('404') })
+    expect(await failureMark()).toMatchObject({ step: 'resize', reason: expect.stringContaining('404') })
   })
 
   it('K2 returns the node to service with its old size if an Azure lock prevents the change of its disk', async () => {
@@ -146,7 +146,7 @@ describeRollout('a rollout in which an Azure VM cannot be changed or started', {
     expect(end).toMatchObject({
       kind: 'failed',
       type: 'MachineFailed',
-      result: { failed: [{ node: 'w-1', step: 'start' }], leftCordoned: [], state: 'Running' },
+      result: { failed: [{ node: 'w-1', step: 'resize' }], leftCordoned: [], state: 'Running' },
     })
     expect(azure.arm.vm('w-1')).toMatchObject({ power: 'running', size: D2 })
     expect(marksOf(await bed.node('w-1'))).toEqual([])
