@@ -51,6 +51,7 @@ class Scheduler {
 
   private async keepSlotsFull(): Promise<void> {
     const { rollout } = this
+    await this.readPlan().catch((error: unknown) => this.failPlanning(error))
     for (;;) {
       const admission = rollout.admission('begin')
       if (admission.kind === 'stop') return
@@ -92,6 +93,23 @@ class Scheduler {
     }
   }
 
+  /** A pause does not delay the plan, because `setMaxUnavailable` needs its pools. */
+  private async readPlan(): Promise<void> {
+    const { spec, control } = this.rollout
+    const options = { summary: 'plan the whole rollout', budgetSeconds: spec.limits.preflightSeconds + SLACK_SECONDS }
+    control.plan ??= await this.rollout.whileAdmitted('takeDown', () => step('readPlan', options, { spec }))
+    // Plans from older versions of noderoll have no `warnings`.
+    control.warn(control.plan.warnings ?? [])
+  }
+
+  private failPlanning(error: unknown): null {
+    if (error instanceof Withdrawn) return null
+    if (!(error instanceof ActivityFailure)) throw error
+    const failed = failedOf(error, 'the choice of the next nodes')
+    this.rollout.fail({ ...failed, node: this.rollout.spec.target.cluster, step: 'plan', outcome: 'untouched' })
+    return null
+  }
+
   /** Returns null if the choice was interrupted or has failed. */
   private async choose(): Promise<Choice | null> {
     const { rollout } = this
@@ -99,9 +117,6 @@ class Scheduler {
     const budgetSeconds = spec.limits.preflightSeconds + SLACK_SECONDS
     try {
       return await rollout.whileAdmitted('begin', async () => {
-        control.plan ??= await step('readPlan', { summary: 'plan the whole rollout', budgetSeconds }, { spec })
-        // Plans from older versions of noderoll have no `warnings`.
-        control.warn(control.plan.warnings ?? [])
         control.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
         const summary = `choose the next nodes (${control.done.count} done so far)`
         const input = { ...rollout.fleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
@@ -110,11 +125,7 @@ class Scheduler {
         return next
       })
     } catch (error) {
-      if (error instanceof Withdrawn) return null
-      if (!(error instanceof ActivityFailure)) throw error
-      const failed = failedOf(error, 'the choice of the next nodes')
-      rollout.fail({ ...failed, node: spec.target.cluster, step: 'plan', outcome: 'untouched' })
-      return null
+      return this.failPlanning(error)
     }
   }
 

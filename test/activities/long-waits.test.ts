@@ -24,7 +24,11 @@ it('CKS-20 a step that waits for a day leaves signals for a cancel, even if its 
 describe('the time limit of a step', () => {
   const failAfter = (workedMs: number) => {
     const lastWeek = Date.now() - 7 * 24 * 3600 * 1000
-    const environment = new MockActivityEnvironment({ attempt: 2, scheduledTimestampMs: lastWeek, heartbeatDetails: { workedMs } })
+    const environment = new MockActivityEnvironment({
+      attempt: 2,
+      scheduledTimestampMs: lastWeek,
+      heartbeatDetails: { workedMs },
+    })
     const fail = () => Promise.reject(notYet('Unreachable', 'no response', 60))
     return environment.run(() => attempting('w-1', fail, { seconds: 600 }))
   }
@@ -61,7 +65,10 @@ describe('the report of a restarted kubelet', () => {
     vi.useFakeTimers({ toFake: ['performance'] })
     const leaseRenewal = () => Promise.reject(new PortError('refused', 'forbidden', { notAllowed: true }))
     const warnings = new Set<string>()
-    const check = kubeletReport({ connections: { cluster: { leaseRenewal } }, attempt: {} } as unknown as Step, warnings)
+    const check = kubeletReport(
+      { connections: { cluster: { leaseRenewal } }, attempt: {} } as unknown as Step,
+      warnings,
+    )
 
     vi.advanceTimersByTime(55_000)
     expect(await check('w-1')).toMatchObject({ againMs: 5_000 })

@@ -117,12 +117,8 @@ describe('the time limit of a step', () => {
 
   it('CKS-24 a start sends no change to the provider if its Temporal timeout is about to pass', async () => {
     const late = environment(GIVEN_MS - 100)
-    let looks = 0
-    cloud.onRequest({ call: 'get' }, () => {
-      if (++looks === 3) late.cancel()
-    })
 
-    await expect(start(late)).rejects.toMatchObject({ name: 'CancelledFailure' })
+    await expect(start(late)).rejects.toMatchObject({ type: 'OutcomeUnknown' })
 
     expect(cloud.log.acts()).toEqual([])
   })

@@ -81,13 +81,12 @@ async function verify(provider: OneMachine, limits: Partial<Limits>, askedSecond
 }
 
 describe('the verify step', () => {
-  it('CKS-18 restarts its settle time after a poll that the provider did not answer', async () => {
+  it('CKS-18 reads the machine at its start and its end, and repeats only a read without an answer', async () => {
     const provider = new OneMachine(1)
 
     await verify(provider, { settleSeconds: 1 })
 
-    const [, , again = Number.NaN] = provider.looks
-    expect((provider.looks.at(-1) ?? 0) - again).toBeGreaterThanOrEqual(990)
+    expect(provider.looks).toHaveLength(3)
   })
 
   it('CKS-18 closes its watches if its time limit has passed at the first check', async () => {

@@ -86,6 +86,7 @@ describe('the noderoll worker process', () => {
       'node: unknown (default)',
       `workflow bundle: ${bundle} (NODEROLL_WORKFLOW_BUNDLE)`,
       'activities per second: unlimited (default)',
+      'activity slots: 100 (default)',
       'access file: none (default)',
       'Azure endpoint: https://management.azure.com (default)',
       'Azure token scope: https://management.azure.com/.default (default)',

@@ -37,17 +37,19 @@ describeRollout('the log of a worker', {}, (bed) => {
       'cordon of w-1: cordoned',
       'drain of w-1: done',
       'stop of w-1: stopped',
+      'resize of w-1: done',
       'start of w-1: running',
       'verify of w-1: done',
+      'uncordon of w-1: done',
       'cordon of w-2: cordoned',
       'drain of w-2: failed',
       'putBack of w-2: restored',
     ])
-    expect(steps[6]).toMatchObject({
+    expect(steps[8]).toMatchObject({
       ...{ level: 'INFO', cluster: 'prod', node: 'w-2', step: 'drain', outcome: 'failed' },
       reason: expect.stringContaining('web'),
     })
-    expect(steps[6].seconds).toBeGreaterThanOrEqual(3)
-    expect(steps[6].seconds).toBeLessThan(30)
+    expect(steps[8].seconds).toBeGreaterThanOrEqual(3)
+    expect(steps[8].seconds).toBeLessThan(30)
   })
 })

@@ -20,6 +20,6 @@ export async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned
   const { node, decision } = changed
   if (decision.kind === 'notReady') return { kind: 'changed' }
   const end = node.unschedulable ? 'The node stays cordoned, as it was before the rollout' : 'Uncordoned the node'
-  step.tell(node, normal('NoderollGivenBack', end))
+  if (decision.kind === 'change') step.tell(node, normal('NoderollGivenBack', end))
   return { kind: 'done' }
 }

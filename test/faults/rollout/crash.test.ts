@@ -139,10 +139,7 @@ describeRollout('a rollout whose worker or workflow is interrupted', { proxy: tr
     const doomed = await bed.startWorkerProcess()
     const off = bed.cluster.cloud.onRequest({ call: 'start', machine: 'w-1' }, async () => doomed.kill(), 'answer')
     const handle = await bed.start(bed.spec({ pools: LARGE, machineTimeout: '5s', batchTimeout: '120s' }))
-    const timedOut = async () => {
-      const { events = [] } = await handle.fetchHistory()
-      return (events ?? []).some((event) => event.activityTaskTimedOutEventAttributes != null)
-    }
+    const timedOut = async () => (await handle.describe()).raw.pendingActivities?.[0]?.attempt === 2
     await waitUntil(timedOut, { for: 'the start to be timed out', timeoutMs: 60_000, everyMs: 200 })
     off()
 

@@ -46,7 +46,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
       'the provider refuses to set the new size for lack of capacity',
       {
         faults: [{ call: 'setOffering', offering: 'large', effect: { kind: 'capacity' }, count: null }],
-        at: 'start',
+        at: 'resize',
         type: 'CapacityUnavailable',
         reason: /no capacity to change w-1 to offering large: no room/,
       },
@@ -82,7 +82,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
       'the provider refuses the new size',
       {
         faults: [{ call: 'setOffering', effect: refused, count: 1 }],
-        at: 'start',
+        at: 'resize',
         type: 'MachineFailed',
         reason: /could not change the machine of w-1: .*403 Forbidden/,
       },
@@ -91,7 +91,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
       'the provider refuses the new disk size',
       {
         faults: [{ call: 'growRootDisk', effect: refused, count: null }],
-        at: 'start',
+        at: 'resize',
         type: 'MachineFailed',
         reason: /could not change the machine of w-1: .*403 Forbidden/,
       },
@@ -100,7 +100,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
       'the provider accepts the new disk size, but the disk does not grow',
       {
         faults: [{ call: 'growRootDisk', effect: { kind: 'noEffect' }, count: null }],
-        at: 'start',
+        at: 'resize',
         type: 'MachineFailed',
         reason: /accepted 2 requests to grow the root disk of w-1 to 80 GiB, but they had no effect/,
       },
@@ -115,7 +115,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
             count: 2,
           },
         ],
-        at: 'start',
+        at: 'resize',
         type: 'MachineFailed',
         reason: /accepted 2 requests to set the affinity groups of w-1 to spread-b, .*: group is full/,
       },

@@ -79,7 +79,7 @@ describeRollout('a drained node that gets a new pod before its machine is stoppe
       type: 'MachineFailed',
       result: {
         done: { count: 0 },
-        failed: [{ node: 'w-1', step: 'start', reason: expect.stringContaining('missing permission') }],
+        failed: [{ node: 'w-1', step: 'resize', reason: expect.stringContaining('missing permission') }],
         leftCordoned: [],
         state: 'Running',
       },

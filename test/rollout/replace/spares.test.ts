@@ -37,7 +37,10 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
 
   it('CKS-18 must run the critical DaemonSets of the old nodes', async () => {
     await start({ labels: { storage: 'yes' } })
-    await runWorkload(bed.kube.api, 'DaemonSet', 'csi', { on: { storage: 'yes' }, priorityClass: 'system-node-critical' })
+    await runWorkload(bed.kube.api, 'DaemonSet', 'csi', {
+      on: { storage: 'yes' },
+      priorityClass: 'system-node-critical',
+    })
     newNodesGet({ labels: {} })
 
     await expectOldNodeStays(await azure.roll(SHORT), 'DaemonSet default/csi runs on the old nodes')

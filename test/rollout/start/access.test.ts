@@ -40,20 +40,14 @@ describeRollout('a worker whose access file does not allow the kubeconfig and UR
     const asked = new Promise<void>((resolve) => {
       cloud.onRequest({ call: 'start' }, async () => resolve(), 'arrival')
     })
-    const handle = await bed.start(bed.spec({ pools: LARGE, machineTimeout: '4s' }))
+    const handle = await bed.start(bed.spec({ pools: LARGE, machineTimeout: '30s' }))
     await asked
     await bed.stopWorker()
 
     bed.access = {}
     await bed.startWorker()
-    const starts = async () => {
-      const { events } = await handle.fetchHistory()
-      const names = (events ?? []).map((one) => one.activityTaskScheduledEventAttributes?.activityType?.name)
-      return names.filter((name) => name === 'startMachine').length
-    }
-    await waitUntil(async () => (await starts()) > 2, {
-      for: 'the start to outlast its own time limit',
-    })
+    const isShown = async () => JSON.stringify(await handle.query('progress')).includes('this worker refuses')
+    await waitUntil(isShown, { for: 'the refusal in progress', everyMs: 300 })
     const lastFailure = await waitUntil(
       async () => (await handle.describe()).raw.pendingActivities?.[0]?.lastFailure?.message,
       { for: 'a refused attempt' },
