@@ -23,10 +23,17 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
     useNewImage(azure)
     await bed.startWorker()
   }
-  async function expectOldNodeStays(end: unknown, reason: string): Promise<void> {
-    expect(end).toMatchObject({ kind: 'failed', message: expect.stringContaining(reason) })
-    expect([azure.machines()[0], isCordoned(await bed.node('workers000000'))]).toEqual(['workers/0', false])
-  }
+  const withOldNode = async (end: object) => ({
+    ...end,
+    oldest: azure.machines()[0],
+    isCordoned: isCordoned(await bed.node('workers000000')),
+  })
+  const keptBecause = (reason: string) => ({
+    kind: 'failed',
+    message: expect.stringContaining(reason),
+    oldest: 'workers/0',
+    isCordoned: false,
+  })
 
   it('CKS-18 may have the taints of the old nodes', async () => {
     await start({ taints: TAINTS })
@@ -43,14 +50,16 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
     })
     newNodesGet({ labels: {} })
 
-    await expectOldNodeStays(await azure.roll(SHORT), 'DaemonSet default/csi runs on the old nodes')
+    expect(await withOldNode(await azure.roll(SHORT))).toMatchObject(
+      keptBecause('DaemonSet default/csi runs on the old nodes'),
+    )
   })
 
   it('CKS-18 must accept pods', async () => {
     await start()
     bed.beforeStep = async (step) => (step === 'findSpares' ? cordon(bed, SPARE) : undefined)
 
-    await expectOldNodeStays(await azure.roll(SHORT), 'the new node is cordoned')
+    expect(await withOldNode(await azure.roll(SHORT))).toMatchObject(keptBecause('the new node is cordoned'))
   })
 
   it('VMSS-03 must still exist right before the deletion', async () => {
@@ -59,7 +68,9 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
       if (step === 'removeMachine') azure.arm.scaleSets.deleteInstances('workers', [1])
     }
 
-    await expectOldNodeStays(await azure.roll(REPLACE), `another client deleted its spare ${SPARE}`)
+    expect(await withOldNode(await azure.roll(REPLACE))).toMatchObject(
+      keptBecause(`another client deleted its spare ${SPARE}`),
+    )
   })
 
   it('VMSS-03 must still be healthy right before the deletion', async () => {
@@ -67,13 +78,15 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
     bed.beforeStep = async (step) =>
       step === 'removeMachine' ? patchNode(bed, SPARE, { spec: { taints: TAINTS } }) : undefined
 
-    await expectOldNodeStays(await azure.roll({ ...REPLACE, machineTimeout: '5s' }), 'no longer passes the checks')
+    expect(await withOldNode(await azure.roll({ ...REPLACE, machineTimeout: '5s' }))).toMatchObject(
+      keptBecause('no longer passes the checks'),
+    )
   })
 
   it('CKS-22 is replaced first after it has failed and the model was corrected', async () => {
     await start()
     newNodesGet({ taints: TAINTS })
-    await expectOldNodeStays(await azure.roll(SHORT), 'example.com/gpu')
+    expect(await withOldNode(await azure.roll(SHORT))).toMatchObject(keptBecause('example.com/gpu'))
     newNodesGet({ taints: [] })
     azure.arm.scaleSets.change('workers', { image: { ...DEBIAN, version: '13.2.0' } })
 
@@ -89,6 +102,6 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
 
     const end = await azure.roll({ pools: { worker: { imageVersion: '13.1.0' } } })
 
-    await expectOldNodeStays(end, 'another client changed the model')
+    expect(await withOldNode(end)).toMatchObject(keptBecause('another client changed the model'))
   })
 })

@@ -41,7 +41,10 @@ async function scaleSet(bed: RolloutBed, way: Way, capacity: number): Promise<Ol
   await azure.startScaleSets({ workers: { capacity } })
   useNewImage(azure)
   const old = azure.nodeNames()
-  const got = (call: string) => old.filter((_, id) => azure.acts().includes(`${call} workers_${id}`))
+  const got = (call: string) =>
+    old.filter((_, id) =>
+      azure.arm.log.all().some((one) => one.effective && one.call === call && one.vm === `workers_${id}`),
+    )
   const isInPlace = way === 'reimage'
   return {
     spec: (atOnce, changes) => {
