@@ -61,6 +61,7 @@ export class Control {
   lastError: string | null = null
   readonly nodes = new NodeSteps()
   private batch: Batch | null = null
+  private readonly batchNotes = new Set<string>()
   private shownPhase: Phase | null = null
   private turn: Promise<unknown> = Promise.resolve()
 
@@ -123,6 +124,7 @@ export class Control {
   begin(batch: Batch): void {
     this.batch = batch
     this.batchNumber++
+    this.batchNotes.clear()
     this.nodes.begin(batch)
     this.enter('rolling')
   }
@@ -166,9 +168,10 @@ export class Control {
     this.show()
   }
 
-  /** Adds a note to `progress`. It stays there until noderoll chooses the next batch. */
+  /** Adds a note to `progress`. It stays there until noderoll starts the next batch. */
   note(text: string): void {
-    if (!this.view.notes.includes(text)) this.look({ ...this.view, notes: [...this.view.notes, text] })
+    this.batchNotes.add(text)
+    this.show()
   }
 
   warn(warnings: readonly string[]): void {
@@ -189,7 +192,12 @@ export class Control {
       pools: counts,
       done,
       skipped: bounded(view.skipped),
-      notes: bounded([...quarantined.map(({ name, why }) => `${name}: ${why}`), ...view.notes, ...this.warnings]),
+      notes: bounded([
+        ...quarantined.map(({ name, why }) => `${name}: ${why}`),
+        ...view.notes,
+        ...this.batchNotes,
+        ...this.warnings,
+      ]),
       waitsFor: this.nodes.waitsFor,
       startedAt: new Date(this.startedAtMs).toISOString(),
       // During a pause there is no estimate, because the length of the pause is unknown.

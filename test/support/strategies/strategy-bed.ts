@@ -53,7 +53,7 @@ async function scaleSet(bed: RolloutBed, way: Way, capacity: number): Promise<Ol
       const spec = azure.spec({ pools: { worker: isInPlace ? { maxUnavailable: atOnce } : surge }, ...changes })
       return isInPlace ? { ...spec, machines: { ...spec.machines, inPlace: 'reimage' } } : spec
     },
-    takenDown: async () => got(isInPlace ? 'deallocateInstances' : 'deleteInstances'),
+    takenDown: async () => got(isInPlace ? 'powerOffInstances' : 'deleteInstances'),
     upToDate: async () =>
       isInPlace ? got('reimageInstances') : azure.nodeNames().filter((name) => !old.includes(name)),
     off: () => azure.nodeNames().filter((name) => bed.cluster.cloud.machine(name).power !== 'running'),
