@@ -37,6 +37,8 @@ async function stored(name: string): Promise<KubeObject> {
 
 describe('reading pods', () => {
   it('returns only the pods on the given node', async () => {
+    // The node controller can remember an earlier w-1 as not Ready, and then marks new pods on it as not ready.
+    bed.controlPlane.controllerManager.pause()
     await addNode(bed.admin, 'w-2')
     await addPod(bed.admin, 'web', 'w-1', { finalizers: ['example.org/held'] })
     await addPod(bed.admin, 'other', 'w-2')

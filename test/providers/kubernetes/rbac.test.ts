@@ -53,6 +53,8 @@ it('deploy/rbac.yaml grants exactly the permissions that noderoll uses', async (
   await cluster.node('w-1', patient())
   await cluster.nodeEvent(node, 'Normal', 'Tried', 'only a test')
   await cluster.daemonSetExists('default', 'agent', patient())
+  for (const kind of ['Deployment', 'StatefulSet', 'ReplicaSet']) await cluster.workload(`${kind} default/web`, patient())
+  await cluster.leaseRenewal('w-1', patient())
   await cluster.budgets('default', patient())
   await cluster.volumes(patient())
   await cluster.volumeOfClaim('default', 'data', patient())
