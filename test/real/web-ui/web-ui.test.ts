@@ -102,13 +102,14 @@ describe("a rollout in Temporal's Web UI", () => {
     await ui.look('timeline', [
       `drainNode • w-2 ${WHY}`,
       'stopMachine • w-1',
+      'resizeMachine • w-1 → large',
       'startMachine • w-1 → large',
-      'verifyNode • w-1',
-      'nextBatch • choose the next nodes (1 done so far)',
+      'verifyHealth • w-1',
+      'uncordonNode • w-1',
+      'chooseNodes • choose the next nodes (1 done so far)',
       'cordonNodes • w-3',
       `drainNode • w-3 ${WHY}`,
       'startMachine • w-3 → large',
-      'batchTimeout of w-2',
     ])
     await ui.picture('web-ui-timeline.png', ui.heading('Timeline'))
     await ui.look('history', [`Summary w-3 ${WHY}`])
