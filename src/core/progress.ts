@@ -1,3 +1,4 @@
+import type { Hold } from './admission/hold.js'
 import { type Batch, batchNodeName, type FleetView, leftToRoll, type PoolCounts, type Skip } from './batch.js'
 import { inMarkdown } from './printable.js'
 
@@ -50,6 +51,8 @@ export interface Progress {
   readonly notes: readonly string[]
   /** What the whole rollout waits for, for example the preflight or the end of a pause. */
   readonly waitsFor: readonly string[]
+  /** Missing or null if nothing holds the rollout. `waitsFor` contains the same as a sentence. */
+  readonly hold?: Hold | null
   readonly startedAt: string
   /** Estimated end as ISO time, from the average time per node. Null until the first node is done. */
   readonly expectedEnd: string | null
