@@ -13,7 +13,7 @@ export const name = 'requirement ids'
 export function problems(files) {
   const definitions = files.find(({ path }) => path === DEFINITIONS)
   if (!definitions) return [`${DEFINITIONS} is missing`]
-  const defined = new Set([...definitions.text.matchAll(/^#+ (\S+?):/gm)].map(([, id]) => id))
+  const defined = new Set([...definitions.text.matchAll(/^\| (\S+) \|/gm)].map(([, id]) => id))
   const unknown = (/** @type {string[]} */ ids) => {
     const undefinedIds = ids.filter((id) => !defined.has(id))
     return undefinedIds.length > 0 ? `${undefinedIds.join(', ')}: not in ${DEFINITIONS}` : null
