@@ -6,9 +6,9 @@ export function addSchema(program: Command): void {
     .command('schema')
     .description('Print the JSON Schema of a spec')
     .action(async (_, command: Command) => {
-      const { rolloutSchema, writtenJsonSchema } = await import('../spec/schema.js')
+      const { strictJsonSchema } = await import('../client/strict-spec.js')
       const { createOutput } = await import('./output.js')
       const { output } = command.optsWithGlobals<GlobalOptions>()
-      createOutput(output === 'yaml' ? 'yaml' : 'json').answer(writtenJsonSchema(rolloutSchema), String)
+      createOutput(output === 'yaml' ? 'yaml' : 'json').answer(strictJsonSchema(), String)
     })
 }

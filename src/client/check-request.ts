@@ -1,4 +1,5 @@
 import type { RolloutSpec } from '../core/spec.js'
+import { type Document, withLines } from '../files/read-document.js'
 import { parseRollout, parseTarget } from '../spec/parse.js'
 import type { Parsed } from '../spec/read.js'
 import { sayProblems } from '../spec/say-problems.js'
@@ -6,21 +7,22 @@ import type { RolloutRequest } from '../spec/schema.js'
 import { NoderollError } from './noderoll-error.js'
 
 /** If the request has mistakes, throws an `invalidSpec` error that lists them. The worker checks the request again. */
-export function checkRollout(request: unknown): RolloutSpec {
-  return valid(parseRollout(request))
+export function checkRollout(request: unknown, source?: Document): RolloutSpec {
+  return valid(parseRollout(request), source)
 }
 
 /** The fields of a spec that define how noderoll reaches a cluster. */
 export type TargetRequest = Pick<RolloutRequest, 'cluster' | 'kubernetes' | 'machines' | 'etcd'>
 
 /** Checks and returns only the fields that `clusterStatus` and `releaseCluster` need. Also accepts a complete spec. */
-export function checkTarget({ cluster, kubernetes, machines, etcd }: TargetRequest): TargetRequest {
+export function checkTarget({ cluster, kubernetes, machines, etcd }: TargetRequest, source?: Document): TargetRequest {
   const target = { cluster, kubernetes, machines, ...(etcd === undefined ? {} : { etcd }) }
-  valid(parseTarget(target))
+  valid(parseTarget(target), source)
   return target
 }
 
-function valid<T>(parsed: Parsed<T>): T {
+function valid<T>(checked: Parsed<T>, source: Document | undefined): T {
+  const parsed = source === undefined ? checked : withLines(checked, source)
   if (parsed.ok) return parsed.value
   const { problems } = parsed
   const count = problems.length === 1 ? '1 mistake' : `${problems.length} mistakes`

@@ -75,6 +75,7 @@ function resolve(layers: readonly Layer[], environment: Layer): Parsed<Connectio
       : [{ name: 'gRPC metadata', value: Object.keys(grpcMeta.value).join(', '), from: grpcMeta.from }]),
   ]
   const notes = [
+    ...(address.from === 'default' && environment.unused ? [environment.unused] : []),
     ...overruled({ address, namespace, taskQueue }, environment),
     ...(apiKey === null || tls === null ? [] : keyInTheOpen(address.value, tls)),
   ]

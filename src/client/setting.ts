@@ -10,6 +10,8 @@ interface Values extends Required<ClientConfigProfile> {
   readonly taskQueue: string
   /** Address of Temporal's Web UI. */
   readonly uiAddress: string
+  /** Why the settings in this source do not apply. */
+  readonly unused: string
 }
 
 /** The connection settings from one source. For a missing value, noderoll uses the next source. */

@@ -1,15 +1,18 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClientConfigTLS } from '@temporalio/envconfig'
-import { parse } from 'yaml'
+import { closestMatch } from 'leven'
 import { z } from 'zod'
 import type { Problem } from '../core/model.js'
-import type { Parsed } from '../spec/read.js'
+import { bytesOfFile } from '../files/bytes.js'
+import { asProblem } from '../files/file-error.js'
+import { type Document, readDocument, withLines } from '../files/read-document.js'
+import { didYouMean, type Parsed, read } from '../spec/read.js'
 import { defined, type Layer } from './setting.js'
 
 /** The file format of the Temporal CLI. Like the CLI, noderoll reads only the section `env`. */
 const envFile = z.looseObject({
-  env: z.record(z.string(), z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]))),
+  env: z.record(z.string(), z.record(z.string(), z.string())),
 })
 
 type Flags = z.output<typeof envFile>['env'][string]
@@ -17,6 +20,12 @@ type Flags = z.output<typeof envFile>['env'][string]
 /** The Temporal CLI accepts these spellings of true and false. */
 const ON = ['1', 't', 'T', 'true', 'True', 'TRUE']
 const OFF = ['0', 'f', 'F', 'false', 'False', 'FALSE']
+
+/** The flags that noderoll reads. The file may also have any other flag of the Temporal CLI. */
+const USED = [
+  ...['address', 'namespace', 'task-queue', 'ui-address', 'tls', 'tls-server-name'],
+  ...['tls-ca', 'tls-cert', 'tls-key'].flatMap((name) => [`${name}-path`, `${name}-data`]),
+]
 
 /** The Temporal CLI accepts these flags in `temporal.yaml`, but noderoll does not. */
 const REFUSED: Readonly<Record<string, Omit<Problem, 'where'>>> = {
@@ -42,26 +51,52 @@ export function readEnvironment(folder: string, askedPath: string | null, askedN
     if (askedPath === null && askedName === null) return { ok: true, value: { from } }
     return problem(shown, 'does not exist', 'write the path of an existing file after --env-file')
   }
-  const environments = readFile(path)
-  if (!environments.ok) return environments
-  const flags = environments.value[name]
-  if (flags !== undefined) return toLayer(flags, from)
-  if (askedName === null) return { ok: true, value: { from } }
-  const known = Object.keys(environments.value).join(', ')
+  const file = readFile(path)
+  if (!file.ok) return file
+  const { environments, document } = file.value
+  const flags = environments.get(name)
+  if (flags !== undefined) {
+    const problems = ignoredFlags(flags, name)
+    return problems.length > 0 ? withLines({ ok: false, problems }, document) : toLayer(flags, from)
+  }
+  const known = [...environments.keys()].join(', ')
+  if (askedName === null) {
+    const unused = known === '' ? undefined : `${shown} has no environment default; choose one of ${known} with --env`
+    return { ok: true, value: { from, unused } }
+  }
   return problem(path, `has no environment ${name}`, known === '' ? 'add this environment' : `use one of ${known}`)
 }
 
-function readFile(path: string): Parsed<Record<string, Flags>> {
+function readFile(path: string): Parsed<{ environments: ReadonlyMap<string, Flags>; document: Document }> {
   try {
-    const parsed = envFile.safeParse(parse(readFileSync(path, 'utf8')))
-    if (parsed.success) return { ok: true, value: parsed.data.env }
-    const where = parsed.error.issues[0]?.path.join('.') || 'env'
-    const what = `is not a valid environment file of the Temporal CLI (mistake at ${where})`
+    const document = readDocument(bytesOfFile(path), path, z.toJSONSchema(envFile))
+    const parsed = withLines(
+      read(envFile, { env: document.value === null ? {} : Object(document.value).env }),
+      document,
+    )
+    if (parsed.ok) return { ok: true, value: { environments: new Map(Object.entries(parsed.value.env)), document } }
+    const [first] = parsed.problems
+    const what = `is not a valid environment file of the Temporal CLI: ${first?.where} ${first?.what}`
     return problem(path, what, 'use this structure: env: { ENVIRONMENT: { FLAG: VALUE } }')
   } catch (error) {
-    const [line] = String(error instanceof Error ? error.message : error).split('\n')
-    return problem(path, `cannot be read: ${line}`, 'correct the file')
+    return { ok: false, problems: [asProblem(error, 'environment file')] }
   }
+}
+
+/** Finds misspelt and empty flags. With the default instead, a rollout could start on the wrong server or queue. */
+function ignoredFlags(flags: Flags, environment: string): Problem[] {
+  const known = [...USED, ...Object.keys(REFUSED)]
+  return Object.entries(flags).flatMap(([flag, value]): Problem[] => {
+    const where = `env.${environment}.${flag}`
+    if (value === '' && ['address', 'namespace', 'task-queue'].includes(flag))
+      return [{ where, what: 'has no value', fix: 'write a value, or remove the line' }]
+    const dashed = flag
+      .replace(/^-+/, '')
+      .replace(/_|(?<=[a-z])(?=[A-Z])/g, '-')
+      .toLowerCase()
+    const meant = closestMatch(dashed, known, { maxDistance: dashed.length < 6 ? 0 : 2 })
+    return meant === undefined || meant in flags ? [] : [{ where, what: 'is not a known flag', fix: didYouMean(meant) }]
+  })
 }
 
 function toLayer(flags: Flags, from: string): Parsed<Layer> {
@@ -69,12 +104,12 @@ function toLayer(flags: Flags, from: string): Parsed<Layer> {
     const refused = REFUSED[flag]
     return refused === undefined ? [] : [{ where: `${flag} in ${from}`, ...refused }]
   })
-  if (flags.tls !== undefined && ![...ON, ...OFF].includes(String(flags.tls))) {
+  if (flags.tls !== undefined && ![...ON, ...OFF].includes(flags.tls)) {
     const what = `${JSON.stringify(flags.tls)} is not a valid value`
     problems.push({ where: `tls in ${from}`, what, fix: 'write true or false' })
   }
   if (problems.length > 0) return { ok: false, problems }
-  const text = (flag: string) => (flags[flag] === undefined ? undefined : String(flags[flag]))
+  const text = (flag: string) => flags[flag] || undefined
   const value = {
     from,
     address: text('address'),
@@ -92,7 +127,7 @@ function toTls(flags: Flags, text: (flag: string) => string | undefined): Client
     return path !== undefined ? { path } : data !== undefined ? { data } : undefined
   }
   const tls = defined({
-    disabled: flags.tls === undefined ? undefined : OFF.includes(String(flags.tls)),
+    disabled: flags.tls === undefined ? undefined : OFF.includes(flags.tls),
     serverName: text('tls-server-name'),
     serverCACert: source('tls-ca'),
     clientCert: source('tls-cert'),

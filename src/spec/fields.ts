@@ -2,17 +2,19 @@ import ms, { type StringValue } from 'ms'
 import { z } from 'zod'
 import type { KubernetesAccess, MachinesAccess } from '../core/spec.js'
 
-/** Accepts `90s`, `15m` or `6h`, or a number of seconds. Returns seconds. */
+const MOST_SECONDS = ms('10y') / 1000
+
+/** Accepts `90s`, `15m` or `1h30m`, or a number of seconds. Returns seconds. */
 export function duration(leastSeconds: number) {
   return z
     .union([z.number(), z.string()], 'must be a duration such as 90s, 15m or 6h')
     .meta({ title: 'duration', description: 'a duration such as 90s, 15m or 6h, or a number of seconds' })
     .transform((value, context) => {
       const seconds = secondsIn(value)
-      if (seconds >= leastSeconds) return seconds
+      if (seconds >= leastSeconds && seconds <= MOST_SECONDS) return seconds
       const message = Number.isNaN(seconds)
         ? `"${value}" is not a valid duration; write 90s, 15m or 6h`
-        : `must be at least ${leastSeconds} s`
+        : `must be ${seconds < leastSeconds ? `at least ${leastSeconds} s` : 'at most 10 years'}`
       context.addIssue({ code: 'custom', message })
       return z.NEVER
     })
@@ -21,7 +23,9 @@ export function duration(leastSeconds: number) {
 /** Returns NaN for text without a unit. The package `ms` would read `5000` as milliseconds, not as seconds. */
 function secondsIn(value: number | string): number {
   if (typeof value === 'number') return value
-  return /[a-z]$/i.test(value) ? Number(ms(value as StringValue)) / 1000 : Number.NaN
+  const parts = value.split(/(?<=[a-z]) *(?=\d)/i)
+  if (!parts.every((part) => /[a-z]$/i.test(part)) || (parts.length > 1 && value.startsWith('-'))) return Number.NaN
+  return parts.reduce((sum, part) => sum + Number(ms(part as StringValue)), 0) / 1000
 }
 
 /**
@@ -34,6 +38,7 @@ const countOrPercentage = (least: 0 | 1) =>
     .meta({ title: 'integer or percentage' })
     .transform((value, context) => {
       const percent = typeof value === 'string' ? Number(/^(\d{1,3})%$/.exec(value)?.[1]) : Number.NaN
+      if (percent === 0) return { count: 0 }
       if (percent >= 1 && percent <= 100) return { percent }
       if (typeof value === 'number' && Number.isInteger(value) && value >= 0) return { count: value }
       const message = `must be an integer of at least ${least}, or a percentage from "1%" to "100%", not ${JSON.stringify(value)}`
@@ -76,11 +81,13 @@ const text = z.string().min(1)
 
 export const kubernetes = z
   .strictObject({
-    context: text.optional().describe('context in the kubeconfig. Default: the current context'),
+    context: text
+      .optional()
+      .describe('context in the kubeconfig. Required without kubeconfig and inCluster. Default: the current context'),
     kubeconfig: text
       .optional()
       .describe('path of a kubeconfig on the worker. Default: KUBECONFIG or ~/.kube/config of the worker'),
-    inCluster: z.literal(true).optional().describe("use the service account of the worker's pod"),
+    inCluster: z.literal([true, false]).optional().describe("use the service account of the worker's pod"),
     endpoints: z
       .array(z.url({ protocol: /^https$/, error: 'must be an https:// address' }))
       .default([])

@@ -1,12 +1,17 @@
 import type { z } from 'zod'
 import type { MachineType, MaxUnavailable, PoolSpec, Problem } from '../core/model.js'
 import type { RolloutSpec, Target } from '../core/spec.js'
+import { withBatchTimeout } from './batch-timeout.js'
 import { drainProblems, toDrainPolicy } from './drain.js'
+import { sizeProblems } from './limits.js'
 import { didYouMean, type Parsed, read } from './read.js'
 import { type CheckedRequest, poolSchema, rolloutSchema, targetInSchema, targetSchema } from './schema.js'
 
 /** Checks a request and fills in the defaults. Reports all mistakes, not only the first one. */
-export function parseRollout(request: unknown): Parsed<RolloutSpec> {
+export function parseRollout(written: unknown): Parsed<RolloutSpec> {
+  const tooLarge = sizeProblems(written)
+  if (tooLarge.length > 0) return { ok: false, problems: tooLarge }
+  const request = withBatchTimeout(written)
   const parsed = read(rolloutSchema, request)
   const found = parsed.ok ? [] : parsed.problems
   const named = new Set(found.map(({ where }) => where))

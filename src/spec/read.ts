@@ -16,6 +16,15 @@ const KINDS: Readonly<Record<string, string>> = {
   array: 'a list',
 }
 
+/** Names that Kubernetes or a cloud uses for a field. */
+const OTHER_NAMES: Readonly<Record<string, RegExp>> = {
+  labels: /^matchLabels$/i,
+  matchLabels: /^labels$/i,
+  offering: /^((vm)?size|sku|(instance|machine)Type|serviceOffering)$/i,
+  rootDiskGiB: /^(os|root)?disk(size)?(Gi?B)?$/i,
+  select: /^(node)?selector$/i,
+}
+
 const OR = new Intl.ListFormat('en-GB', { type: 'disjunction' })
 
 /** Returns the suggested fix for a misspelt field name. */
@@ -36,7 +45,7 @@ export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly strin
         const missing = Object.keys(issue.inst.shape).filter((name) => given[name] === undefined)
         for (const name of issue.keys) {
           const parent = pathOf([...(issue.path ?? [])])
-          const meant = closestMatch(name, missing, { maxDistance: Math.ceil(name.length / 3) }) ?? null
+          const meant = meantField(name, missing)
           unknown.set(pathOf([parent, name]), { parent, meant })
         }
       }
@@ -63,6 +72,11 @@ export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly strin
     return follows ? [] : [{ where: pathOf([...at, path]) || 'spec', what: issue.message, fix: '' }]
   })
   return { ok: false, problems }
+}
+
+function meantField(name: string, fields: readonly string[]): string | null {
+  const same = fields.find((field) => field.toLowerCase() === name.toLowerCase() || OTHER_NAMES[field]?.test(name))
+  return same ?? closestMatch(name, fields, { maxDistance: Math.ceil(name.length / 3) }) ?? null
 }
 
 /** Describes a wrong value in plain English. If it returns undefined, zod uses its own message. */

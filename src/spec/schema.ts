@@ -46,7 +46,9 @@ export const poolSchema = z.strictObject({
     .int('must be a whole number of GiB')
     .min(1)
     .optional()
-    .describe('minimum size of the root disk in GiB. noderoll does not change a larger disk'),
+    .describe(
+      'size of the root disk in GiB. noderoll grows a smaller disk, and refuses the rollout if a disk is larger',
+    ),
   imageVersion: z
     .string()
     .min(1)
@@ -85,11 +87,14 @@ const targetShape = {
   machines: providerOptions.describe('provider of the machines, and its options'),
   etcd: providerOptions
     .optional()
-    .describe('how noderoll checks etcd and the API servers. Required for control and etcd pools'),
+    .describe(
+      'how noderoll checks etcd and the API servers. Required if the spec or the cluster has a control or etcd pool',
+    ),
 }
 
 /** The input of the workflows `clusterRollout` and `planRollout`, as users write it. */
 export const rolloutSchema = z.strictObject({
+  $schema: z.string().optional().describe('path of the JSON Schema, for editors. noderoll ignores it'),
   ...targetShape,
   pools: z
     .record(z.string().min(1), poolSchema)
@@ -163,7 +168,8 @@ export const rolloutSchema = z.strictObject({
   batchTimeout: duration(1)
     .prefault(1800)
     .describe(
-      'time limit from the start of a batch until its machines are stopped. Must be at least drain.timeout plus changeReserve',
+      'time limit of a node from its preflight until its machine is stopped. Must be at least drain.timeout plus ' +
+        'changeReserve. If the default is too short, it becomes their sum plus 5m',
     ),
   changeReserve: duration(1)
     .prefault(600)

@@ -40,7 +40,7 @@ cluster: ${cluster}
 kubernetes: { context: prod, inCluster: true }
 machines: { provider: simulated }
 pools:
-  worker: { select: { labels: { kind: plain } }, maxUnavailable: 0%, rootDiskGiB: large }
+  worker: { select: { labels: { kind: plain } }, maxUnavailable: 101%, rootDiskGiB: large }
   gpu: { type: worker, select: { labels: { kind: gpu } }, offering: huge, typ: worker }
 rolout: true
 batchTimeout: 1 fortnight

@@ -225,7 +225,7 @@ describe('reading the settings of the connection to Temporal', () => {
       {},
       /is not a valid environment file of the Temporal CLI/,
     ],
-    ['an environment file that is not valid YAML', { envFile: 'broken.yaml' }, {}, /broken\.yaml: cannot be read/],
+    ['an environment file that is not valid YAML', { envFile: 'broken.yaml' }, {}, /broken\.yaml is not valid YAML/],
     ['an API key in the environment file', { env: 'secret' }, {}, /api-key in environment secret .*TEMPORAL_API_KEY/],
     [
       'TEMPORAL_TLS=TRUE, which the Temporal library would read as false',

@@ -5,17 +5,21 @@ import type { Readable } from 'node:stream'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { MachineType } from '../../core/model.js'
+import { bytesOfStream } from '../../files/bytes.js'
+import { FileError } from '../../files/file-error.js'
+import { readChecked } from '../../files/read-document.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
+import { duration } from '../../spec/fields.js'
+import { sayProblems } from '../../spec/say-problems.js'
 import { filledIn } from './ansible/template.js'
-import { parseYaml, readText, understand } from './configuration.js'
 import { checksumOf, download } from './download.js'
 import { type Host, ROLE_NAMES } from './inventory.js'
 import { commandFor } from './shell.js'
 import { byUpdateOrder, standardService } from './standard-services.js'
 import { sha256, type WantedFile, type WantedService, wantedFile, wantedService } from './wanted-service.js'
 
-const seconds = z.number('must be a number of seconds without a unit, such as 60').min(0)
+const seconds = duration(0)
 const flag = z.boolean('must be true or false')
 
 const file = z
@@ -26,6 +30,7 @@ const file = z
     mode: z
       .string('must be in quotes, such as "0755"')
       .regex(/^0?[0-7]{3}$/, 'must be an octal mode such as "0755"')
+      .meta({ title: 'octal mode' })
       .transform((mode) => mode.slice(-3))
       .default('644'),
     owner: wantedFile.shape.owner.default('root:root'),
@@ -37,7 +42,7 @@ const file = z
   )
 
 const service = z.strictObject({
-  version: z.string('must be a full version such as 1.31.4, or in quotes').min(1).optional(),
+  version: z.string('must be a full version such as 1.31.4').min(1).optional(),
   files: z.array(file).default([]),
   drain: flag.optional(),
   health: z
@@ -56,8 +61,7 @@ const services = z
   .record(wantedService.shape.name, service, {
     error: ({ code }) => (code === 'invalid_key' ? 'is not a valid name of a systemd service' : undefined),
   })
-  .nullish()
-  .transform((given) => given ?? {})
+  .default({})
 const servicesFile = z.strictObject({ etcd: services, masters: services, nodes: services })
 
 type File = z.output<typeof file>
@@ -65,6 +69,19 @@ type Service = z.output<typeof service>
 
 function isUrl(text: string): boolean {
   return /^[a-z]+:\/\//i.test(text)
+}
+
+async function readServices(path: string): Promise<z.output<typeof servicesFile>> {
+  try {
+    const parsed = readChecked(await bytesOfStream(createReadStream(path), path), path, servicesFile)
+    if (parsed.ok) return parsed.value
+    throw new PortError('refused', `services.yaml has mistakes: ${sayProblems(parsed.problems)}`)
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error
+    const fix =
+      error.kind === 'unreadable' ? 'correct machines.release, or copy the file to each noderoll worker' : error.fix
+    throw new PortError('refused', `${error.what}; ${fix}`)
+  }
 }
 
 /** The services and files to install, from the folder in `machines.release` (docs/ssh.md). */
@@ -80,9 +97,7 @@ export class Release {
   }
 
   static async read(folder: string): Promise<Release> {
-    const path = join(folder, 'services.yaml')
-    const text = await readText(path, 'machines.release')
-    const roles = understand(path, () => servicesFile.parse(parseYaml(text, { merge: true }) ?? {}))
+    const roles = await readServices(join(folder, 'services.yaml'))
     return new Release(await realpath(folder), roles)
   }
 

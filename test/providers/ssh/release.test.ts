@@ -59,6 +59,21 @@ nodes:
   expect(await release.open(sum, new AbortController().signal as never)).toBe('node: w-1 10.0.0.1 a')
 })
 
+it('reads services.yaml as people type it', async () => {
+  const found = await wanted(`
+masters:
+nodes:
+  a: { version: 1.30, drain: yes, health: { timeout: 1m30s }, files: { from: kubelet, to: /x, mode: 0755 } }
+  b:
+---
+`)
+
+  expect(found).toMatchObject([
+    { version: '1.30', drain: true, health: { timeoutSeconds: 90 }, files: [{ path: '/x', mode: '755' }] },
+    { name: 'b', files: [] },
+  ])
+})
+
 it.each([
   [
     'a relative path on the host',
@@ -67,20 +82,22 @@ it.each([
   ],
   ['a file without services', 'masters:', /lists no service/],
   [
-    'a mode without quotes',
-    'nodes: { a: { files: [{ from: kubelet, to: /x, mode: 0755 }] } }',
+    'a mode that can be decimal or octal',
+    'nodes: { a: { files: [{ from: kubelet, to: /x, mode: 420 }] } }',
     /mode: must be in quotes/,
   ],
-  ['a number as version', 'nodes: { a: { version: 1.30 } }', /version: must be a full version/],
-  ['a time with a unit', 'nodes: { a: { health: { timeout: 60s } } }', /timeout: must be a number of seconds/],
-  ['yes instead of true', 'nodes: { a: { drain: yes } }', /drain: must be true or false/],
+  ['a word instead of true', 'nodes: { a: { drain: maybe } }', /drain: must be true or false \(.*services\.yaml:1\)/],
   ['a folder as a file', 'nodes: { a: { files: [{ from: ., to: /x }] } }', /is not a file/],
   [
     'two contents for one path',
     'nodes: { a: { files: [{ from: kubelet, to: /x }] }, b: { files: [{ from: kubelet.yml, to: /x }] } }',
     /lists \/x twice/,
   ],
-  ['an unknown field', 'nodes: { kubelet: { file: [] } }', /services\.yaml has mistakes: nodes\.kubelet: .*"file"/],
+  [
+    'an unknown field',
+    'nodes: { kubelet: { file: [] } }',
+    /services\.yaml has mistakes: nodes\.kubelet\.file: .*did you mean files/,
+  ],
   ['an invalid service name', 'nodes: { kube let: {} }', /nodes\.kube let: is not a valid name of a systemd service/],
   [
     'a URL without checksum',

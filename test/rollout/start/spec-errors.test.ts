@@ -35,7 +35,7 @@ describeRollout('a request that noderoll cannot carry out', { proxy: true }, (be
       pools: {
         control: { maxUnavailable: 2, offering: '' },
         gpu: { offering: 'large' },
-        spot: { type: 'worker', maxUnavailable: '0%' },
+        spot: { type: 'worker', maxUnavailable: '101%' },
         fast: { type: 'worker', maxUnavailable: 2 },
         worker: { rootDiskGib: 80, rootDiskGiB: 12.5, select: { labels: { a: 'b' }, machines: ['w-1'] } },
       },

@@ -9,6 +9,7 @@ describe('a duration in a spec', () => {
     ['seconds', '90s', 90],
     ['minutes', '15m', 900],
     ['hours', '6h', 21_600],
+    ['several units', '1h30m0s', 5400],
     ['days', '2d', 172_800],
     ['a fraction of an hour', '1.5h', 5400],
     ['a space before the unit', '15 m', 900],
@@ -20,7 +21,8 @@ describe('a duration in a spec', () => {
 
   it.each<[string, unknown, string]>([
     ['a word', 'soon', '"soon" is not a valid duration; write 90s, 15m or 6h'],
-    ['two units', '1h30m', '"1h30m" is not a valid duration; write 90s, 15m or 6h'],
+    ['more than 10 years', 1e30, 'must be at most 10 years'],
+    ['a last part without a unit', '1h30', '"1h30" is not a valid duration; write 90s, 15m or 6h'],
     ['an empty text', '', '"" is not a valid duration; write 90s, 15m or 6h'],
     ['a space', '  ', '"  " is not a valid duration; write 90s, 15m or 6h'],
     ['a text without a unit, which is ambiguous', '5000', '"5000" is not a valid duration; write 90s, 15m or 6h'],
@@ -123,7 +125,7 @@ describe('a spec with an invalid field', () => {
     ['no access to the cluster', request({ kubernetes: {} }), ['kubernetes']],
     ['both inCluster and context', request({ kubernetes: { inCluster: true, context: 'c' } }), ['kubernetes']],
     ['both inCluster and kubeconfig', request({ kubernetes: { inCluster: true, kubeconfig: '/k' } }), ['kubernetes']],
-    ['inCluster: false', request({ kubernetes: { inCluster: false } }), ['kubernetes.inCluster']],
+    ['inCluster: false', request({ kubernetes: { inCluster: false } }), ['kubernetes']],
     ['an empty context', request({ kubernetes: { context: '' } }), ['kubernetes.context']],
     ['an empty kubeconfig', request({ kubernetes: { kubeconfig: '' } }), ['kubernetes.kubeconfig']],
     [

@@ -1,0 +1,77 @@
+import { Composer, type CST, type ErrorCode, isScalar, Lexer, LineCounter, type ParsedNode, Parser } from 'yaml'
+import { FileError, mistakeAt } from './file-error.js'
+
+export const MOST_DEPTH = 50
+
+type Advice = readonly [why: string, fix: string]
+
+const INDENTATION: Advice = [
+  'the indentation is wrong, or a colon is misplaced',
+  'align the fields here and in the next line, and put quotes around a value that contains ": "',
+]
+
+/** The messages of the parser can quote the file, and they use the terms of the YAML specification. */
+const ADVICE: Partial<Record<ErrorCode, Advice>> = {
+  BAD_DQ_ESCAPE: ['a backslash in double quotes is not a valid escape', 'write two backslashes'],
+  BAD_INDENT: ['the indentation is wrong, or a bracket is not closed', 'check this line and the lines above it'],
+  BAD_SCALAR_START: ['a value starts with a reserved character', 'put quotes around the value'],
+  BLOCK_AS_IMPLICIT_KEY: INDENTATION,
+  MISSING_CHAR: ['a quote, bracket, comma, colon or dash is missing', 'check this line and the lines above it'],
+  MULTILINE_IMPLICIT_KEY: INDENTATION,
+  TAB_AS_INDENT: ['the line is indented with a tab', 'indent with spaces'],
+  TAG_RESOLVE_FAILED: ['a value starts with an unknown tag', 'remove the tag, or put quotes around the value'],
+}
+const BARE_WORD_IN_JSON: Advice = ['a text has no quotes, or a value is missing', 'use double quotes, and no comments']
+const OTHER: Advice = ['a character is not expected here', 'check the indentation, the commas and the quotes']
+
+export interface Syntax {
+  readonly file: string
+  /** Null if the file has only comments. */
+  readonly root: ParsedNode | null
+  lineOf(node: ParsedNode): number
+}
+
+/** Parses the only document of a YAML or JSON file. JSON uses the same parser, which knows lines and repeated keys. */
+export function parseSyntax(text: string, file: string): Syntax {
+  const isJson = /\.json$/i.test(file)
+  const lines = new LineCounter()
+  const lineOf = (node: ParsedNode): number => lines.linePos(node.range[0]).line
+  // The parser's own search for repeated keys takes quadratic time.
+  const composer = new Composer({ schema: isJson ? 'json' : 'core', uniqueKeys: false, resolveKnownTags: false })
+  let root: ParsedNode | null = null
+  for (const { errors, warnings, contents } of composer.compose(tokensOf(text, file, lines), true, text.length)) {
+    const error = errors[0] ?? warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED')
+    if (error !== undefined) {
+      const [why, fix] =
+        isJson && error.code === 'TAG_RESOLVE_FAILED' ? BARE_WORD_IN_JSON : (ADVICE[error.code] ?? OTHER)
+      const { line } = lines.linePos(error.pos[0])
+      throw new FileError(
+        'invalid',
+        `${file} is not valid ${isJson ? 'JSON' : 'YAML or JSON'}: line ${line}: ${why}`,
+        fix,
+      )
+    }
+    if (contents === null || (isScalar(contents) && contents.value === null)) continue
+    if (root !== null) {
+      throw mistakeAt(file, lineOf(contents), 'a second document begins', 'remove the line ---, or use two files')
+    }
+    root = contents
+  }
+  return { file, root, lineOf }
+}
+
+export function tooDeep(file: string, line: number): FileError {
+  const fix = 'check the brackets, and that no alias refers to its own section'
+  return mistakeAt(file, line, `the file has more than ${MOST_DEPTH} levels`, fix)
+}
+
+/** Stops at deep nesting, before it can exhaust the stack. */
+function* tokensOf(text: string, file: string, lines: LineCounter): Generator<CST.Token> {
+  const parser = new Parser(lines.addNewLine)
+  lines.addNewLine(0)
+  for (const lexeme of new Lexer().lex(text)) {
+    yield* parser.next(lexeme)
+    if (parser.stack.length > 2 * MOST_DEPTH) throw tooDeep(file, lines.lineStarts.length)
+  }
+  yield* parser.end()
+}

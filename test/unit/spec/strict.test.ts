@@ -1,0 +1,37 @@
+import { expect, expectTypeOf, it } from 'vitest'
+import { z } from 'zod'
+import {
+  PROVIDER_OPTIONS,
+  parseStrictRollout,
+  type StrictRolloutRequest,
+  strictJsonSchema,
+} from '../../../src/client/strict-spec.js'
+import type { OptionSchemas } from '../../../src/spec/provider-problems.js'
+import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { CONTROL_PLANES, MACHINES } from '../../../src/worker/providers.js'
+import { request } from './requests.js'
+
+const jsonSchema = z.fromJSONSchema(JSON.parse(JSON.stringify(strictJsonSchema())))
+
+it.each<[string, OptionSchemas, OptionSchemas]>([
+  ['machines', PROVIDER_OPTIONS.machines, MACHINES],
+  ['etcd', PROVIDER_OPTIONS.etcd, CONTROL_PLANES],
+])('the client knows the same providers of %s as the worker', (_, ofClient, ofWorker) => {
+  expect(Object.keys(ofClient)).toEqual(Object.keys(ofWorker))
+  for (const [name, { options }] of Object.entries(ofWorker)) expect(ofClient[name]?.options).toBe(options)
+})
+
+it.each<[StrictRolloutRequest['machines'], boolean]>([
+  [{ provider: 'cloudstack', cluster: 'a' }, true],
+  [{ provider: 'ssh', nodes: ['w-1'], serial_nodes: '20%' }, true],
+  // @ts-expect-error The provider is misspelt.
+  [{ provider: 'azurevm' }, false],
+  // @ts-expect-error A required option is missing.
+  [{ provider: 'azure-vm', resourceGroup: 'a' }, false],
+  // @ts-expect-error The option belongs to another provider.
+  [{ provider: 'cloudstack', cluster: 'a', inPlace: 'update' }, false],
+])('the type, the JSON Schema and the parser agree on %j', (machines, isValid) => {
+  expectTypeOf<StrictRolloutRequest>().toExtend<RolloutRequest>()
+  expect(jsonSchema.safeParse(request({ machines })).success).toBe(isValid)
+  expect(parseStrictRollout(request({ machines })).ok).toBe(isValid)
+})
