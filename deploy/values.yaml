@@ -1,15 +1,22 @@
 # Run at least two. If the node of one worker restarts, the other one continues the rollout.
 replicas: 2
+# How many drains and checks each worker runs at once. 0: the default of the worker (docs/cli.md).
+activitySlots: 0
+# How many steps all workers together start each second. 0: no limit.
+activitiesPerSecond: 0
 
 image:
   repository: noderoll
   # Default: the appVersion of the chart.
   tag: ''
+  # Replaces the tag, for example sha256:4f53...
+  digest: ''
   pullPolicy: IfNotPresent
   # Names of Secrets with credentials for the image registry.
   pullSecrets: []
 
 temporal:
+  # With an address that ends in .svc, a rollout of this cluster needs `selfHosted: true` in its spec (docs/chart.md).
   address: temporal-frontend.temporal.svc:7233
   namespace: default
   taskQueue: noderoll
@@ -25,8 +32,14 @@ temporal:
     caSecret: ''
 
 azure:
-  # Client id of the workload identity that may change the machines (docs/azure.md).
+  # Client id of the identity that may change the machines (docs/azure.md).
   clientId: ''
+  # workload: workload identity, if clientId is set. managed: the managed identity of the node.
+  identity: workload
+
+ssh:
+  # Name of a Secret with `ssh-privatekey` and `known_hosts`. Also gives the workers a folder /tmp for downloads.
+  secret: ''
 
 # Content of the access file: what specs may use besides the worker's own cluster, such as other kubeconfigs
 # (docs/access.md).
@@ -37,6 +50,8 @@ secrets: []
 
 # Other environment variables of the worker, such as KUBECONFIG or NODEROLL_LOG_LEVEL (docs/cli.md).
 env: {}
+# More variables in the format of Kubernetes, for example with valueFrom.
+extraEnv: []
 
 # Names of Secrets whose keys become environment variables, such as NODEROLL_CLOUDSTACK_SECRET_KEY (docs/cloudstack.md).
 envSecrets: []
@@ -53,6 +68,22 @@ resources:
   limits: { memory: 1Gi }
 nodeSelector: {}
 tolerations: []
+affinity: {}
+# Default: spread the workers over the nodes.
+topologySpreadConstraints: []
+priorityClassName: ''
+podAnnotations: {}
+podLabels: {}
+
+serviceAccount:
+  create: true
+  name: noderoll
+  annotations: {}
+
+# For files that do not fit into a Secret, such as the programs for hosts (docs/chart.md).
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
 
 # Create a ServiceMonitor for the Prometheus Operator.
 serviceMonitor:

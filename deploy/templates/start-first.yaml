@@ -1,4 +1,4 @@
 {{- if and .Values.rbac .Values.startFirst }}
 {{ .Files.Get "start-first.yaml"
-  | replace "\n    namespace: noderoll\n" (printf "\n    namespace: %s\n" .Release.Namespace) }}
+  | replace "\n    name: noderoll\n    namespace: noderoll\n" (include "noderoll.subject" .) }}
 {{- end }}

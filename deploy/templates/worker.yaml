@@ -1,16 +1,27 @@
-{{- $azure := .Values.azure.clientId }}
+{{- $azure := .Values.azure }}
+{{- $isManagedIdentity := eq ($azure.identity | default "workload") "managed" }}
+{{- $isWorkloadIdentity := and $azure.clientId (not $isManagedIdentity) }}
 {{- $temporal := .Values.temporal }}
-{{- $mounted := compact (concat .Values.secrets (list $temporal.tls.clientSecret $temporal.tls.caSecret)) | uniq }}
+{{- $ssh := (.Values.ssh).secret }}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- $mounted := compact (concat .Values.secrets (list $temporal.tls.clientSecret $temporal.tls.caSecret $ssh)) | uniq }}
+{{- $accountAnnotations := deepCopy ($account.annotations | default dict) }}
+{{- $podLabels := merge (dict "app.kubernetes.io/name" "noderoll") (.Values.podLabels | default dict) }}
+{{- if $isWorkloadIdentity }}
+{{- $_ := set $accountAnnotations "azure.workload.identity/client-id" $azure.clientId }}
+{{- $_ := set $podLabels "azure.workload.identity/use" "true" }}
+{{- end }}
+{{- if dig "create" true $account }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: noderoll
+  name: {{ include "noderoll.serviceAccount" . }}
   namespace: {{ .Release.Namespace }}
-  {{- if $azure }}
-  annotations:
-    azure.workload.identity/client-id: {{ $azure | quote }}
+  {{- with $accountAnnotations }}
+  annotations: {{- include "noderoll.texts" . | nindent 4 }}
   {{- end }}
 ---
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -23,18 +34,20 @@ spec:
     matchLabels: { app.kubernetes.io/name: noderoll }
   template:
     metadata:
-      labels:
-        app.kubernetes.io/name: noderoll
-        {{- if $azure }}
-        azure.workload.identity/use: 'true'
-        {{- end }}
-      {{- if .Values.access }}
+      labels: {{- include "noderoll.texts" $podLabels | nindent 8 }}
+      {{- if or .Values.access .Values.podAnnotations }}
       annotations:
+        {{- with .Values.podAnnotations }}{{ include "noderoll.texts" . | nindent 8 }}{{ end }}
+        {{- with .Values.access }}
         # Restart the workers when the access file changes, because they read it only when they start.
-        checksum/access: {{ toYaml .Values.access | sha256sum }}
+        checksum/access: {{ toYaml . | sha256sum }}
+        {{- end }}
       {{- end }}
     spec:
-      serviceAccountName: noderoll
+      serviceAccountName: {{ include "noderoll.serviceAccount" . }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -48,20 +61,29 @@ spec:
         fsGroup: 65532
         seccompProfile: { type: RuntimeDefault }
       topologySpreadConstraints:
+        {{- with .Values.topologySpreadConstraints }}{{ toYaml . | nindent 8 }}
+        {{- else }}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: { app.kubernetes.io/name: noderoll }
+        {{- end }}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with .Values.initContainers }}
+      initContainers: {{- toYaml . | nindent 8 }}
+      {{- end }}
       containers:
         - name: worker
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
+          image: {{ include "noderoll.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args: [worker]
           env:
@@ -105,7 +127,28 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             - name: NODEROLL_POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            {{- if $azure }}
+            {{- with .Values.activitySlots }}
+            - name: NODEROLL_ACTIVITY_SLOTS
+              value: {{ toJson . | quote }}
+            {{- end }}
+            {{- with .Values.activitiesPerSecond }}
+            - name: NODEROLL_ACTIVITIES_PER_SECOND
+              value: {{ toJson . | quote }}
+            {{- end }}
+            {{- with $ssh }}
+            - name: NODEROLL_SSH_KEY_FILE
+              value: /etc/noderoll/{{ . }}/ssh-privatekey
+            - name: NODEROLL_SSH_KNOWN_HOSTS
+              value: /etc/noderoll/{{ . }}/known_hosts
+            {{- end }}
+            {{- if $isManagedIdentity }}
+            - name: AZURE_TOKEN_CREDENTIALS
+              value: ManagedIdentityCredential
+            {{- with $azure.clientId }}
+            - name: AZURE_CLIENT_ID
+              value: {{ . | quote }}
+            {{- end }}
+            {{- else if $isWorkloadIdentity }}
             - name: AZURE_TOKEN_CREDENTIALS
               value: WorkloadIdentityCredential
             {{- end }}
@@ -115,8 +158,9 @@ spec:
             {{- end }}
             {{- range $name, $value := .Values.env }}
             - name: {{ $name }}
-              value: {{ $value | quote }}
+              value: {{ include "noderoll.text" $value | quote }}
             {{- end }}
+            {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- with .Values.envSecrets }}
           envFrom:
             {{- range . }}
@@ -138,25 +182,34 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          {{- if or .Values.access $mounted }}
+          {{- if or .Values.access $mounted .Values.extraVolumeMounts }}
           volumeMounts:
             {{- if .Values.access }}
             - { name: noderoll-access, mountPath: /etc/noderoll-access, readOnly: true }
             {{- end }}
             {{- range $mounted }}
-            - { name: {{ . }}, mountPath: /etc/noderoll/{{ . }}, readOnly: true }
+            - { name: {{ include "noderoll.secretVolume" . }}, mountPath: /etc/noderoll/{{ . }}, readOnly: true }
             {{- end }}
+            {{- if $ssh }}
+            - { name: noderoll-tmp, mountPath: /tmp }
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- end }}
-      {{- if or .Values.access $mounted }}
+      {{- if or .Values.access $mounted .Values.extraVolumes }}
       volumes:
         {{- if .Values.access }}
         - name: noderoll-access
           configMap: { name: noderoll-access }
         {{- end }}
         {{- range $mounted }}
-        - name: {{ . }}
-          secret: { secretName: {{ . }} }
+        - name: {{ include "noderoll.secretVolume" . }}
+          secret: { secretName: {{ . | quote }} }
         {{- end }}
+        {{- /* Only where it is needed: `kubectl drain` and `drain.emptyDir: refuse` stop at a pod with an emptyDir. */}}
+        {{- if $ssh }}
+        - { name: noderoll-tmp, emptyDir: {} }
+        {{- end }}
+        {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- end }}
 ---
 apiVersion: policy/v1
