@@ -1,0 +1,1 @@
+export function ensurePrometheus(options?: { log?: (line: string) => void }): Promise<{ prometheus: string; promtool: string }>

@@ -1,0 +1,45 @@
+import { z } from 'zod'
+import { printableLine } from '../../core/printable.js'
+import type { Sample } from '../../ports/endpoints.js'
+import { PortError } from '../../ports/errors.js'
+import { mustSucceed, type Post, type Reply } from './request.js'
+import type { Resolved } from './resolve.js'
+
+const LONGEST_ERROR = 300
+
+const value = z.tuple([z.number(), z.string()]).transform(([, text]) => Number.parseFloat(text.replace('Inf', 'Infinity')))
+// A native histogram has no `value`.
+const series = z.object({ metric: z.record(z.string(), z.string()), value: value.default(Number.NaN) })
+
+const failed = z.object({ status: z.literal('error'), error: z.string() })
+const succeeded = z.object({
+  status: z.literal('success'),
+  data: z.discriminatedUnion('resultType', [
+    z.object({ resultType: z.literal('vector'), result: z.array(series).nullable() }),
+    z.object({ resultType: z.literal('scalar'), result: value }),
+    z.object({ resultType: z.enum(['matrix', 'string']) }),
+  ]),
+})
+
+export function queryPost(endpoint: Resolved, query: string): Post {
+  const url = new URL(endpoint.url)
+  url.pathname = `${url.pathname.replace(/\/+$/, '')}/api/v1/query`
+  const headers = { 'content-type': 'application/x-www-form-urlencoded' }
+  return { url, headers, body: new URLSearchParams({ query }).toString() }
+}
+
+export function samplesIn(name: string, reply: Reply): Sample[] {
+  const error = failed.safeParse(reply.json).data?.error
+  mustSucceed(name, reply, error === undefined ? null : printableLine(error.slice(0, LONGEST_ERROR)))
+  const data = succeeded.safeParse(reply.json).data?.data
+  switch (data?.resultType) {
+    case 'vector':
+      return (data.result ?? []).map((one) => ({ labels: one.metric, value: one.value }))
+    case 'scalar':
+      return [{ labels: {}, value: data.result }]
+    case undefined:
+      throw new PortError('unreachable', `endpoint ${name} did not respond like Prometheus; check its url`)
+    default:
+      throw new PortError('refused', 'the query returns a range or a text; write a query with one number for each series')
+  }
+}
