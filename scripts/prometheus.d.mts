@@ -1,1 +1,3 @@
-export function ensurePrometheus(options?: { log?: (line: string) => void }): Promise<{ prometheus: string; promtool: string }>
+export function ensurePrometheus(options?: {
+  log?: (line: string) => void
+}): Promise<{ prometheus: string; promtool: string }>

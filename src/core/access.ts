@@ -1,4 +1,5 @@
 import { isSameAddress } from './address.js'
+import type { NamedEndpoints } from './endpoints.js'
 import type { Problem } from './model.js'
 import type { Target } from './spec.js'
 
@@ -13,9 +14,10 @@ export interface Access {
   readonly azureSubscriptions?: readonly string[] | undefined
   /** Addresses of simulated machines, for tests. */
   readonly urls?: readonly string[] | undefined
+  readonly namedEndpoints?: NamedEndpoints | undefined
 }
 
-type Part = keyof Access
+type Part = Exclude<keyof Access, 'namedEndpoints'>
 
 /** A file, address or Azure subscription in a field of the spec. */
 export interface Reference {

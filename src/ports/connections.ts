@@ -1,6 +1,7 @@
 import type { Problem } from '../core/model.js'
 import type { Target } from '../core/spec.js'
 import type { Cluster } from './cluster.js'
+import type { Endpoints } from './endpoints.js'
 import type { ControlPlane } from './etcd.js'
 import type { Executions } from './executions.js'
 import type { Machines } from './machines.js'
@@ -25,4 +26,5 @@ export interface World {
   /** Checks the provider settings, and whether this worker may use them. Returns the problems. Sends no request. */
   checkTarget(target: Target): Problem[]
   readonly executions: Executions
+  readonly endpoints: Endpoints
 }

@@ -6,6 +6,7 @@ import type { Access } from '../core/access.js'
 import { plainAddress } from '../core/address.js'
 import type { Problem } from '../core/model.js'
 import { read } from '../spec/read.js'
+import { namedEndpoints } from './named-endpoints.js'
 
 const VARIABLE = 'NODEROLL_ACCESS_FILE'
 const MOST_BYTES = 1024 * 1024
@@ -22,6 +23,7 @@ const accessFile = z.strictObject({
   files: paths,
   azureSubscriptions: z.array(z.guid('must be the id of an Azure subscription')).optional(),
   urls: addresses,
+  namedEndpoints: namedEndpoints.optional(),
 })
 
 /** Reads the worker's access file (docs/access.md). Returns {} if `path` is not set. Adds mistakes to `problems`. */

@@ -1,8 +1,10 @@
 import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker'
 import { createActivities } from '../activities/create.js'
+import { deliverNotification } from '../activities/monitoring/deliver-notification.js'
 import { DEFAULT_SLOTS, MOST_SLOTS, withSlots } from '../activities/run/slots.js'
 import { SEARCH_ATTRIBUTES } from '../api/messages.js'
 import { HEARTBEAT_HELD_SECONDS } from '../api/timing.js'
+import { workflowPage } from '../client/web-ui.js'
 import type { Access } from '../core/access.js'
 import type { PodPlace } from '../core/self-hosting.js'
 import { temporalExecutions, workerIdentity } from '../providers/temporal/executions.js'
@@ -31,13 +33,15 @@ export interface WorkerSettings {
   /** `host:port` of the Temporal server that `connection` uses. */
   readonly address: string
   readonly place?: PodPlace | null
+  /** The address of Temporal's Web UI, for the link in notifications. */
+  readonly uiAddress?: string | null | undefined
   /** Additional SDK options for tests. */
   readonly more?: Pick<WorkerOptions, 'interceptors' | 'debugMode'>
 }
 
 /** Creates a worker with all activities. Throws if the Temporal server does not respond. */
 export async function createWorker(settings: WorkerSettings): Promise<Worker> {
-  const { connection, namespace, taskQueue, address, activitiesPerSecond = null } = settings
+  const { connection, namespace, taskQueue, address, uiAddress, activitiesPerSecond = null } = settings
   const names = Object.values(SEARCH_ATTRIBUTES).map((key) => key.name)
   const executions = await temporalExecutions(connection, { namespace, taskQueue, address }, names)
   const world = createWorld(executions, settings.access)
@@ -46,7 +50,12 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     connection,
     namespace,
     taskQueue,
-    activities: withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS),
+    activities: {
+      ...withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS),
+      deliverNotification: deliverNotification(world.endpoints, (id) =>
+        uiAddress ? workflowPage(uiAddress, namespace, id) : null,
+      ),
+    },
     // The SDK's own limit treats all steps alike. Keep it far away, so that it never delays the start of a machine.
     maxConcurrentActivityTaskExecutions: 4 * MOST_SLOTS,
     // Close the Kubernetes watches when the worker stops, even after an error.

@@ -44,6 +44,7 @@ export async function runWorker(config: WorkerConfig): Promise<void> {
       connection,
       place,
       access,
+      uiAddress: settings.uiAddress?.value,
       activitiesPerSecond,
       activitySlots: config.activitySlots,
       ...(workflowBundle === null ? {} : { workflowBundle: { codePath: workflowBundle } }),

@@ -5,6 +5,7 @@ import type { Connections, World } from '../ports/connections.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
 import type { Machines } from '../ports/machines.js'
+import { httpEndpoints } from '../providers/endpoints/endpoints.js'
 import { KubernetesApi } from '../providers/kubernetes/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
 import { kubernetesRecords } from '../providers/kubernetes/records.js'
@@ -30,6 +31,7 @@ export function createWorld(executions: Executions, access: Access): OpenWorld {
   const kubernetes = new Map<string, Kubernetes>()
   return {
     executions,
+    endpoints: httpEndpoints(access.namedEndpoints),
     checkTarget: (target) => problemsOf(target, access),
     connect: async (target) => {
       const key = JSON.stringify(target)

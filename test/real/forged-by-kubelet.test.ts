@@ -9,6 +9,7 @@ import type { Target } from '../../src/core/spec.js'
 import type { Cluster } from '../../src/ports/cluster.js'
 import type { World } from '../../src/ports/connections.js'
 import type { Machines } from '../../src/ports/machines.js'
+import { httpEndpoints } from '../../src/providers/endpoints/endpoints.js'
 import { KubernetesApi } from '../../src/providers/kubernetes/api.js'
 import { kubernetesCluster } from '../../src/providers/kubernetes/cluster.js'
 import { kubernetesRecords } from '../../src/providers/kubernetes/records.js'
@@ -154,6 +155,7 @@ function worldOf(cluster: Cluster, records: ReturnType<typeof kubernetesRecords>
   } satisfies Partial<Machines> as unknown as Machines
   return {
     executions: EXECUTIONS,
+    endpoints: httpEndpoints(),
     checkTarget: () => [],
     connect: async () => ({ cluster, records, machines, controlPlane: null }),
   }

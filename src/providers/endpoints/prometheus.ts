@@ -7,7 +7,9 @@ import type { Resolved } from './resolve.js'
 
 const LONGEST_ERROR = 300
 
-const value = z.tuple([z.number(), z.string()]).transform(([, text]) => Number.parseFloat(text.replace('Inf', 'Infinity')))
+const value = z
+  .tuple([z.number(), z.string()])
+  .transform(([, text]) => Number.parseFloat(text.replace('Inf', 'Infinity')))
 // A native histogram has no `value`.
 const series = z.object({ metric: z.record(z.string(), z.string()), value: value.default(Number.NaN) })
 
@@ -40,6 +42,9 @@ export function samplesIn(name: string, reply: Reply): Sample[] {
     case undefined:
       throw new PortError('unreachable', `endpoint ${name} did not respond like Prometheus; check its url`)
     default:
-      throw new PortError('refused', 'the query returns a range or a text; write a query with one number for each series')
+      throw new PortError(
+        'refused',
+        'the query returns a range or a text; write a query with one number for each series',
+      )
   }
 }

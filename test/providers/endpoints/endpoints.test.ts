@@ -66,7 +66,11 @@ describe('a webhook', () => {
 })
 
 it('Slack receives foreign text as plain text within its limits', async () => {
-  const message = { title: '<!channel>', lines: ['<https://example.com|click>', '&'.repeat(4_000)], link: 'https://ui/a' }
+  const message = {
+    title: '<!channel>',
+    lines: ['<https://example.com|click>', '&'.repeat(4_000)],
+    link: 'https://ui/a',
+  }
   await httpEndpoints({ team: receiver.slack }).postToSlack('team', message, deadline())
 
   const body = receiver.calls[0]?.body
@@ -79,7 +83,9 @@ it('a login page does not count as an empty result of Prometheus', async () => {
   receiver.answer = () => ({ status: 200, body: '<html>' })
   const main: Endpoint = { type: 'prometheus', url: `${receiver.url}/prometheus/` }
 
-  await expect(httpEndpoints({ main }).query('main', 'a + b', deadline())).rejects.toThrow('not respond like Prometheus')
+  await expect(httpEndpoints({ main }).query('main', 'a + b', deadline())).rejects.toThrow(
+    'not respond like Prometheus',
+  )
   expect(receiver.calls).toMatchObject([{ path: '/prometheus/api/v1/query', body: { query: 'a + b' } }])
 })
 
@@ -92,7 +98,10 @@ it.each([
   ['cmdb', { secret: { env: 'WRONG' } }, 'at least 24 bytes'],
   ['cmdb', { url: { env: 'WRONG' } }, 'https://'],
 ])('refuses the name %s with %j in a spec and in a call', async (name, more, why) => {
-  const endpoints = httpEndpoints({ cmdb: { ...receiver.webhook, ...more }, team: receiver.slack }, { WRONG: 'hunter2' })
+  const endpoints = httpEndpoints(
+    { cmdb: { ...receiver.webhook, ...more }, team: receiver.slack },
+    { WRONG: 'hunter2' },
+  )
   const said = sayProblems(endpoints.check([{ where: 'hook', name, types: ['webhook'] }]))
 
   expect(said).toContain(why)

@@ -23,5 +23,8 @@ it.each([
   ['sum(', 'parse error'],
   ['errors[5m]', 'one number for each series'],
 ])('the query %s is refused', async (query, why) => {
-  await expect(prometheus.query(query)).rejects.toMatchObject({ kind: 'refused', message: expect.stringContaining(why) })
+  await expect(prometheus.query(query)).rejects.toMatchObject({
+    kind: 'refused',
+    message: expect.stringContaining(why),
+  })
 })

@@ -29,7 +29,10 @@ export interface PrometheusOptions {
 }
 
 /** Starts a real Prometheus on the loopback address. */
-export async function startPrometheus({ workers = [], rules = 'groups: []' }: PrometheusOptions = {}): Promise<Prometheus> {
+export async function startPrometheus({
+  workers = [],
+  rules = 'groups: []',
+}: PrometheusOptions = {}): Promise<Prometheus> {
   const { prometheus: program } = await ensurePrometheus()
   const target = await startReceiver()
   const processes = new ProcessGroup('prometheus')

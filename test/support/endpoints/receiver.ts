@@ -42,7 +42,13 @@ export async function startReceiver(): Promise<Receiver> {
     const { headers, url: path = '' } = request
     const isJson = headers['content-type'] === 'application/json'
     const body = isJson ? JSON.parse(text) : Object.fromEntries(new URLSearchParams(text))
-    const call = { path, headers, id: String(headers['webhook-id'] ?? ''), body, isSigned: isSigned(key, headers, text) }
+    const call = {
+      path,
+      headers,
+      id: String(headers['webhook-id'] ?? ''),
+      body,
+      isSigned: isSigned(key, headers, text),
+    }
     receiver.calls.push(call)
     const answer = await receiver.answer(call)
     response.writeHead(answer.status, answer.headers)
