@@ -89,3 +89,15 @@ initContainers: []
 serviceMonitor:
   enabled: false
   labels: {}
+
+# Create a PrometheusRule with noderoll's alerts (docs/monitoring.md).
+alerts:
+  enabled: false
+  labels: {}
+  stuckMinutes: 60
+  machineOffMinutes: 20
+
+# Create a ConfigMap with a dashboard. Grafana's sidecar finds it by its labels.
+dashboard:
+  enabled: false
+  labels: { grafana_dashboard: '1' }
