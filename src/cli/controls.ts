@@ -43,6 +43,10 @@ export function addControls(program: Command): void {
     const { now = false } = options
     const by = recordedName(options)
     await rollout.cancel({ now, ...(by === null ? {} : { by }) })
+    if (await rollout.endIfNotPickedUp(by === null ? {} : { by })) {
+      const ended = 'has ended: no worker had picked it up, and nothing was changed'
+      return sent(rollout, output, { signal: 'cancel', now, by, ended: true }, ended)
+    }
     const what = now
       ? 'will stop soon: it restores nodes whose machines were not stopped yet, and finishes the other nodes in progress'
       : 'will stop when the nodes in progress are done'

@@ -1,4 +1,10 @@
 const EXAMPLES = `
+noderoll init
+noderoll init --context prod-eu --file prod-eu.yaml
+noderoll run --file rollout.yaml
+noderoll run -f rollout.yaml --yes  # in CI
+noderoll list
+noderoll list prod-eu -o json
 noderoll start --file rollout.yaml --watch
 noderoll start -f rollout.yaml --pool control
 noderoll start -f rollout.yaml -o json | jq .workflowId
@@ -6,6 +12,7 @@ noderoll plan --file rollout.yaml              # plan of a new rollout
 noderoll plan -f rollout.yaml --pool control
 noderoll plan prod-eu                          # plan of the running rollout
 noderoll status --file rollout.yaml
+noderoll status prod-eu
 noderoll status -f rollout.yaml -o json | jq .state
 noderoll progress prod-eu
 noderoll progress prod-eu -o json | jq .nodes

@@ -16,6 +16,8 @@ export const EXIT = {
 /** `noderoll --help` ends with this text. */
 export const LAST_HELP = `
 Examples:
+  noderoll init
+  noderoll run --file rollout.yaml
   noderoll plan --file rollout.yaml
   noderoll start --file rollout.yaml --watch
   noderoll cancel prod-eu

@@ -12,7 +12,7 @@ const POLL_MS = 1_000
 
 /** Shows the progress of a rollout, then its result. Retries after outages. Ctrl-C does not end the rollout. */
 export async function followRollout(rollout: RolloutHandle, output: Output): Promise<ExitCode> {
-  const view = output.live ? (await import('./live-view.js')).liveView(output) : linesView(output)
+  const view = await openView(output)
   const end = await unlessInterrupted((over) => {
     void pollProgress(rollout, view, over)
     return untilEnd(rollout, over)
@@ -21,6 +21,22 @@ export async function followRollout(rollout: RolloutHandle, output: Output): Pro
     view.close('interrupted')
     return stopWatching(rollout, output)
   }
+  return showEnd(end, rollout, output, view)
+}
+
+/** Like `followRollout`, but Ctrl-C does not end the wait. */
+export async function followToEnd(rollout: RolloutHandle, output: Output, view: WatchView): Promise<ExitCode> {
+  const over = new AbortController()
+  void pollProgress(rollout, view, over.signal)
+  const end = await untilEnd(rollout, over.signal).finally(() => over.abort())
+  return end === null ? EXIT.interrupted : showEnd(end, rollout, output, view)
+}
+
+export async function openView(output: Output): Promise<WatchView> {
+  return output.live ? (await import('./live-view.js')).liveView(output) : linesView(output)
+}
+
+async function showEnd(end: End, rollout: RolloutHandle, output: Output, view: WatchView): Promise<ExitCode> {
   // Poll once more, so that the last steps are shown too.
   await rollout.progress().then(view.show, () => undefined)
   view.close('ended')

@@ -7,6 +7,7 @@ export type Format = (typeof FORMATS)[number]
 
 export interface GlobalOptions extends ConnectionOptions {
   readonly output: Format
+  readonly local?: true
 }
 
 export interface RolloutOptions extends GlobalOptions {
@@ -20,6 +21,7 @@ export function addGlobalOptions(program: Command): void {
     .option('--address <host:port>', 'Use this Temporal server (TEMPORAL_ADDRESS)')
     .option('--namespace <name>', 'Use this Temporal namespace (TEMPORAL_NAMESPACE)')
     .option('--task-queue <name>', 'Use this task queue (NODEROLL_TASK_QUEUE)')
+    .option('--local', 'Bring a worker and a server, as the command run does')
     .addOption(
       new Option('-o, --output <format>', 'Output format: text, json or yaml (default: text)')
         .choices(FORMATS)

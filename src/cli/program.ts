@@ -4,16 +4,31 @@ import { addCompletion } from './completion.js'
 import { addControls } from './controls.js'
 import { examplesOf } from './examples.js'
 import { LAST_HELP } from './exit-codes.js'
+import { addInit } from './init.js'
 import { foldLines, terminalWidth } from './layout.js'
+import { addList } from './list.js'
 import { addGlobalOptions } from './options.js'
 import { addPlan } from './plan.js'
 import { addRelease } from './release.js'
+import { addRun } from './run.js'
 import { addSchema } from './schema.js'
 import { addStart } from './start.js'
 import { addStatus } from './status.js'
 import { addWorker } from './worker.js'
 
-const COMMANDS = [addStart, addPlan, addStatus, addControls, addRelease, addSchema, addWorker, addCompletion]
+const COMMANDS = [
+  addInit,
+  addRun,
+  addStart,
+  addPlan,
+  addStatus,
+  addList,
+  addControls,
+  addRelease,
+  addSchema,
+  addWorker,
+  addCompletion,
+]
 
 export function createProgram(): Command {
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string }

@@ -3,6 +3,7 @@ import { NoderollError } from '../client/noderoll-error.js'
 import { printable, printableIn, printableLine } from '../core/printable.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
+import { Interrupted } from './interrupts.js'
 import { foldLines, terminalWidth } from './layout.js'
 import { failureText } from './result-text.js'
 
@@ -13,6 +14,7 @@ export function sayError(error: unknown): string {
 }
 
 function sentences(error: unknown): string {
+  if (error instanceof Interrupted) return 'interrupted'
   if (!(error instanceof NoderollError)) {
     const message = error instanceof Error ? error.message : String(error)
     return `unexpected error: ${printableLine(message)}; set NODEROLL_DEBUG=1 to print the stack trace`
@@ -25,5 +27,6 @@ function sentences(error: unknown): string {
 }
 
 export function exitCodeOf(error: unknown): ExitCode {
+  if (error instanceof Interrupted) return EXIT.interrupted
   return error instanceof NoderollError ? EXIT_OF_ERROR[error.kind] : EXIT.failed
 }

@@ -1,7 +1,8 @@
 import type { Command } from 'commander'
+import { NoderollError } from '../client/noderoll-error.js'
 import type { Beginning, RolloutHandle } from '../client/rollout-handle.js'
 import { webUiPage } from '../client/web-ui.js'
-import { connected } from './connected.js'
+import { connectedToWorkers } from './connected.js'
 import { EXIT, type ExitCode } from './exit-codes.js'
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './follow-rollout.js'
 import { byOption, poolOption, type RolloutOptions, recordedName, specFileOption, workflowIdOption } from './options.js'
@@ -46,7 +47,8 @@ export function addStart(program: Command): void {
 
 async function start(options: StartOptions): Promise<ExitCode> {
   const request = await readRollout(options.file, options.pool)
-  return connected(options, async ({ noderoll, settings, output }) => {
+  if (options.local) throw new NoderollError('usage', 'the command start needs a standing worker; use: noderoll run')
+  return connectedToWorkers(options, async ({ noderoll, settings, output }) => {
     const by = recordedName(options)
     const rollout = await noderoll.startRollout(request, {
       ...(by === null ? {} : { by }),

@@ -1,8 +1,9 @@
 import { styleText } from 'node:util'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { ClusterStatus, PoolStatus } from '../api/activities.js'
+import { NoderollError } from '../client/noderoll-error.js'
 import { saySettings } from '../client/static-texts.js'
-import { sayNames } from '../core/progress.js'
+import { counted, sayNames } from '../core/progress.js'
 import { connected } from './connected.js'
 import { paragraphs } from './layout.js'
 import { type GlobalOptions, specFileOption } from './options.js'
@@ -10,7 +11,7 @@ import { poolLines } from './progress-text.js'
 import { readTarget } from './spec-file.js'
 
 interface StatusOptions extends GlobalOptions {
-  readonly file: string
+  readonly file?: string
   readonly page: number
 }
 
@@ -18,17 +19,22 @@ export function addStatus(program: Command): void {
   program
     .command('status')
     .description('Show the state of a cluster and its out-of-date nodes')
-    .addOption(specFileOption())
+    .argument('[cluster]', 'Reach this cluster as its latest rollout did')
+    .addOption(specFileOption().makeOptionMandatory(false))
     .option(
       '--page <number>',
       'Show this page of node names, with 100 names on each page. The first page is 0',
       parsePage,
       0,
     )
-    .action(async (_, command: Command) => {
+    .action(async (cluster: string | undefined, _, command: Command) => {
       const options = command.optsWithGlobals<StatusOptions>()
-      const target = await readTarget(options.file)
+      if ((cluster === undefined) === (options.file === undefined)) {
+        throw new NoderollError('usage', 'the command status needs either --file or the name of a cluster')
+      }
+      const asked = cluster ?? (await readTarget(options.file ?? ''))
       await connected(options, async ({ noderoll, output }) => {
+        const target = typeof asked === 'string' ? await noderoll.lastTarget(asked) : asked
         output.answer(await noderoll.clusterStatus(target, options.page), statusText)
       })
     })
@@ -51,7 +57,7 @@ function statusText(status: ClusterStatus): string {
     [
       ...status.pools.map(settingsLine),
       capacity !== null &&
-        `capacity: ${capacity.machines} machines, ${capacity.cpu} CPU, ${capacity.memoryMiB} MiB memory`,
+        `capacity: ${counted(capacity.machines, 'machine')}, ${capacity.cpu} CPU, ${capacity.memoryMiB} MiB memory`,
     ],
     [
       ...status.pools.map(

@@ -7,6 +7,7 @@ export type { Problem } from '../core/model.js'
 export type { NodeProgress, Progress } from '../core/progress.js'
 export type { RolloutRequest } from '../spec/schema.js'
 export type { TargetRequest } from './check-request.js'
+export type { ListedRollout, ListOptions } from './list-rollouts.js'
 export {
   NoderollClient,
   type NoderollClientOptions,

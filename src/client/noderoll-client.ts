@@ -4,9 +4,10 @@ import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { checkRollout, checkTarget, type TargetRequest } from './check-request.js'
 import { completePlan } from './complete-plan.js'
+import { type ListedRollout, type ListOptions, listRollouts, runsOf } from './list-rollouts.js'
 import { NoderollError } from './noderoll-error.js'
 import { RolloutHandle } from './rollout-handle.js'
-import { rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts.js'
+import { firstRequest, rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts.js'
 import { staticDetails, staticSummary } from './static-texts.js'
 import { isPolled, lastPolls } from './task-queue.js'
 import { type Asked, callTemporal } from './temporal-error.js'
@@ -75,6 +76,23 @@ export class NoderollClient {
     if (running.length < 2) return this.rollout(cluster, running[0])
     const message = `${running.length} rollouts of ${cluster} are running (workflows ${running.join(', ')}); choose a rollout with --workflow-id`
     throw new NoderollError('usage', message)
+  }
+
+  /** Lists the running rollouts and notices, then the ended ones from new to old. Needs no worker. */
+  listRollouts(options: ListOptions = {}): Promise<ListedRollout[]> {
+    return this.#ask({ what: 'list of rollouts', workflowId: '' }, () => listRollouts(this.#client, options), READ_MS)
+  }
+
+  /** Returns how the latest rollout of a cluster has reached this cluster. */
+  lastTarget(cluster: string): Promise<TargetRequest> {
+    const find = async (): Promise<TargetRequest> => {
+      for await (const { run } of runsOf(this.#client, [WORKFLOW.rollout], cluster)) {
+        const request = await firstRequest(this.#client, run.workflowId, run.runId)
+        if (request !== null) return checkTarget(request as TargetRequest)
+      }
+      throw new NoderollError('notFound', `Temporal has no rollout of ${cluster}; name its spec with --file`)
+    }
+    return this.#ask({ what: `rollout of ${cluster}`, workflowId: rolloutWorkflowId(cluster) }, find, READ_MS)
   }
 
   /** Returns a handle for a running or ended rollout. Does not check whether the rollout exists. */
@@ -157,7 +175,7 @@ export class NoderollClient {
     })
   }
 
-  #ask<T>(asked: Asked, call: () => Promise<T>): Promise<T> {
-    return callTemporal(asked, () => this.#client.withDeadline(Date.now() + DEADLINE_MS, call))
+  #ask<T>(asked: Asked, call: () => Promise<T>, limitMs = DEADLINE_MS): Promise<T> {
+    return callTemporal(asked, () => this.#client.withDeadline(Date.now() + limitMs, call))
   }
 }

@@ -15,6 +15,7 @@ import type { Progress } from '../core/progress.js'
 import { completePlan } from './complete-plan.js'
 import { newestRun } from './newest-run.js'
 import { NoderollError } from './noderoll-error.js'
+import { NEVER_BEGUN, wasPickedUp } from './picked-up.js'
 import { CODE, statusOf } from './service-error.js'
 import { isPolled, lastPolls } from './task-queue.js'
 import { type Asked, asResult, callTemporal } from './temporal-error.js'
@@ -100,6 +101,21 @@ export class RolloutHandle {
     return this.#ofServer((workflow) => workflow.signal(cancelSignal, request))
   }
 
+  /**
+   * Ends the rollout at once if no worker has picked it up, and returns whether it did. Call `cancel` first: a worker
+   * that appears during this call then changes no node.
+   */
+  endIfNotPickedUp({ by }: Pick<CancelRequest, 'by'> = {}): Promise<boolean> {
+    return this.#ofServer(async (workflow) => {
+      const run = await workflow.describe()
+      if (run.closeTime !== undefined || (await wasPickedUp(this.#client, run))) return false
+      await this.#client.workflow
+        .getHandle(run.workflowId, run.runId)
+        .terminate(`cancelled ${by ? `by ${by} ` : ''}${NEVER_BEGUN}`)
+      return true
+    })
+  }
+
   /** Pauses the rollout when the nodes in progress are done. The cluster stays locked. */
   pause(): Promise<void> {
     return this.#ofServer((workflow) => workflow.signal(pauseSignal))
@@ -169,8 +185,8 @@ export class RolloutHandle {
         const isDeadline = statusOf(error)?.code === CODE.deadlineExceeded
         if (!isDeadline && performance.now() - beganAt < REQUEST_MS * 0.9) throw error
         // Send a request that needs no worker. If it succeeds, Temporal's server is running, so the worker is missing.
-        await this.#inTime(PROBE_MS, () => this.#client.workflowService.getSystemInfo({}))
-        const message = `could not reach the ${this.#asked.what}: no worker responded; start a worker with: noderoll worker`
+        const { taskQueue } = await this.#inTime(PROBE_MS, () => this.#workflow().describe())
+        const message = `could not reach the ${this.#asked.what}: no worker responded on the task queue ${taskQueue}; start a worker with: noderoll worker`
         throw new NoderollError('noWorker', message, { cause: error })
       }
     })

@@ -1,4 +1,5 @@
-import { type Client, WorkflowNotFoundError } from '@temporalio/client'
+import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client'
+import { CODE, statusOf } from './service-error.js'
 
 /** noderoll's workflow types. Do not rename them, because users also start them with the Temporal CLI. */
 export const WORKFLOW = {
@@ -20,13 +21,27 @@ export function rolloutWorkflowId(cluster: string): string {
 export async function runningRollouts(client: Client, cluster: string): Promise<readonly string[]> {
   const ids = new Set([rolloutWorkflowId(cluster)])
   const query = `WorkflowType = "${WORKFLOW.rollout}" AND ExecutionStatus = "Running"`
-  for await (const { workflowId, runId, memo } of client.workflow.list({ query })) {
-    // Rollouts that were started with the Temporal CLI have no memo, so read the cluster's name from their input.
-    const named = memo?.cluster ?? clusterIn(await inputOf(client, workflowId, runId))
-    if (named === cluster) ids.add(workflowId)
+  for await (const run of client.workflow.list({ query })) {
+    if ((await clusterOf(client, run)) === cluster) ids.add(run.workflowId)
   }
   const running = await Promise.all([...ids].map((id) => isRunning(client, id)))
   return [...ids].filter((_, index) => running[index])
+}
+
+/** Rollouts that were started with the Temporal CLI have no memo, so read the cluster's name from their input. */
+export async function clusterOf(client: Client, { workflowId, runId, memo }: WorkflowExecutionInfo): Promise<unknown> {
+  return memo?.cluster ?? clusterIn(await inputOf(client, workflowId, runId))
+}
+
+/** Returns the spec of a rollout as the user wrote it, or null if Temporal has deleted the first run. */
+export async function firstRequest(client: Client, workflowId: string, runId?: string): Promise<unknown> {
+  const run = await client.workflow.getHandle(workflowId, runId).describe()
+  try {
+    return (await inputOf(client, workflowId, run.raw.workflowExecutionInfo?.firstRunId || run.runId))[0] ?? null
+  } catch (error) {
+    if (statusOf(error)?.code === CODE.notFound) return null
+    throw error
+  }
 }
 
 async function isRunning(client: Client, workflowId: string): Promise<boolean> {
@@ -54,6 +69,12 @@ async function inputOf(client: Client, workflowId: string, runId: string): Promi
 /** After a continue-as-new, the second argument of the workflow contains the name of the cluster. */
 function clusterIn([request, next]: readonly unknown[]): unknown {
   const { cluster } = (request ?? {}) as { readonly cluster?: unknown }
-  const { spec } = (next ?? {}) as { readonly spec?: { readonly target: { readonly cluster: string } } }
-  return cluster ?? spec?.target.cluster
+  const carried = (next ?? {}) as Carried
+  return cluster ?? (carried.rollout ?? carried).spec?.target?.cluster
+}
+
+/** Released versions carry the spec at the top level. */
+interface Carried {
+  readonly rollout?: Carried
+  readonly spec?: { readonly target?: { readonly cluster: string } }
 }

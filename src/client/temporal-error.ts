@@ -8,6 +8,7 @@ import { ApplicationFailure, CancelledFailure, TerminatedFailure } from '@tempor
 import { type FailureType, failedOf } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
 import { type ErrorKind, NoderollError } from './noderoll-error.js'
+import { NEVER_BEGUN } from './picked-up.js'
 import { CODE, statusOf, unreachable } from './service-error.js'
 
 /** Data about a Temporal call for its error messages. Example of `what`: `rollout of prod-eu`. */
@@ -66,6 +67,9 @@ function endedBadly(error: WorkflowFailedError, { what, isRelease = false }: Ask
   if (cause instanceof CancelledFailure) {
     const message = `${what} was cancelled in Temporal; to see which nodes are done, run noderoll progress with the name of the cluster`
     return new NoderollError('cancelled', message, { cause: error })
+  }
+  if (cause instanceof TerminatedFailure && cause.message.endsWith(NEVER_BEGUN)) {
+    return new NoderollError('cancelled', `${what} was ${cause.message}; nothing was changed`, { cause: error })
   }
   if (cause instanceof TerminatedFailure) {
     const message = `${what} was terminated (${cause.message}). After a terminated rollout, nodes can stay cordoned. To uncordon them, run noderoll release, or start the rollout again`

@@ -7,8 +7,10 @@ import { HEARTBEAT_HELD_SECONDS } from '../api/timing.js'
 import { workflowPage } from '../client/web-ui.js'
 import type { Access } from '../core/access.js'
 import type { PodPlace } from '../core/self-hosting.js'
+import type { Target } from '../core/spec.js'
 import { temporalExecutions, workerIdentity } from '../providers/temporal/executions.js'
 import { ownBundle } from './bundle.js'
+import { worldOfOneTarget } from './one-target.js'
 import { createWorld } from './world.js'
 
 /** Kubernetes kills the pod 30 s after SIGTERM, so this time plus `SHUTDOWN_FORCE_SECONDS` must be less than 30 s. */
@@ -21,6 +23,8 @@ export interface WorkerSettings {
   readonly taskQueue: string
   /** The files, URLs and other resources that specs may use. With `{}`, the defaults apply. */
   readonly access: Access
+  /** If set, the worker allows everything that this target names, and refuses all other targets. */
+  readonly onlyTarget?: Target
   /** By default, the worker uses the workflow code of this version. */
   readonly workflowBundle?: NonNullable<WorkerOptions['workflowBundle']>
   readonly shutdownGraceSeconds?: number
@@ -44,7 +48,8 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
   const { connection, namespace, taskQueue, address, uiAddress, activitiesPerSecond = null } = settings
   const names = Object.values(SEARCH_ATTRIBUTES).map((key) => key.name)
   const executions = await temporalExecutions(connection, { namespace, taskQueue, address }, names)
-  const world = createWorld(executions, settings.access)
+  const { access, onlyTarget } = settings
+  const world = onlyTarget ? worldOfOneTarget(executions, access, onlyTarget) : createWorld(executions, access)
   const graceSeconds = settings.shutdownGraceSeconds ?? SHUTDOWN_GRACE_SECONDS
   return Worker.create({
     connection,

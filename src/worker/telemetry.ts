@@ -7,12 +7,19 @@ import type { WorkerConfig } from './config.js'
 /** Log fields of the SDK that noderoll leaves out, because they do not help an operator. */
 const NOISE = new Set(['spanContexts', 'target', 'taskToken', 'isLocal'])
 
-/** Configures the log and the metrics of the Temporal SDK. Call this function before any other SDK function. */
-export function installTelemetry({ logLevel, metricsAddress }: WorkerConfig): Runtime {
-  const say = process.stderr.isTTY === true ? sayPlainly : sayJson
+/**
+ * Configures the log and the metrics of the Temporal SDK. Call this function before any other SDK function. A worker
+ * inside a command logs to `commandLog`, and leaves signals to the command.
+ */
+export function installTelemetry(
+  { logLevel, metricsAddress }: WorkerConfig,
+  commandLog?: NodeJS.WritableStream,
+): Runtime {
+  const say = process.stderr.isTTY === true && !commandLog ? sayPlainly : sayJson
   try {
     return Runtime.install({
-      logger: new DefaultLogger(logLevel, (entry) => process.stderr.write(`${say(entry)}\n`)),
+      logger: new DefaultLogger(logLevel, (entry) => (commandLog ?? process.stderr).write(`${say(entry)}\n`)),
+      ...(commandLog ? { shutdownSignals: [] } : {}),
       telemetryOptions: {
         // Without this setting, the SDK also writes its own log to stderr, in another format.
         logging: { filter: { core: 'WARN', other: 'ERROR' }, forward: {} },

@@ -1,0 +1,52 @@
+import { existsSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import { NoderollError } from '../client/noderoll-error.js'
+import type { SurveyOptions } from '../local/init/survey.js'
+import type { GlobalOptions } from './options.js'
+
+interface InitOptions extends GlobalOptions, SurveyOptions {
+  readonly file: string
+  readonly force?: true
+}
+
+export function addInit(program: Command): void {
+  program
+    .command('init')
+    .description('Write a first spec from the cluster as it is today')
+    .option('-f, --file <path>', 'Write this file (default: rollout.yaml; - for stdout)', 'rollout.yaml')
+    .option('--force', 'Replace the file if it exists')
+    .option('--context <name>', 'Read this context instead of the current one')
+    .option('--kubeconfig <path>', 'Read this kubeconfig (KUBECONFIG)')
+    .option('--ssh', 'Use the provider ssh, even for nodes in a cloud')
+    .action((_, command: Command) => init(command.optsWithGlobals<InitOptions>()))
+}
+
+async function init({ file, force, kubeconfig, ...options }: InitOptions): Promise<void> {
+  if (file !== '-' && !force && existsSync(file)) {
+    throw new NoderollError('usage', `${file} already exists; choose another name with --file, or add --force`)
+  }
+  const [{ surveyCluster }, { specText }, { createOutput }] = await Promise.all([
+    import('../local/init/survey.js'),
+    import('../local/init/spec-text.js'),
+    import('./output.js'),
+  ])
+  const output = createOutput(options.output)
+  const survey = await surveyCluster({ ...options, kubeconfig: kubeconfig && resolve(kubeconfig) })
+  const { cluster, machines, warnings } = survey
+  for (const warning of warnings) output.note(`noderoll: ${warning}`)
+  if (file === '-') return void process.stdout.write(specText(survey))
+  await writeFile(file, specText(survey), { flag: force ? 'w' : 'wx' }).catch((cause: NodeJS.ErrnoException) => {
+    throw new NoderollError('usage', `could not write ${file} (${cause.code}); choose another path with --file`, {
+      cause,
+    })
+  })
+  const pools = survey.pools.filter(({ isSuggestion }) => !isSuggestion).map(({ name }) => name)
+  output.answer({ file, cluster, provider: machines.provider, pools, warnings }, (wrote) =>
+    [
+      `wrote ${wrote.file} for the cluster ${wrote.cluster} (provider ${wrote.provider})`,
+      `Change a setting in this file, then run: noderoll run --file ${wrote.file}`,
+    ].join('\n'),
+  )
+}

@@ -1,0 +1,48 @@
+import { type Command, InvalidArgumentError } from 'commander'
+import type { ListedRollout } from '../client/list-rollouts.js'
+import { counted } from '../core/progress.js'
+import { connected } from './connected.js'
+import { table, terminalWidth } from './layout.js'
+import type { GlobalOptions } from './options.js'
+
+export function addList(program: Command): void {
+  program
+    .command('list')
+    .description('List running and past rollouts')
+    .argument('[cluster]', 'List only the rollouts of this cluster')
+    .option('--limit <n>', 'List at most this many (default: 20)', parseLimit)
+    .action(async (cluster: string | undefined, _, command: Command) => {
+      const options = command.optsWithGlobals<GlobalOptions & { readonly limit?: number }>()
+      await connected(options, async ({ noderoll, output }) => {
+        output.answer(await noderoll.listRollouts({ cluster, limit: options.limit }), listText)
+      })
+    })
+}
+
+function parseLimit(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Write an integer of at least 1.')
+  return Number(text)
+}
+
+function listText(rollouts: readonly ListedRollout[]): string {
+  if (rollouts.length === 0) return 'no rollouts found'
+  const rows = rollouts.map((one) => [
+    one.cluster ?? 'unknown',
+    `${one.startedAt.slice(0, 16).replace('T', ' ')}Z`,
+    one.endedAt === null ? '' : `${Math.ceil((Date.parse(one.endedAt) - Date.parse(one.startedAt)) / 60_000)} min`,
+    one.outcome,
+    sayWhat(one),
+  ])
+  return table([['CLUSTER', 'STARTED', 'TOOK', 'OUTCOME', 'WHAT'], ...rows], terminalWidth()).join('\n')
+}
+
+function sayWhat({ notice, nodesDone, by, workflowId, cluster }: ListedRollout): string {
+  if (notice !== null) return `notice ${notice.type ?? 'of unknown type'} for ${notice.node ?? 'a node'}`
+  const parts = [
+    'rollout',
+    nodesDone !== null && `of ${counted(nodesDone, 'node')}`,
+    by !== null && `by ${by}`,
+    workflowId !== `cluster-rollout/${cluster}` && `(workflow ${workflowId})`,
+  ]
+  return parts.filter(Boolean).join(' ')
+}

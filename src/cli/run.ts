@@ -1,0 +1,34 @@
+import { type Command, Option } from 'commander'
+import type { RolloutRequest } from '../spec/schema.js'
+import { connectedLocally } from './connected.js'
+import type { ExitCode } from './exit-codes.js'
+import { byOption, poolOption, specFileOption } from './options.js'
+import type { RunOptions } from './run-rollout.js'
+import { readRollout } from './spec-file.js'
+
+const ABOUT = `
+This command needs no worker and no Temporal server, and uses your own rights.
+Ctrl-C stops the rollout safely. After a crash, repeat the command to continue.`
+
+export const yesOption = (): Option => new Option('-y, --yes', 'Answer all questions with yes')
+
+export function addRun(program: Command): void {
+  program
+    .command('run')
+    .description('Show the plan, ask, and roll from this computer')
+    .addOption(specFileOption())
+    .addOption(yesOption())
+    .option('--continue', 'Finish an interrupted rollout with its own spec')
+    .addOption(poolOption())
+    .addOption(byOption())
+    .addHelpText('after', ABOUT)
+    .action(async (_, command: Command) => {
+      const options = command.optsWithGlobals<RunOptions & { file: string; pool?: string[] }>()
+      process.exitCode = await run(await readRollout(options.file, options.pool), options)
+    })
+}
+
+export async function run(request: RolloutRequest, options: RunOptions): Promise<ExitCode> {
+  const { runRollout } = await import('./run-rollout.js')
+  return connectedLocally(options, (session) => runRollout(request, options, session))
+}

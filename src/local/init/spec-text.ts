@@ -1,0 +1,97 @@
+import { stringify } from 'yaml'
+import { printableLine } from '../../core/printable.js'
+import { counted, sayNames } from '../../core/progress.js'
+import { settingsOfToday } from '../../core/settings.js'
+import type { Survey, SurveyedPool } from './survey.js'
+
+/** Writes a spec with comments. It describes the machines as they are, so it changes none until the user edits it. */
+export function specText({ cluster, kubernetes, machines, pools }: Survey): string {
+  const hasPools = pools.some(({ isSuggestion }) => !isSuggestion)
+  const sections = [
+    [
+      ...comments([`The cluster ${cluster} as it is today. Change a setting, then use: noderoll run --file FILE`]),
+      ...comments(['docs/spec.md explains all fields.']),
+      ...fields({ cluster, kubernetes }),
+    ],
+    [...comments(machines.advice), ...fields({ machines: { provider: machines.provider, ...machines.options } })],
+    pools.length === 0 ? [] : [hasPools ? 'pools:' : '# pools:', ...indented(pools.flatMap(poolLines))],
+    etcdLines(pools.filter(({ type }) => type !== 'worker')),
+    [...comments(['With false, noderoll only stores the settings.']), ...fields({ rollout: true })],
+  ]
+  const texts = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'))
+  return `${texts.join('\n\n')}\n`
+}
+
+function poolLines(pool: SurveyedPool): string[] {
+  const { name, type, select, machines, isSuggestion } = pool
+  const body = [
+    ...fields({ type }),
+    ...(select.kind === 'labels' ? fields({ select: { labels: select.labels } }) : []),
+    ...(select.kind === 'machines' ? fields({ select: { machines: select.names } }) : []),
+    ...settingLines(pool),
+    ...(type === 'worker' ? [paceLine(pool)] : []),
+  ]
+  const lines = [`${stringify(name, YAML).trim()}:`, ...indented(body)]
+  const names = machines.map((machine) => machine.name)
+  return [
+    ...comments(names.length === 0 ? [] : [`${counted(names.length, 'machine')}: ${sayNames(names)}`]),
+    ...(isSuggestion ? comments(['To roll them too, turn on this pool and the section etcd.', ...lines]) : lines),
+  ]
+}
+
+function settingLines({ machines }: SurveyedPool): string[] {
+  if (machines.length === 0) return comments(['offering: NAME_OF_A_VM_SIZE'])
+  const { rootDiskGiB, affinityGroups } = settingsOfToday(machines)
+  const offerings = [...new Set(machines.map(({ offering }) => offering))]
+  const [imageVersion, ...otherImages] = new Set(machines.map((machine) => machine.imageVersion))
+  const hasModel = machines.some(({ group }) => group !== undefined)
+  const lines = [
+    ...(offerings.length === 1
+      ? explained({ offering: offerings[0] }, 'the VM size')
+      : explained({ offering: offerings }, 'noderoll accepts each of these VM sizes')),
+    ...(rootDiskGiB === null ? [] : explained({ rootDiskGiB }, 'can only grow')),
+    ...(affinityGroups?.length && !hasModel ? fields({ affinityGroups }) : []),
+  ]
+  // The model may follow the latest image. A version in the spec would end that.
+  const image = imageVersion !== undefined && otherImages.length === 0 ? comments(fields({ imageVersion })) : []
+  if (!machines.some(({ behind }) => behind?.length)) return [...lines, ...image]
+  // These settings would undo the change that the user has made to the model.
+  return [
+    ...comments(['The model of the scale set is newer than these machines. A rollout applies it.', ...lines]),
+    ...image,
+  ]
+}
+
+function paceLine({ machines }: SurveyedPool): string {
+  return machines.some(({ strategy }) => strategy === 'replace')
+    ? '# maxSurge: 1  # new machines at the same time, or a percentage'
+    : '# maxUnavailable: 1  # nodes at the same time, or a percentage'
+}
+
+function etcdLines(pools: readonly SurveyedPool[]): string[] {
+  if (pools.length === 0) return []
+  const lines = fields({ etcd: { provider: pools.some(({ type }) => type === 'etcd') ? 'etcd' : 'etcd-api-server' } })
+  return [
+    ...comments(['How noderoll checks the quorum. Compare this section with docs/control-planes.md.']),
+    ...(pools.every(({ isSuggestion }) => isSuggestion) ? comments(lines) : lines),
+  ]
+}
+
+/** Also quotes words such as `no`, which older YAML readers take for false. */
+const YAML = { lineWidth: 0, compat: 'yaml-1.1' } as const
+
+function fields(value: object): string[] {
+  return stringify(value, YAML).trimEnd().split('\n')
+}
+
+function explained(value: object, meaning: string): string[] {
+  return fields(value).map((line, index) => (index === 0 ? `${line}  # ${meaning}` : line))
+}
+
+function comments(lines: readonly string[]): string[] {
+  return lines.map((line) => `# ${printableLine(line)}`)
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`)
+}

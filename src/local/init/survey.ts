@@ -1,0 +1,115 @@
+import { NoderollError } from '../../client/noderoll-error.js'
+import { guessWorkerPools, isWorkerNode } from '../../core/guess-pools.js'
+import { membership, type PoolSelection } from '../../core/membership.js'
+import type { Machine, NodeRecord } from '../../core/model.js'
+import { poolsInForce } from '../../core/settings.js'
+import type { KubernetesAccess } from '../../core/spec.js'
+import type { Cluster } from '../../ports/cluster.js'
+import type { Deadline } from '../../ports/deadline.js'
+import { PortError } from '../../ports/errors.js'
+import type { Recognized } from '../../ports/recognition.js'
+import { recognizeAzure } from '../../providers/azure/recognize.js'
+import { recognizeCloudStack } from '../../providers/cloudstack/recognize.js'
+import { loadKubeConfig } from '../../providers/kubernetes/kubeconfig.js'
+import { asSshHosts } from '../../providers/ssh/recognize.js'
+import { sayProblems } from '../../spec/say-problems.js'
+import { MACHINES } from '../../worker/providers.js'
+import { readCluster } from '../read-cluster.js'
+
+const MOST_WARNINGS = 5
+const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
+const NO_CLOUD = 'the nodes belong neither to Azure nor to a cluster of CloudStack, so the spec uses the provider ssh'
+
+export interface SurveyedPool extends PoolSelection {
+  /** Empty if the provider did not respond. */
+  readonly machines: readonly Machine[]
+  /** True for a pool that the user must turn on, because it needs more settings. */
+  readonly isSuggestion: boolean
+}
+
+/** A cluster as it is today. */
+export interface Survey {
+  readonly cluster: string
+  readonly kubernetes: { readonly context: string; readonly kubeconfig?: string }
+  readonly machines: Recognized
+  readonly pools: readonly SurveyedPool[]
+  readonly warnings: readonly string[]
+}
+
+export interface SurveyOptions {
+  readonly context?: string | undefined
+  readonly kubeconfig?: string | undefined
+  readonly ssh?: boolean | undefined
+}
+
+/** Reads the nodes, noderoll's record and the machines. Changes nothing. */
+export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Promise<Survey> {
+  const access: KubernetesAccess = {
+    kind: 'kubeconfig',
+    path: kubeconfig ?? null,
+    context: context ?? null,
+    endpoints: [],
+    namespace: 'kube-system',
+  }
+  return readCluster(access, async ({ cluster, records }, signal) => {
+    const { currentContext } = loadKubeConfig(access)
+    const [nodes, { value: record }] = await Promise.all([cluster.nodes(signal), records.read(signal)])
+    if (nodes.length === 0) {
+      throw new NoderollError('refused', `the context ${currentContext} has no nodes; choose another with --context`)
+    }
+    const named = {
+      cluster: record.cluster ?? clusterNameOf(currentContext),
+      kubernetes: { context: currentContext, ...(kubeconfig === undefined ? {} : { kubeconfig }) },
+    }
+    const workers = nodes.filter(isWorkerNode)
+    const samples = workers.length > 0 ? workers : nodes
+    const cloud = ssh ? null : ((await recognizeAzure(samples, signal)) ?? (await recognizeCloudStack(samples, signal)))
+    if (cloud === null) return { ...named, machines: asSshHosts(workers), pools: [], warnings: ssh ? [] : [NO_CLOUD] }
+
+    const { machines, failure } = await listMachines(cloud, cluster, signal)
+    const stored = poolsInForce([], record)
+    const needsGuess = workers.length > 0 && !stored.some(({ type }) => type === 'worker')
+    const found = poolsOf([...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : [])], nodes, machines)
+    return { ...named, machines: cloud, pools: found.pools, warnings: failure === null ? found.warnings : [failure] }
+  })
+}
+
+async function listMachines(
+  cloud: Recognized,
+  cluster: Cluster,
+  signal: Deadline,
+): Promise<{ readonly machines: readonly Machine[]; readonly failure: string | null }> {
+  try {
+    return { machines: (await MACHINES[cloud.provider]?.make(cloud, cluster).list(signal)) ?? [], failure: null }
+  } catch (error) {
+    if (!(error instanceof PortError)) throw error
+    return { machines: [], failure: `the spec lacks today's settings: ${error.message}. Fix this, then add --force` }
+  }
+}
+
+function poolsOf(
+  chosen: readonly PoolSelection[],
+  nodes: readonly NodeRecord[],
+  machines: readonly Machine[],
+): Pick<Survey, 'pools' | 'warnings'> {
+  const { members, problems } = membership(chosen, nodes, machines)
+  const pools = chosen.map((pool) => ({
+    ...pool,
+    machines: members.filter((member) => member.pool === pool.name).map(({ machine }) => machine),
+    isSuggestion: false,
+  }))
+  const control = membership([CONTROL], nodes, machines).members.map(({ machine }) => machine)
+  if (control.length > 0 && !chosen.some(({ type }) => type === 'control')) {
+    pools.push({ ...CONTROL, machines: control, isSuggestion: true })
+  }
+  return { pools, warnings: problems.slice(0, MOST_WARNINGS).map((problem) => sayProblems([problem])) }
+}
+
+/** kubeadm names a context `kubernetes-admin@prod`. */
+export function clusterNameOf(context: string): string {
+  const name = context
+    .replace(/^.*[@/]/, '')
+    .toLowerCase()
+    .replace(/[^a-z0-9.]+/g, '-')
+  return name.slice(0, 63).replace(/^[-.]+|[-.]+$/g, '') || 'cluster'
+}

@@ -1,0 +1,147 @@
+import { randomUUID } from 'node:crypto'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { z } from 'zod'
+import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
+import { checkRollout, checkTarget, type TargetRequest } from '../client/check-request.js'
+import { NoderollClient, type ReleaseOptions, type StartOptions } from '../client/noderoll-client.js'
+import { NoderollError } from '../client/noderoll-error.js'
+import { wasPickedUp } from '../client/picked-up.js'
+import type { RolloutHandle } from '../client/rollout-handle.js'
+import { firstRequest, runningRollouts } from '../client/running-rollouts.js'
+import { callTemporal } from '../client/temporal-error.js'
+import type { Target } from '../core/spec.js'
+import type { RolloutRequest } from '../spec/schema.js'
+import { isOwnQueue, ownQueue } from './own-queue.js'
+import type { LocalContext, OwnWorkers } from './own-workers.js'
+import { isAlive } from './processes.js'
+import { readState, writeState } from './state-folder.js'
+
+/** The value of `TASK_QUEUE_TYPE_ACTIVITY` in Temporal's API. */
+const ACTIVITY_TASKS = 2
+
+export interface Unfinished {
+  readonly rollout: RolloutHandle
+  /** Null if Temporal no longer has the start of the rollout. */
+  readonly request: unknown
+}
+
+/** A client that needs no standing worker: it runs the worker for each request in this process. */
+export class LocalClient extends NoderollClient {
+  readonly #context: LocalContext
+  #workers: Promise<OwnWorkers> | null = null
+
+  constructor(context: LocalContext) {
+    super({ client: context.client, taskQueue: context.settings.taskQueue.value, onWait: context.note })
+    this.#context = context
+  }
+
+  override planRollout(request: RolloutRequest): Promise<PlanReport> {
+    return this.#withWorker(request, randomUUID(), (noderoll) => noderoll.planRollout(request))
+  }
+
+  override clusterStatus(request: TargetRequest, page?: number): Promise<ClusterStatus> {
+    return this.#withWorker(request, randomUUID(), (noderoll) => noderoll.clusterStatus(request, page))
+  }
+
+  override releaseCluster(request: TargetRequest, options?: ReleaseOptions): Promise<Released> {
+    return this.#withWorker(request, 'release', (noderoll) => noderoll.releaseCluster(request, options))
+  }
+
+  /** The rollout moves only while `workOn` provides its worker. */
+  override startRollout(request: RolloutRequest, options?: StartOptions): Promise<RolloutHandle> {
+    return this.#clientOf(ownQueue(targetOf(request))).startRollout(request, options)
+  }
+
+  /** Runs the rollouts of this target until `close`. Call it only after the user has confirmed the spec. */
+  async workOn(request: TargetRequest): Promise<void> {
+    const target = targetOf(request)
+    writeState(this.#targetFile(target.cluster), checkTarget(request))
+    await this.#startWorker(ownQueue(target), target)
+  }
+
+  /** Does not ask Temporal: other users can store targets there, and this process would open their kubeconfigs. */
+  override async lastTarget(cluster: string): Promise<TargetRequest> {
+    const target = readState(this.#targetFile(cluster), z.custom<TargetRequest>())
+    if (target !== null) return target
+    throw new NoderollError('notFound', `noderoll run has not rolled ${cluster} here; name its spec with --file`)
+  }
+
+  /** If `noderoll run` has ended, starts a worker that answers queries and changes nothing. */
+  override async findRollout(cluster: string, workflowId?: string): Promise<RolloutHandle> {
+    const { client, note } = this.#context
+    const rollout = await super.findRollout(cluster, workflowId)
+    await callTemporal({ what: `rollout of ${cluster}`, workflowId: rollout.workflowId }, async () => {
+      const run = await client.workflow.getHandle(rollout.workflowId).describe()
+      const isOpen = run.closeTime === undefined
+      if (!isOwnQueue(run.taskQueue) || (isOpen && (await this.#isWorkedOn(run.taskQueue)))) return
+      if (!(await wasPickedUp(client, run))) return
+      if (isOpen) note(`the rollout of ${cluster} was interrupted. It waits until you repeat the command noderoll run`)
+      await this.#startWorker(run.taskQueue, null)
+    })
+    return rollout
+  }
+
+  /** Returns the rollout that an earlier `noderoll run` has not finished. Throws if the cluster has another rollout. */
+  unfinished(request: TargetRequest): Promise<Unfinished | null> {
+    const { client } = this.#context
+    const target = targetOf(request)
+    const { cluster } = target
+    const what = `rollout of ${cluster}`
+    return callTemporal({ what, workflowId: '' }, async () => {
+      const [workflowId] = await runningRollouts(client, cluster)
+      if (workflowId === undefined) return null
+      const { taskQueue, runId, raw } = await client.workflow.getHandle(workflowId).describe()
+      if (taskQueue !== ownQueue(target)) {
+        const fix = isOwnQueue(taskQueue)
+          ? 'to continue it, restore the sections kubernetes, machines and etcd of its spec'
+          : 'wait until this rollout ends, or cancel it'
+        throw new NoderollError('busy', `${what} is already running on task queue ${taskQueue}; ${fix}`)
+      }
+      const firstRunId = raw.workflowExecutionInfo?.firstRunId || runId
+      const rollout = this.rollout(cluster, workflowId, firstRunId)
+      return { rollout, request: await firstRequest(client, workflowId) }
+    })
+  }
+
+  async close(): Promise<void> {
+    // The request that needed the workers has already thrown their error.
+    await (await this.#workers?.catch(() => null))?.stopAll()
+  }
+
+  /** Uses a separate task queue, so that a plan does not continue an interrupted rollout. */
+  async #withWorker<T>(request: TargetRequest, job: string, act: (noderoll: NoderollClient) => Promise<T>): Promise<T> {
+    const target = targetOf(request)
+    const taskQueue = `${ownQueue(target)}/${job}`
+    const stop = await this.#startWorker(taskQueue, target)
+    return act(this.#clientOf(taskQueue)).finally(stop)
+  }
+
+  async #startWorker(taskQueue: string, target: Target | null): Promise<() => Promise<void>> {
+    this.#workers ??= import('./own-workers.js').then(({ OwnWorkers }) => OwnWorkers.connect(this.#context))
+    return (await this.#workers).start(taskQueue, target)
+  }
+
+  /** Temporal lists a killed worker for five more minutes, so check the processes of this computer. */
+  async #isWorkedOn(name: string): Promise<boolean> {
+    const { workflowService, options } = this.#context.client
+    const request = { namespace: options.namespace, taskQueue: { name }, taskQueueType: ACTIVITY_TASKS }
+    const { pollers } = await workflowService.describeTaskQueue(request)
+    return pollers.some(({ identity }) => {
+      const [pid, host] = (identity ?? '').split(/[@ ]/)
+      return host !== hostname() || isAlive(Number(pid))
+    })
+  }
+
+  #clientOf(taskQueue: string): NoderollClient {
+    return new NoderollClient({ client: this.#context.client, taskQueue, onWait: this.#context.note })
+  }
+
+  #targetFile(cluster: string): string {
+    return join(this.#context.folder, 'targets', `${encodeURIComponent(cluster)}.json`)
+  }
+}
+
+function targetOf(request: TargetRequest): Target {
+  return checkRollout(checkTarget(request)).target
+}

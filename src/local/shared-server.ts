@@ -1,0 +1,82 @@
+import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ConnectionSettings } from '../client/connection-settings.js'
+import { whyUnreachable } from '../client/why-unreachable.js'
+import { type DevServer, hasDatabase, LOOPBACK, runningDevServer, startDevServer, WITHOUT_PROXY } from './dev-server.js'
+import { isAlive, stopProcess, withFileLock } from './processes.js'
+import { createPrivateFolder } from './state-folder.js'
+
+const WATCH_MS = 2_000
+
+export function isTemporalConfigured({ address, namespace }: ConnectionSettings): boolean {
+  return address.from !== 'default' || namespace.from !== 'default'
+}
+
+/** Decides for a command without `--local`. A server at the default address wins over a local server that is off. */
+export async function prefersLocalServer(settings: ConnectionSettings, folder: string): Promise<boolean> {
+  if (isTemporalConfigured(settings) || settings.taskQueue.from !== 'default' || !hasDatabase(folder)) return false
+  return (await runningDevServer(folder)) !== null || (await whyUnreachable(settings.address.value)) !== null
+}
+
+export function settingsFor({ port, uiPort }: DevServer, settings: ConnectionSettings): ConnectionSettings {
+  const from = 'local server'
+  const connectionOptions = { address: `${LOOPBACK}:${port}`, channelArgs: WITHOUT_PROXY }
+  return {
+    ...settings,
+    address: { value: connectionOptions.address, from },
+    uiAddress: { value: `http://${LOOPBACK}:${uiPort}`, from },
+    connectionOptions,
+  }
+}
+
+export interface ServerUse {
+  readonly folder: string
+  /** Returns the path of the Temporal CLI. Called only if the server must be started. */
+  program(): Promise<string>
+  note(text: string): void
+}
+
+/** All commands of a user share one server, because it has one database. The first starts it, and the last stops it. */
+export async function withSharedServer<T>(use: ServerUse, act: (server: DevServer) => Promise<T>): Promise<T> {
+  const { folder } = use
+  const users = join(folder, 'users')
+  const me = join(users, `${process.pid}`)
+  const lock = join(folder, 'server.lock')
+  createPrivateFolder(users)
+  // This can ask a question and download a file, so do it before taking the lock.
+  if ((await runningDevServer(folder)) === null) await use.program()
+
+  const enter = (): Promise<DevServer> =>
+    withFileLock(lock, async () => {
+      writeFileSync(me, '')
+      return (await runningDevServer(folder)) ?? startDevServer(folder, await use.program())
+    })
+  let server = await enter()
+  const over = new AbortController()
+  const watching = restartAfterCrash()
+  try {
+    return await act(server)
+  } finally {
+    over.abort()
+    await watching
+    await withFileLock(lock, async () => {
+      rmSync(me, { force: true })
+      for (const pid of readdirSync(users)) if (!isAlive(Number(pid))) rmSync(join(users, pid))
+      if (readdirSync(users).length === 0) await stopProcess(server.pid)
+    })
+  }
+
+  /** Without the server, a stopped machine would stay off. */
+  async function restartAfterCrash(): Promise<void> {
+    while (await sleep(WATCH_MS, true, { signal: over.signal }).catch(() => false)) {
+      if (isAlive(server.pid)) continue
+      use.note('the local Temporal server has stopped; starting it again')
+      try {
+        server = await enter()
+      } catch (error) {
+        use.note((error as Error).message)
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+import { randomUUID } from 'node:crypto'
+import { Client, Connection } from '@temporalio/client'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { NoderollClient } from '../../src/client/noderoll-client.js'
+import { CommandBed } from '../support/rollout/command.js'
+import { realTemporal } from '../support/run/parts.js'
+import { StubWorker, stubSpec } from '../support/temporal/stub-worker.js'
+import { waitUntil } from '../support/wait.js'
+
+const taskQueue = randomUUID()
+const unserved = randomUUID()
+const newCluster = () => `c-${randomUUID().slice(0, 8)}`
+let client: Client
+let noderoll: NoderollClient
+let worker: StubWorker
+let bed: CommandBed
+
+beforeAll(async () => {
+  const { address, namespace } = await realTemporal()
+  client = new Client({ connection: await Connection.connect({ address }), namespace })
+  noderoll = new NoderollClient({ client, taskQueue })
+  worker = await StubWorker.start({ address, namespace, taskQueue })
+  bed = await CommandBed.open({ TEMPORAL_ADDRESS: address, TEMPORAL_NAMESPACE: namespace })
+})
+afterAll(async () => {
+  await worker.stop()
+  await bed.close()
+  await client.connection.close()
+})
+
+/** Temporal updates its list a moment after each change. */
+function untilListed(cluster: string, outcomes: string) {
+  const listed = async () => (await noderoll.listRollouts({ cluster })).map(({ outcome }) => outcome).join(' ')
+  return waitUntil(async () => (await listed()) === outcomes, { for: outcomes })
+}
+
+it('list shows rollouts and notices with their outcomes, and no plans', async () => {
+  const cluster = newCluster()
+  const spec = stubSpec(cluster)
+  await (await noderoll.startRollout(spec, { by: 'ada' })).result()
+  await noderoll.planRollout(spec)
+  worker.forget(cluster)
+  const byHand = { taskQueue, workflowId: `by-hand/${cluster}`, args: [spec], signal: 'cancel', signalArgs: [] }
+  await (await client.workflow.signalWithStart('clusterRollout', byHand)).result()
+  const notice = await client.workflow.start('nodeNotice', {
+    taskQueue: unserved,
+    workflowId: `noderoll-notice/${cluster}/w-1/1`,
+    memo: { cluster, node: 'w-1', type: 'Reboot' },
+  })
+  await untilListed(cluster, 'running cancelled done')
+
+  const { stdout } = await bed.run(['list', cluster])
+  await notice.terminate()
+
+  expect(stdout.trimEnd().split('\n')).toEqual([
+    expect.stringMatching(/^CLUSTER +STARTED +TOOK +OUTCOME +WHAT$/),
+    expect.stringMatching(/Z +running +notice Reboot for w-1$/),
+    expect.stringMatching(/ min +cancelled +rollout of 0 nodes \(workflow by-hand\//),
+    expect.stringMatching(/ min +done +rollout of 2 nodes by ada$/),
+  ])
+  expect(await noderoll.listRollouts({ cluster, limit: 1 })).toHaveLength(1)
+  expect(spec).toMatchObject(await noderoll.lastTarget(cluster))
+  await expect(noderoll.lastTarget(newCluster())).rejects.toThrow('--file')
+})
+
+it('list finds a continued rollout that has no memo', async () => {
+  const cluster = newCluster()
+  const next = { version: 2, spec: 'needs a newer noderoll worker', rollout: { spec: { target: { cluster } } } }
+  const options = { taskQueue: unserved, workflowId: cluster, args: [null, next] }
+  await (await client.workflow.start('clusterRollout', options)).terminate()
+
+  expect(await untilListed(cluster, 'terminated')).toBe(true)
+})
+
+it('cancel ends a rollout that no worker has picked up, so that the next one can start', async () => {
+  const cluster = newCluster()
+  const stuck = await new NoderollClient({ client, taskQueue: unserved }).startRollout(stubSpec(cluster))
+
+  expect(await bed.run(['cancel', cluster])).toMatchObject({ code: 0, stdout: expect.stringContaining('has ended') })
+
+  await expect(stuck.result()).rejects.toMatchObject({ kind: 'cancelled' })
+  await (await noderoll.startRollout(stubSpec(cluster))).result()
+  await untilListed(cluster, 'done cancelled')
+})

@@ -1,0 +1,91 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import type { PlanReport } from '../../src/api/activities.js'
+import { specText } from '../../src/local/init/spec-text.js'
+import { clusterNameOf, surveyCluster } from '../../src/local/init/survey.js'
+import { sshOptions } from '../../src/providers/ssh/options.js'
+import { parseRollout } from '../../src/spec/parse.js'
+import { AzureBed, D2, D4 } from '../support/azure/azure-bed.js'
+import { ScaleSetBed } from '../support/azure/scale-set-bed.js'
+import { CloudStackBed } from '../support/cloudstack/cloudstack-bed.js'
+import { CommandBed } from '../support/rollout/command.js'
+import { RolloutBed } from '../support/rollout/rollout-bed.js'
+
+describe('noderoll init', () => {
+  let bed: RolloutBed
+
+  beforeAll(async () => {
+    bed = await RolloutBed.open()
+  })
+  afterEach(() => bed.clean())
+  afterAll(() => bed.close())
+
+  const survey = () => surveyCluster({ kubeconfig: bed.target().kubernetes.kubeconfig })
+
+  /** Returns the written spec, after a worker has confirmed that it is valid and changes no node. */
+  async function unchangedSpec() {
+    const found = await survey()
+    const spec = parse(specText(found))
+    await bed.startWorker()
+    const plan: PlanReport = await (await bed.startType('planRollout', spec)).result()
+    expect([found.warnings, plan.refusals, plan.nodeCount]).toEqual([[], [], 0])
+    return spec
+  }
+
+  it('describes Azure VMs, and only suggests the control plane', async () => {
+    await new AzureBed(bed).startCluster({ control: 1 })
+
+    const spec = await unchangedSpec()
+
+    expect(spec.machines.provider).toBe('azure-vm')
+    expect(spec.pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64 } })
+    expect(specText(await survey())).toMatch(/# control:.*# etcd:/s)
+  })
+
+  it('describes scale sets with different sizes', async () => {
+    await new ScaleSetBed(bed).startScaleSets({ web: { capacity: 1 }, big: { capacity: 1, size: D4 } })
+
+    const spec = await unchangedSpec()
+
+    expect(spec.machines).toMatchObject({ provider: 'azure-vmss', scaleSets: ['big', 'web'] })
+    expect(spec.pools.worker.offering.toSorted()).toEqual([D2, D4])
+  })
+
+  it('finds the cluster in CloudStack, and keeps the stored name and pools', async () => {
+    const cloudStack = new CloudStackBed(bed)
+    await cloudStack.startCluster({ workers: 2 })
+    expect(await unchangedSpec()).toMatchObject({
+      machines: { provider: 'cloudstack', cluster: 'prod' },
+    })
+
+    const pools = { canary: { type: 'worker', select: { labels: { 'kubernetes.io/hostname': 'w-2' } } } } as const
+    await cloudStack.roll({ rollout: false, pools })
+
+    expect(parse(specText(await survey()))).toMatchObject({ cluster: 'prod', pools })
+  })
+
+  it('lists other nodes as SSH hosts, and replaces no file', async () => {
+    await bed.startCluster({ control: 1, workers: 1 })
+    const commands = await CommandBed.open({ KUBECONFIG: bed.target().kubernetes.kubeconfig ?? '' })
+    try {
+      const { stdout, stderr } = await commands.run(['init', '--file', '-'])
+      await commands.file('rollout.yaml', 'mine')
+
+      expect(stderr).toContain('the spec uses the provider ssh')
+      const parsed = parseRollout(parse(stdout))
+      const { nodes } = sshOptions.parse(parsed.ok && parsed.value.target.machines.options)
+      expect(nodes).toEqual([expect.stringMatching(/^w-1=[\d.]+$/)])
+      expect(await commands.run(['init'])).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') })
+    } finally {
+      await commands.close()
+    }
+  })
+})
+
+it.each([
+  ['kubernetes-admin@prod', 'prod'],
+  ['Prod_EU (old)', 'prod-eu-old'],
+  ['生产', 'cluster'],
+])('init names the cluster of the context %s %s', (context, name) => {
+  expect(clusterNameOf(context)).toBe(name)
+})
