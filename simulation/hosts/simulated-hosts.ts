@@ -25,6 +25,10 @@ export class SimulatedHost {
   readonly root: string
   readonly #hosts: SimulatedHosts
   #process: ChildProcess | null = null
+  #isShuttingDown = false
+  #rebooting: Promise<void> | null = null
+  /** How often the host has started. */
+  boots = 0
 
   constructor(hosts: SimulatedHosts, name: string, address: string) {
     this.#hosts = hosts
@@ -42,6 +46,11 @@ export class SimulatedHost {
       errors += text
     })
     this.#process = started
+    // The host lacks CAP_SYS_BOOT, so systemd ends a reboot with exit code 0 (shutdown.c). Boot it as a firmware would.
+    started.once('exit', (code) => {
+      if (code === 0 && this.#process === started && !this.#isShuttingDown) this.#rebooting = this.boot()
+    })
+    this.boots++
     const deadline = performance.now() + BOOT_MS
     while (!(await accepts(this.address))) {
       if (started.exitCode !== null || performance.now() > deadline)
@@ -52,6 +61,7 @@ export class SimulatedHost {
 
   /** Turns the power off. The services get no time to stop. */
   async cutPower(): Promise<void> {
+    await this.#rebooting
     const running = this.#process
     this.#process = null
     if (running === null || running.exitCode !== null || running.signalCode !== null) return
@@ -66,9 +76,11 @@ export class SimulatedHost {
   /** Stops all services, then turns the power off. */
   async shutDown(): Promise<void> {
     if (this.#process === null) return
+    this.#isShuttingDown = true
     const exited = once(this.#process, 'exit', { signal: AbortSignal.timeout(SHUTDOWN_MS) })
     // systemd starts poweroff.target on this signal. See systemd(1).
     await Promise.all([exited, run('kill', ['-s', 'RTMIN+4', await childOf(this.#process)])])
+    this.#isShuttingDown = false
     this.#process = null
   }
 

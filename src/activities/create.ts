@@ -25,6 +25,9 @@ import { startMachineOfAnyVersion } from './released/change-and-start.js'
 import { restoreServices } from './released/restore-services.js'
 import { updateServices } from './released/update-services.js'
 import { verifyNode } from './released/verify-node.js'
+import { checkRebootSignal } from './strategies/reboot/check-reboot-signal.js'
+import { rebootHost } from './strategies/reboot/reboot-host.js'
+import { recordReboot } from './strategies/reboot/record-reboot.js'
 import { addMachine } from './strategies/replace/add-machine.js'
 import { findSpares } from './strategies/replace/find-spares.js'
 import { readPeers } from './strategies/replace/read-peers.js'
@@ -45,6 +48,7 @@ export function createActivities(world: World): RolloutActivities {
     beginRollout: beginRollout(world),
     checkSettings: checkSettings(world),
     storeSettings: storeSettings(world),
+    storeJob: storeSettings(world),
     prepareHosts: prepareHosts(world),
     letGo: letGo(world),
     chooseNodes: chooseNodes(world),
@@ -67,6 +71,9 @@ export function createActivities(world: World): RolloutActivities {
     revertServices: revertServices(world),
     updateServices: updateServices(world),
     restoreServices: restoreServices(world),
+    rebootHost: rebootHost(world),
+    checkRebootSignal: checkRebootSignal(world),
+    recordReboot: recordReboot(world),
     readPeers: readPeers(world),
     findSpares: findSpares(world),
     verifyHealth: verifyHealth(world),

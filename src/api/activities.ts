@@ -1,12 +1,15 @@
 import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '../core/batch.js'
+import type { PoolScope } from '../core/jobs/pool-scope.js'
 import type { Undo } from '../core/marks/undo.js'
 import type { PoolSettings } from '../core/model.js'
 import type { NextBatch } from '../core/next-batch.js'
+import type { RecordKind } from '../core/permissions.js'
 import type { PlanInBatches } from '../core/plan-batches.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Ending } from '../core/release.js'
 import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
 import type { Disturbance } from '../core/workloads/ledger.js'
+import type { JobActivities, Stored } from './job-activities.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { ServiceActivities } from './service-activities.js'
 import type { VerifyActivities, VerifyJob } from './verify-activities.js'
@@ -94,6 +97,8 @@ export interface ClusterStatus {
   readonly pools: readonly PoolStatus[]
   readonly marked: readonly Skip[]
   readonly problems: readonly string[]
+  /** Older noderoll versions do not set this field. */
+  readonly scope?: PoolScope
   /** Number of the next page of node names. Null on the last page. */
   readonly nextPage: number | null
 }
@@ -136,6 +141,10 @@ export interface PlanReport extends PlanInBatches {
   /** What the drains will do to workloads. Older noderoll versions do not set this field. */
   readonly impact?: readonly string[]
   readonly refusals: readonly string[]
+  /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */
+  readonly missingRecords?: readonly RecordKind[]
+  /** Older noderoll versions do not set this field. */
+  readonly scope?: PoolScope
   readonly pools: readonly PlannedPool[]
 }
 
@@ -170,6 +179,7 @@ type ChangeJob = NodeJob & {
 export interface RolloutActivities
   extends WorkloadActivities,
     VerifyActivities,
+    JobActivities<ChangeJob, Stopped>,
     ServiceActivities<NodeJob, ChangeJob, Stopped> {
   checkSpec(input: {
     readonly spec: unknown
@@ -182,8 +192,8 @@ export interface RolloutActivities
   takeLease(input: InCluster & { readonly takeOver: string | null }): Promise<{ readonly tookOver: boolean }>
   beginRollout(input: WithSpec): Promise<void>
   checkSettings(input: WithSpec): Promise<void>
-  /** `prepares` is true if the rollout must run `prepareHosts` next. Older noderoll versions return nothing. */
-  storeSettings(input: WithSpec): Promise<{ readonly prepares: boolean } | undefined>
+  /** Older noderoll versions return nothing. */
+  storeSettings(input: WithSpec): Promise<Stored | undefined>
   /** Copies the new files to all hosts, but restarts nothing. */
   prepareHosts(input: WithSpec): Promise<void>
   /** Releases the Lease. If `putBack` is true, first undoes the rollout's changes to the ConfigMap `noderoll`. */
@@ -247,6 +257,7 @@ export interface RolloutActivities
   release(input: ReleaseInput): Promise<Released>
   /** Returns whether `release` would change anything. This activity itself changes nothing. */
   lookForRelease(input: InCluster): Promise<{ readonly needed: boolean; readonly report: Released }>
-  readPlan(input: { readonly spec: RolloutSpec }): Promise<PlanReport>
+  /** `beforeStart`: also check the lock, the records and the permissions. */
+  readPlan(input: { readonly spec: RolloutSpec; readonly beforeStart?: true }): Promise<PlanReport>
   readStatus(input: { readonly target: Target; readonly page: number }): Promise<ClusterStatus>
 }

@@ -6,34 +6,36 @@ import type { RolloutHandle } from '../client/rollout-handle.js'
 import { counted } from '../core/progress.js'
 import { connected } from './connected.js'
 import { EXIT } from './exit-codes.js'
+import { addJobOptions, firstJobOption, type JobOptions, readJob } from './job-options.js'
 import { paragraphs } from './layout.js'
-import { poolOption, type RolloutOptions, specFileOption, workflowIdOption } from './options.js'
+import { type RolloutOptions, specFileOption, workflowIdOption } from './options.js'
 import { poolLines } from './progress-text.js'
-import { readRollout } from './spec-file.js'
+import { scopeLines } from './scope-text.js'
 
-interface PlanOptions extends RolloutOptions {
+interface PlanOptions extends RolloutOptions, JobOptions {
   readonly file?: string
-  readonly pool?: readonly string[]
 }
 
 export function addPlan(program: Command): void {
-  program
+  const plan = program
     .command('plan')
     .description('Show what a rollout will do, without changing anything')
     .argument('[cluster]', 'Show the plan of the running rollout of this cluster')
     .addOption(specFileOption().makeOptionMandatory(false))
-    .addOption(poolOption())
+  addJobOptions(plan)
     .addOption(workflowIdOption())
     .action(async (cluster: string | undefined, _, command: Command) => {
       const options = command.optsWithGlobals<PlanOptions>()
-      const { file, pool, workflowId } = options
+      const { file, workflowId } = options
+      const flag = firstJobOption(options)
       if ((cluster === undefined) === (file === undefined)) {
         throw new NoderollError('usage', 'the command plan needs either --file or the name of a cluster')
       }
-      if (cluster !== undefined && pool !== undefined) {
-        throw new NoderollError('usage', '--pool needs --file: the pools of a running rollout cannot change')
+      if (cluster !== undefined && flag !== undefined) {
+        const what = flag === '--pool' ? 'pools' : 'nodes'
+        throw new NoderollError('usage', `${flag} needs --file: the ${what} of a running rollout cannot change`)
       }
-      const asked = cluster ?? (await readRollout(file ?? '', pool))
+      const asked = cluster ?? (await readJob(file ?? '', options))
       await connected(options, async ({ noderoll, output }) => {
         const plan =
           typeof asked === 'string'
@@ -73,6 +75,7 @@ export function planText(plan: PlanReport): string {
       ...plan.notes.map((note) => `note: ${note}`),
     ],
     poolLines(plan.pools),
+    scopeLines(plan.scope),
   ).join('\n')
 }
 

@@ -2,12 +2,17 @@ import type { TargetRequest } from '../client/check-request.js'
 import { printableLine } from '../core/printable.js'
 import type { RolloutRequest } from '../spec/schema.js'
 
-/** Reads and checks a YAML or JSON spec. The path `-` means stdin. `only` replaces the field `only` of the spec. */
-export async function readRollout(path: string, only?: readonly string[]): Promise<RolloutRequest> {
+/** Reads and checks a YAML or JSON spec. The path `-` means stdin. `only` and `change` apply the options of a command. */
+export async function readRollout(
+  path: string,
+  only?: readonly string[],
+  change?: (written: Readonly<Record<string, unknown>>) => object,
+): Promise<RolloutRequest> {
   const { orderWarnings, readSpecDocument } = await import('./spec-document.js')
   const document = await readSpecDocument(path)
   const written = document.value
-  const spec = only === undefined || typeof written !== 'object' ? written : { ...written, only }
+  const isObject = typeof written === 'object' && written !== null && !Array.isArray(written)
+  const spec = isObject ? { ...(change?.({ ...written }) ?? written), ...(only && { only }) } : written
   const { checkRollout } = await import('../client/check-request.js')
   checkRollout(spec, document)
   for (const warning of orderWarnings(document)) process.stderr.write(`noderoll: ${printableLine(warning)}\n`)

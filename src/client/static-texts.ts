@@ -7,14 +7,17 @@ import type { RolloutSpec } from '../core/spec.js'
 const MOST_POOLS = 20
 
 /** Describes the rollout in one line of Markdown for Temporal's workflow list, which allows 200 characters. */
-export function staticSummary({ target, pools, rollout, only }: RolloutSpec): string {
+export function staticSummary({ target, pools, rollout, only, job }: RolloutSpec): string {
   const asked = only ?? pools.map((pool) => pool.name)
   const names = asked.length === 0 ? 'stored settings' : sayNames(asked)
-  return `${rollout ? 'roll' : 'store settings of'} ${target.cluster}: ${inMarkdown(names)}`.slice(0, 200)
+  const does = (job?.undo && 'undo the last change of') ?? (job?.reboot && 'reboot')
+  return `${does ?? (rollout ? 'roll' : 'store settings of')} ${target.cluster}: ${inMarkdown(names)}`.slice(0, 200)
 }
 
 /** Describes the rollout in Markdown for its page in Temporal's Web UI. */
-export function staticDetails({ target, pools, rollout, only }: RolloutSpec, by: string | null): string {
+export function staticDetails({ target, pools: written, rollout, only, job }: RolloutSpec, by: string | null): string {
+  // An undo and a reboot ignore the settings in the spec.
+  const pools = job?.undo || job?.reboot ? [] : written
   const startedBy = by === null ? '' : `, started by ${by}`
   const lines = [
     `**${inMarkdown(target.cluster)}** on ${inMarkdown(`${target.machines.provider}${startedBy}`)}`,

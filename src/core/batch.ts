@@ -119,6 +119,8 @@ export const START_POSITION: Position = { maxUnavailable: {} }
 export interface PoolCounts extends Pick<Member, 'pool' | 'type'> {
   readonly machines: number
   readonly outOfDate: number
+  /** How many of the out-of-date machines the rollout does not select. Missing if there are none. */
+  readonly unselected?: number
   readonly unavailable: number
   /** False if the rollout is limited to other pools (CKS-29). */
   readonly rolled?: false
@@ -136,7 +138,10 @@ export interface FleetView {
 }
 
 export function leftToRoll(pools: readonly PoolCounts[]): number {
-  return pools.reduce((sum, { outOfDate, rolled }) => sum + (rolled === false ? 0 : outOfDate), 0)
+  return pools.reduce(
+    (sum, { outOfDate, rolled, unselected = 0 }) => sum + (rolled === false ? 0 : outOfDate - unselected),
+    0,
+  )
 }
 
 /** Returns why it is too late to stop a machine. `reserveSeconds` is already subtracted from `secondsToBegin`. */
@@ -147,6 +152,11 @@ export function sayTooLate(secondsToBegin: number, reserveSeconds: number): stri
 
 export function batchNodeName(node: Pick<BatchNode, 'node' | 'machineName'>): string {
   return node.node ?? node.machineName
+}
+
+/** Returns the name of the etcd member and the API server. On a host, this can differ from the name of the Node. */
+export function serverName(node: Pick<BatchNode, 'node' | 'machineName' | 'strategy'>): string {
+  return node.strategy === 'reboot' ? node.machineName : batchNodeName(node)
 }
 
 /** Returns the VM sizes to try. If the current size is allowed, it comes first (CKS-01). `[null]` keeps the size. */

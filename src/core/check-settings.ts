@@ -3,7 +3,7 @@ import { nameOf } from './model.js'
 import { sayNames } from './progress.js'
 import { type ClusterNodes, cannotLoseANode } from './quorum.js'
 import type { EffectivePool } from './settings.js'
-import { isRolled, type RolloutSpec } from './spec.js'
+import { isIncluded, isRolled, type RolloutSpec } from './spec.js'
 import { differences, rulesOfPool } from './strategies/rules.js'
 import { outOfDate } from './work.js'
 
@@ -28,10 +28,11 @@ export function checkSettings(facts: SettingsFacts, rollout: boolean): SettingsV
   for (const pool of facts.pools) {
     const { name, asked } = pool
     const members = facts.members.filter((member) => member.pool === name)
+    const included = members.filter((member) => isIncluded(facts.only, member))
     const refusals = refusalsOf(members, facts)
     const rolled = rollout && isRolled(facts.only, name)
     // If this pool is not rolled (CKS-29), the disk size applies only to new machines, so any size is valid.
-    const disk = rolled ? diskProblem(pool, members) : null
+    const disk = rolled ? diskProblem(pool, included) : null
     problems.push(
       ...dedications(pool, facts.members),
       ...modelProblems(pool, members),
@@ -44,7 +45,7 @@ export function checkSettings(facts: SettingsFacts, rollout: boolean): SettingsV
     const isSetElsewhere = rolled && members.some(({ machine }) => machine.behind !== undefined)
     const fix = isSetElsewhere ? 'then start the rollout again' : 'choose settings that the provider accepts'
     if (isAsked || isSetElsewhere) problems.push(...refusals.map((what) => ({ where: `pools.${name}`, what, fix })))
-    if (isAsked && rolled) problems.push(...losesTheOnlyOne(pool, members, facts))
+    if (isAsked && rolled) problems.push(...losesTheOnlyOne(pool, included, facts))
     // Also add the pool to `skippedPools`, because noderoll does not use `problems` during the rollout.
     if (rolled && refusals.length > 0 && (isSetElsewhere || !isAsked))
       skippedPools[name] ??= `pool ${name}: ${refusals[0]}`

@@ -98,7 +98,8 @@ function restBesideOthers(pools: readonly PoolSelection[]): Problem[] {
     .map((pool) => {
       const others = workers.filter((other) => other !== pool).map(({ name }) => name)
       const what = `is missing, but required because there are other worker pools: ${others.join(', ')}`
-      const fix = 'write select.labels with labels that only the nodes of this pool have'
+      const fix =
+        'write select.labels with labels that only the nodes of this pool have, or list the other pools in removePools'
       return { where: `pools.${pool.name}.select`, what, fix }
     })
 }

@@ -14,7 +14,7 @@ export interface AffinityGroup {
 }
 
 /** How noderoll brings a node up to date. `core/strategies` and `workflows/strategies` contain the code. */
-export type StrategyName = 'restart' | 'reimage' | 'replace' | 'services'
+export type StrategyName = 'restart' | 'reimage' | 'replace' | 'services' | 'powerCycle' | 'reboot'
 
 export interface Machine extends Size {
   /** The machine's id at the provider. It does not change when the machine is stopped, resized or started. */
@@ -58,6 +58,8 @@ export interface Machine extends Size {
   readonly host?: HostFacts
   /** True if a stop erases a temporary disk of the machine. */
   readonly hasTempDisk?: true
+  /** Set only during a reboot: the boot id that a reboot must end. Empty if the machine reports none. */
+  readonly oldBoot?: string
 }
 
 export function hasOffering({ offering, offeringId }: Machine, nameOrId: string): boolean {
@@ -67,6 +69,8 @@ export function hasOffering({ offering, offeringId }: Machine, nameOrId: string)
 export interface HostFacts {
   /** The address or the DNS name to which noderoll connects. */
   readonly address: string
+  /** Missing if noderoll could not read the host. */
+  readonly bootId?: string
   /** True if noderoll has neither confirmed nor reverted the last update. */
   readonly isUnconfirmed: boolean
   /** The running version of each service, and its version in the release. Null means unknown. */
@@ -120,6 +124,8 @@ export interface NodeRecord extends Size {
   readonly createdAtMs?: number
   /** Another tool that is taking this node down. Its name comes from taints or annotations. Null if there is none. */
   readonly busyWith: string | null
+  /** True if an operator has set the annotation `noderoll.io/exclude`. */
+  readonly isExcluded?: true
   readonly marks: Marks
 }
 
@@ -205,6 +211,8 @@ export interface PoolSettings {
   readonly imageVersion?: string | undefined
   /** If true, noderoll does not compare the machine with the model of its group, for example after a rollback. */
   readonly anyModel?: true
+  /** A machine that still has this boot id is not up to date. Never stored with a pool. */
+  readonly oldBoot?: string
 }
 
 export type Selector =
@@ -239,6 +247,16 @@ export interface Member {
   readonly type: MachineType
   readonly machine: Machine
   readonly node: NodeRecord | null
+  /** Why the operator keeps this rollout away from the node. */
+  readonly whySkipped?: string
+  /** True if the rollout is for other nodes. It then only finishes what an earlier rollout began on this node. */
+  readonly isUnselected?: true
+  /** True if the node is not Ready, and has the settings that this rollout undoes. */
+  readonly isBroken?: true
+}
+
+export function bootIdOf({ machine, node }: Pick<Member, 'machine' | 'node'>): string | null {
+  return (machine.host === undefined ? node?.bootId : machine.host.bootId) ?? null
 }
 
 /** Returns the name to show to operators: the name of the Node, or of the machine if it has no Node. */

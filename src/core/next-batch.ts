@@ -11,7 +11,7 @@ import {
 import { isUnavailable, LARGEST_BATCH } from './budget.js'
 import { type Machine, NO_SETTINGS } from './model.js'
 import { hasDedicatedEtcd, runsEtcd } from './quorum.js'
-import { isRolled } from './spec.js'
+import { isIncluded, isRolled } from './spec.js'
 import { differences, rulesOf, rulesOfPool } from './strategies/rules.js'
 import { inQuarantine, openWork, type RolloutFacts, type Work } from './work.js'
 import { inCurrentZone, zoneOf } from './zones.js'
@@ -103,11 +103,15 @@ function toBatchNode(facts: RolloutFacts, { member, how, why, surge }: Work): Ba
   // Keep the settings of a machine without a Node, because its pool is uncertain. Also keep them if the rollout skips
   // the pool.
   const isUnknown = node === null && member.type !== 'etcd'
-  const keeps = isUnknown || member.pool in facts.skippedPools || !isRolled(facts.only, member.pool)
+  const keeps = isUnknown || member.pool in facts.skippedPools || !isIncluded(facts.only, member)
   const settings = facts.pools.find((pool) => pool.name === member.pool)?.settings
   // If noderoll does not restart the machine, accept differences from the model of its group.
   const mayDiffer = how === 'return' && machine.behind !== undefined
   const kept = mayDiffer ? { ...NO_SETTINGS, anyModel: true as const } : NO_SETTINGS
+  const wants = keeps || (mayDiffer && machine.host?.isUnconfirmed) ? kept : (settings ?? NO_SETTINGS)
+  const { oldBoot } = machine
+  // A reboot also stops the other roles of a host.
+  const stops = oldBoot === undefined ? [member] : facts.members.filter((one) => one.machine.name === machine.name)
   return {
     node: node?.name ?? null,
     machineId: machine.id,
@@ -116,10 +120,10 @@ function toBatchNode(facts: RolloutFacts, { member, how, why, surge }: Work): Ba
     pool: member.pool,
     type: member.type,
     how,
-    etcdMember: runsEtcd(member, hasDedicatedEtcd(facts)),
+    etcdMember: stops.some((one) => runsEtcd(one, hasDedicatedEtcd(facts))),
     why,
     was: settingsOfMachine(machine),
-    wants: keeps || (mayDiffer && machine.host?.isUnconfirmed) ? kept : (settings ?? NO_SETTINGS),
+    wants: oldBoot === undefined ? wants : { ...NO_SETTINGS, anyModel: true, oldBoot },
     ...(machine.strategy === undefined ? {} : { strategy: machine.strategy }),
     ...(machine.group === undefined ? {} : { group: machine.group }),
     ...(zoneOf(member) === '' ? {} : { zone: zoneOf(member) }),
@@ -136,11 +140,14 @@ export function settingsOfMachine(machine: Machine): BatchNode['was'] {
 export function countPools(facts: Pick<RolloutFacts, 'pools' | 'members' | 'only'>): PoolCounts[] {
   return facts.pools.map((pool) => {
     const members = facts.members.filter((member) => member.pool === pool.name)
+    const outOfDate = members.filter((member) => differences(member.machine, pool.settings).length > 0)
+    const unselected = outOfDate.filter(({ isUnselected }) => isUnselected).length
     return {
       pool: pool.name,
       type: pool.type,
       machines: members.length,
-      outOfDate: members.filter((member) => differences(member.machine, pool.settings).length > 0).length,
+      outOfDate: outOfDate.length,
+      ...(unselected > 0 && { unselected }),
       unavailable: members.filter(isUnavailable).length,
       ...(isRolled(facts.only, pool.name) ? {} : { rolled: false as const }),
     }

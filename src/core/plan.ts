@@ -81,7 +81,9 @@ export function whyInPlan(counts: PoolCounts, facts: RolloutFacts, groups: reado
   if (recovered.length > 0)
     why.push(`${counted(recovered.length, 'machine')} to recover: stopped, or left unfinished by an earlier rollout`)
   if (texts.asked.length > 0) why.push(`the spec changes ${sayCounts(texts.asked)}`)
-  if (texts.model.length > 0)
+  const isReboot = changed.some(({ member }) => member.machine.oldBoot !== undefined)
+  if (isReboot) why.push(`the spec asks for a ${sayCounts(texts.model)}`)
+  else if (texts.model.length > 0)
     why.push(`${rulesOf(changed[0]?.member.machine ?? {}).saysBehind} ${sayCounts(texts.model)}`)
   if (texts.stored.length > 0)
     why.push(

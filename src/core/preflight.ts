@@ -1,9 +1,9 @@
-import { type Batch, type BatchNode, batchNodeName, type RunningNode, takesDown } from './batch.js'
+import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from './batch.js'
 import { sayReadiness, whyNotReady } from './health.js'
 import { type EtcdMember, type EtcdView, type Health, isMarked, type Member, nameOf } from './model.js'
 import { type ClusterNodes, controlNodes, expectedVoters, hasDedicatedEtcd, whyNoQuorum } from './quorum.js'
 import { waitsForRole } from './role-order.js'
-import { isRolled, type RolloutSpec } from './spec.js'
+import { isIncluded, type RolloutSpec } from './spec.js'
 import { rulesOf } from './strategies/rules.js'
 
 export interface PreflightFacts extends ClusterNodes {
@@ -29,15 +29,15 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
   for (const member of facts.members) {
     if (ours.has(member.machine.id)) continue
     const rules = rulesOf(member.machine)
-    if (rules.countsExactly) continue
+    if (rules.countsExactly || (member.type === 'worker' && member.whySkipped !== undefined)) continue
     // Ignore nodes that only an administrator can fix. Otherwise, they would block every batch.
-    const rolled = isRolled(options.only, member.pool)
+    const rolled = isIncluded(options.only, member)
     const need = rules.recoveryOf(member, { differs: false, startStopped: options.startStopped, rolled }).kind
     if (need === 'leave' || (need === 'do' && waitsForRole(member, batch.type))) continue
     const holdup = whyNotThere(member)
     const isRunning = member.machine.power === 'running'
     const isRecovering = need === 'do' || !isRunning || (member.node !== null && isMarked(member.node.marks))
-    if (holdup === null || (batch.recovery && isRecovering)) continue
+    if (holdup === null || (batch.recovery && (isRecovering || member.isBroken))) continue
     if (member.type === 'worker' && isRunning) unreadyWorkers.push(holdup)
     else why.push(holdup)
   }
@@ -59,7 +59,7 @@ export function quorumHoldups(nodes: readonly BatchNode[], facts: PreflightFacts
   const [first] = leaving
   if (first === undefined) return []
   const why: string[] = []
-  const names = leaving.map(batchNodeName)
+  const names = leaving.map(serverName)
   const isDedicated = hasDedicatedEtcd(facts)
   const voters = expectedVoters(facts)
   const holdsEtcd = first.type === 'etcd' || !isDedicated || leaving.some(({ etcdMember }) => etcdMember)

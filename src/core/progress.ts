@@ -14,6 +14,7 @@ export type Step =
   | 'restore'
   | 'removeMachine'
   | 'update'
+  | 'reboot'
   | 'verify'
   | 'uncordon'
   | 'done'

@@ -89,7 +89,7 @@ export function expectedVoters(nodes: ClusterNodes): string[] {
   const external = nodes.members[0]?.machine.externalEtcd ?? []
   return [
     ...external.filter((name) => !nodes.members.some(({ machine }) => machine.name === name)),
-    ...voting.map(nameOf),
+    ...voting.map(serverNameOf),
     ...notOnHosts(nodes.outsiders, voting)
       .filter((node) => isDedicatedEtcd(node) || (node.controlPlane && (!isDedicated || node.etcdRole)))
       .map((node) => node.name),
@@ -104,7 +104,11 @@ export function runsEtcd({ type, node }: Member, isDedicated: boolean): boolean 
 export function controlNodes({ members, outsiders }: ClusterNodes): string[] {
   const control = members.filter((member) => member.type === 'control')
   const others = notOnHosts(outsiders, control).filter((node) => node.controlPlane)
-  return [...control.map(nameOf), ...others.map((node) => node.name)]
+  return [...control.map(serverNameOf), ...others.map((node) => node.name)]
+}
+
+function serverNameOf(member: Member): string {
+  return member.machine.strategy === 'reboot' ? member.machine.name : nameOf(member)
 }
 
 /** The Node of a control-plane host can be in no pool, as with Kubespray. The host must not count twice. */

@@ -56,6 +56,33 @@ export interface BootstrapRecord {
   readonly old: readonly string[]
 }
 
+export interface SettingsChange {
+  readonly from: PoolSettings
+  readonly to: PoolSettings
+}
+
+/** The last request that changed settings. An undo goes back to its `from`. */
+export interface LastChange {
+  readonly rollout: string
+  readonly at: string
+  readonly pools: Readonly<Record<string, SettingsChange>>
+  /** By group id. Contains only the fields that changed. */
+  readonly models: Readonly<Record<string, SettingsChange>>
+  readonly isUndone?: boolean | undefined
+}
+
+/** A reboot that has not ended yet. A machine has rebooted if its boot id differs from the stored one. */
+export interface RebootRecord {
+  /** The rollout whose success ends the reboot. Null if `limit` leaves nodes for a later rollout. */
+  readonly endsWith: string | null
+  /** By machine id. */
+  readonly bootIds: Readonly<Record<string, string>>
+  /** Ids in `bootIds` that belong to an earlier, unfinished reboot of other nodes. They stay after the end. */
+  readonly others: readonly string[]
+  /** For `reboot: replace`: ids of the machines that existed at the start. */
+  readonly replaces?: readonly string[] | undefined
+}
+
 /** The parsed content of the ConfigMap `noderoll`. */
 export interface ClusterRecord {
   /** Name of the cluster in the spec. Null if nothing is stored yet. */
@@ -77,6 +104,9 @@ export interface ClusterRecord {
   readonly groups?: Readonly<Record<string, GroupRecord>> | undefined
   /** By group id. Missing if no group has a hash of its bootstrap data. */
   readonly bootstrap?: Readonly<Record<string, BootstrapRecord>> | undefined
+  readonly lastChange?: LastChange | undefined
+  /** Null removes the key from the ConfigMap. */
+  readonly reboot?: RebootRecord | null | undefined
 }
 
 export const EMPTY_RECORD: ClusterRecord = {
@@ -107,4 +137,12 @@ export function isAnothers(record: ClusterRecord, holder: string): boolean {
 export function addedMachines(groups: ClusterRecord['groups'], machines: readonly Machine[]): ReadonlySet<string> {
   const added = machines.filter(({ id, group = '' }) => groups?.[group]?.machines.includes(id) === false)
   return new Set(added.map(({ id }) => id))
+}
+
+/** Ends the reboot of a successful rollout, so that the next reboot begins again with all nodes. */
+export function endedReboot({ reboot, rollout }: ClusterRecord): Pick<ClusterRecord, 'reboot'> {
+  if (!reboot || !isSameRollout(reboot.endsWith, rollout)) return {}
+  const others = new Set(reboot.others)
+  const bootIds = Object.fromEntries(Object.entries(reboot.bootIds).filter(([id]) => others.has(id)))
+  return { reboot: others.size === 0 ? null : { endsWith: null, bootIds, others: [] } }
 }

@@ -30,7 +30,10 @@ export function recoveryOf(member: Member, options: RecoveryOptions): Recovery {
       return { kind: 'leave', why: 'its machine is stopped, and startStopped is false' }
     // Always start a machine without a Node, because an earlier rollout may have stopped it.
     if (!marked && node !== null && options.rolled === false)
-      return { kind: 'leave', why: `its machine is stopped, and this rollout does not include pool ${member.pool}` }
+      return {
+        kind: 'leave',
+        why: `its machine is stopped, and this rollout does not include ${member.isUnselected ? 'it' : `pool ${member.pool}`}`,
+      }
     return { kind: 'do', how: 'start', why: marked ? 'stopped by an earlier rollout' : 'stopped' }
   }
   if (!marked || node === null) return { kind: 'none' }

@@ -3,7 +3,7 @@ import { whyUnfitForPods } from './fit-for-pods.js'
 import { matchMachines } from './membership.js'
 import { baselineBootId, isMarked, type Machine, type NodeRecord, sayPower } from './model.js'
 import { unsettled } from './quorum.js'
-import type { Capacity, ClusterRecord } from './record.js'
+import { type Capacity, type ClusterRecord, endedReboot } from './record.js'
 import { bootedSince, sayQuarantine, sayUnreadable } from './recovery.js'
 import { rulesOf } from './strategies/rules.js'
 
@@ -98,6 +98,7 @@ export function endRecord(
   const kept = ending?.clearLastError ? null : record.lastError
   return {
     ...record,
+    ...(ending?.clearLastError && endedReboot(record)),
     state: unhealthy.length === 0 ? 'Running' : 'Alert',
     rollout: null,
     before: null,

@@ -1,4 +1,4 @@
-import type { MaxUnavailable, PoolSpec } from './model.js'
+import type { MaxUnavailable, Member, PoolSpec } from './model.js'
 import type { LabelSelector } from './pods.js'
 
 /** How a worker connects to the cluster and the provider. Contains no secrets, because Temporal stores it. */
@@ -99,6 +99,21 @@ export interface AcceptedLoss {
   readonly etcdMembers: boolean
 }
 
+/** What one rollout does besides, or instead of, a change of settings (docs/jobs.md). */
+export interface Job {
+  /** `own`: only a change that this same rollout has stored. */
+  readonly undo?: 'last' | 'own'
+  readonly reboot?: 'always' | 'ifRequired' | 'replace'
+  readonly nodes?: readonly string[]
+  readonly skipNodes?: readonly string[]
+  readonly limit?: number
+  readonly removePools?: readonly string[]
+  /** True after the step `storeJob`, which fixes the nodes of the job. */
+  readonly hasBegun?: true
+}
+
+export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones'>
+
 /** A valid request, with all defaults filled in. */
 export interface RolloutSpec {
   readonly target: Target
@@ -106,6 +121,7 @@ export interface RolloutSpec {
   readonly rollout: boolean
   /** Names of the pools to roll (CKS-29). The default is all pools. */
   readonly only?: readonly string[] | undefined
+  readonly job?: Job
   readonly startStopped: boolean
   /** True if the rollout may interrupt all of noderoll's worker processes or the Temporal server. */
   readonly selfHosted: boolean
@@ -122,4 +138,9 @@ export interface RolloutSpec {
 
 export function isRolled(only: RolloutSpec['only'], pool: string): boolean {
   return only?.includes(pool) ?? true
+}
+
+/** True if the rollout includes both the pool and this node of it. */
+export function isIncluded(only: RolloutSpec['only'], { pool, whySkipped, isUnselected }: Member): boolean {
+  return isRolled(only, pool) && whySkipped === undefined && !isUnselected
 }

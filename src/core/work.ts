@@ -1,13 +1,13 @@
 import type { How, Position, RunningNode, Skip } from './batch.js'
 import { isSameRollout } from './holder.js'
-import { type Member, NO_SETTINGS, nameOf } from './model.js'
+import { isMarked, type Member, NO_SETTINGS, nameOf } from './model.js'
 import { inRollOrder } from './order.js'
 import { type ClusterNodes, cannotLoseANode } from './quorum.js'
 import type { ClusterRecord } from './record.js'
 import { sayQuarantine } from './recovery.js'
 import { inRoleOrder } from './role-order.js'
 import type { EffectivePool } from './settings.js'
-import { isRolled, type RolloutSpec } from './spec.js'
+import { isIncluded, isRolled, type RolloutSpec } from './spec.js'
 import { differences, rulesOf } from './strategies/rules.js'
 import type { Chosen } from './strategies/strategy.js'
 
@@ -47,7 +47,11 @@ export function openWork(facts: RolloutFacts, position: Position) {
   for (const member of inRollOrder(facts.members, poolOrder, facts.goLast, facts.zones)) {
     if (running.has(member.machine.id)) continue
     const skip = (why: string) => skipped.push({ name: nameOf(member), pool: member.pool, why })
-    const rolled = isRolled(facts.only, member.pool)
+    if (member.whySkipped !== undefined) {
+      if (needsWork(member, facts)) skip(member.whySkipped)
+      continue
+    }
+    const rolled = isIncluded(facts.only, member)
     const found = changesOf(member, facts)
     const poolSkipped = facts.skippedPools[member.pool]
     const need = rulesOf(member.machine).recoveryOf(member, {
@@ -66,7 +70,8 @@ export function openWork(facts: RolloutFacts, position: Position) {
       if (position.retried?.includes(member.machine.id)) blocked.push(...inQuarantine([member]))
       else again.push({ member, how, why: 'in quarantine, second attempt' })
     } else if (need.kind === 'none') {
-      outOfDate.push({ member, how, why: found.map(({ text }) => text).join(', ') })
+      const works = member.isBroken ? recovery : outOfDate
+      works.push({ member, how, why: found.map(({ text }) => text).join(', ') })
     } else if (how !== 'start' && position.recovered?.includes(member.machine.id)) {
       // Recover a node only once. Otherwise, the rollout would never end if another client kept restoring noderoll's
       // annotations.
@@ -83,9 +88,17 @@ export function outOfDate(facts: Pick<RolloutFacts, 'members' | 'pools' | 'only'
   return facts.members.filter((member) => changesOf(member, facts).length > 0)
 }
 
-function changesOf({ machine, pool }: Member, { pools, only }: Pick<RolloutFacts, 'pools' | 'only'>) {
+function needsWork({ pool, type, machine, node }: Member, facts: RolloutFacts): boolean {
+  const isStopped = machine.power === 'stopped' && isRolled(facts.only, pool)
+  return (
+    isStopped || (node !== null && isMarked(node.marks)) || changesOf({ pool, type, machine, node }, facts).length > 0
+  )
+}
+
+function changesOf(member: Member, { pools, only }: Pick<RolloutFacts, 'pools' | 'only'>) {
+  const { machine, pool } = member
   const settings = pools.find(({ name }) => name === pool)?.settings ?? NO_SETTINGS
-  return isRolled(only, pool) ? differences(machine, settings) : []
+  return isIncluded(only, member) ? differences(machine, settings) : []
 }
 
 export function inQuarantine(members: readonly Member[]): Skip[] {

@@ -1,5 +1,6 @@
 import type { AttachmentRecord, VolumeRecord } from '../core/drain/volumes.js'
 import type { Health, NodeChange, NodeRecord } from '../core/model.js'
+import type { Permission } from '../core/permissions.js'
 import type { BudgetRecord, PodRecord } from '../core/pods.js'
 import type { Deadline } from './deadline.js'
 import type { PodMoves } from './pod-moves.js'
@@ -57,6 +58,8 @@ export const RECENT_SECONDS = 60
 export interface Cluster extends Workloads, PodMoves {
   /** UID of the namespace `kube-system`, which identifies the cluster (CKS-00). */
   identity(signal: Deadline): Promise<string>
+  /** Asks whether noderoll has a permission. Null if the cluster refuses this question. */
+  isAllowed(permission: Permission, signal: Deadline): Promise<boolean | null>
   /** Reads all nodes from the API server, without a cache. */
   nodes(signal: Deadline): Promise<NodeRecord[]>
   /**

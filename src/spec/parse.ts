@@ -3,6 +3,7 @@ import type { MachineType, MaxUnavailable, PoolSpec, Problem } from '../core/mod
 import type { RolloutSpec, Target } from '../core/spec.js'
 import { withBatchTimeout } from './batch-timeout.js'
 import { drainProblems, toDrainPolicy } from './drain.js'
+import { jobProblems, toJob } from './job.js'
 import { sizeProblems } from './limits.js'
 import { didYouMean, type Parsed, read } from './read.js'
 import { type CheckedRequest, poolSchema, rolloutSchema, targetInSchema, targetSchema } from './schema.js'
@@ -17,6 +18,7 @@ export function parseRollout(written: unknown): Parsed<RolloutSpec> {
   const named = new Set(found.map(({ where }) => where))
   const others = crossChecks(parsed.ok ? parsed.value : validParts(request, found))
   const problems = [...found, ...others.filter(({ where }) => !named.has(where))]
+  if (parsed.ok) problems.push(...jobProblems(parsed.value))
   return parsed.ok && problems.length === 0 ? { ok: true, value: toSpec(parsed.value) } : { ok: false, problems }
 }
 
@@ -171,6 +173,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     target: toTarget(request),
     rollout,
     only,
+    ...toJob(request),
     startStopped,
     selfHosted,
     pools: Object.entries(request.pools).map(([name, pool]) => toPool(name, pool)),
@@ -203,7 +206,8 @@ function toPool(name: string, { type, select, offering, ...pool }: CheckedPool):
   return {
     name,
     type: typeOf(name, type) ?? 'worker',
-    select: select ?? null,
+    select:
+      select?.kind === 'rest' && typeOf(name, type) === 'control' ? { kind: 'controlPlaneRole' } : (select ?? null),
     asked: {
       offerings: offering === undefined ? null : [offering].flat(),
       rootDiskGiB: pool.rootDiskGiB ?? null,

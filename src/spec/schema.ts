@@ -3,6 +3,7 @@ import type { Selector } from '../core/model.js'
 import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
 import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.js'
+import { jobShape } from './job.js'
 import { workloads } from './workloads.js'
 
 const names = z.array(z.string().min(1))
@@ -18,18 +19,19 @@ const select = z
       .min(1)
       .optional()
       .describe('names of the machines, as the provider lists them. Only for etcd pools'),
+    all: z.literal(true).optional().describe('remove the stored selector: select all nodes of the type of the pool'),
   })
   .refine(
-    ({ labels, machines }) => (labels === undefined) !== (machines === undefined),
-    'must have either labels or machines',
+    ({ labels, machines, all }) => [labels, machines, all].filter(Boolean).length === 1,
+    'must have either labels or machines, or all: true',
   )
-  .transform(
-    ({ labels, machines = [] }): Selector =>
-      labels === undefined ? { kind: 'machines', names: machines } : { kind: 'labels', labels },
-  )
+  .transform(({ labels, machines }): Selector => {
+    if (labels !== undefined) return { kind: 'labels', labels }
+    return machines === undefined ? { kind: 'rest' } : { kind: 'machines', names: machines }
+  })
   .describe(
-    'which nodes or machines belong to the pool. Set either labels or machines. Default for a control pool: all ' +
-      'control plane nodes. Default for the pool worker: all other nodes, except dedicated etcd nodes',
+    'which nodes or machines belong to the pool. Default: the stored selector. Without one, a control pool has all ' +
+      'control plane nodes, and the pool worker has all other nodes, except dedicated etcd nodes',
   )
 
 export const poolSchema = z.strictObject({
@@ -117,6 +119,7 @@ export const rolloutSchema = z.strictObject({
       'names of the pools to roll. In other pools, noderoll only completes nodes that an earlier rollout left ' +
         'unfinished. Default: all pools',
     ),
+  ...jobShape,
   startStopped: z.boolean().default(true).describe('also update and start the machines that are stopped'),
   selfHosted: z
     .boolean()

@@ -30,7 +30,7 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
     await step('checkSettings', { summary: `${summary}, after taking the Lease` }, { spec, rollout })
     // Finish these steps even after a cancellation. The rollout then ends before the first batch (CKS-20).
     const stored = await CancellationScope.nonCancellable(async () => {
-      const result = await step('storeSettings', { summary }, { spec, rollout })
+      const result = await step(spec.job ? 'storeJob' : 'storeSettings', { summary }, { spec, rollout })
       if (spec.rollout && tookOver) await afterTakeover()
       return result
     })
@@ -39,11 +39,25 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
       const copy = { summary: `copy the new files to the hosts of ${summary}`, budgetSeconds }
       await step('prepareHosts', copy, { spec, rollout })
     }
-    return spec
+    control.warn(stored?.warnings ?? [])
+    return { ...spec, ...(stored?.job && { job: stored.job }) }
   } catch (error) {
     await putBack(spec, rollout, error)
     throw error
   }
+}
+
+/**
+ * Restores the settings that this rollout has changed, under its own Lease. Returns the spec that rolls the changed
+ * nodes back. No node may be in progress.
+ */
+export async function beginUndo(changed: RolloutSpec, rollout: RolloutId, control: Control): Promise<RolloutSpec> {
+  const spec: RolloutSpec = { ...changed, job: { undo: 'own', skipNodes: changed.job?.skipNodes ?? [] } }
+  const options = { summary: `undo the change of ${spec.target.cluster}` }
+  await step('checkSettings', options, { spec, rollout })
+  const { job, warnings = [] } = await step('storeJob', options, { spec, rollout })
+  control.warn(warnings)
+  return { ...spec, ...(job && { job }) }
 }
 
 /**

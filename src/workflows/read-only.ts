@@ -5,7 +5,7 @@ import { step } from './steps.js'
 /** Returns the changes that `clusterRollout` would make with this spec. Takes no Lease and writes nothing. */
 export const planRollout = withActivityErrors(async (request: unknown): Promise<PlanReport> => {
   const { spec } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
-  return step('readPlan', { summary: spec.target.cluster }, { spec })
+  return step('readPlan', { summary: spec.target.cluster }, { spec, beforeStart: true })
 })
 
 /** Returns the state and settings of a cluster, and its out-of-date nodes (CKS-06). Takes no Lease, writes nothing. */

@@ -5,6 +5,7 @@ import { ApiError, methodNotAllowed, noSuchResource, notFound, type Status } fro
 import type { ApiObject } from '../objects/api-object.js'
 import type { Registry } from '../objects/registry.js'
 import type { Resource } from '../objects/resource.js'
+import { ACCESS_REVIEWS, reviewAccess } from './access-review.js'
 import { type ApiRequest, type ResourceRequest, readRequest } from './api-request.js'
 import { type AuditLog, type AuditRecord, WRITING_VERBS } from './audit-log.js'
 import { authorize } from './authorize.js'
@@ -93,6 +94,9 @@ export class ApiServer {
     exchange.user = user
     const request = readRequest(incoming.method ?? 'GET', incoming.url ?? '/')
     exchange.request = request
+    const isReview = request.kind === 'path' && request.verb === 'post' && request.path === ACCESS_REVIEWS
+    if (isReview && user.groups.includes('system:authenticated'))
+      return sendJson(exchange.response, 201, reviewAccess(registry.store, user, exchange.body.text))
     authorize(registry.store, user, request)
     if (request.kind === 'path') this.#answerPath(exchange, request.path, request.query)
     else await this.#answerResource(exchange, request)

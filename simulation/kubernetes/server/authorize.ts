@@ -32,7 +32,11 @@ export function authorize(look: Look, user: User, request: ApiRequest): void {
   )
 }
 
-function isAllowed(look: Look, user: User, request: ResourceRequest): boolean {
+type Asked = Pick<ResourceRequest, 'verb' | 'subresource' | 'namespace' | 'name'> & {
+  readonly resource: Pick<ResourceRequest['resource'], 'group' | 'plural'>
+}
+
+export function isAllowed(look: Look, user: User, request: Asked): boolean {
   const { verb, resource, namespace, name } = request
   return rulesFor(look, user, namespace).some(
     ({ verbs, apiGroups = [], resources = [], resourceNames = [] }) =>
@@ -92,6 +96,6 @@ function includes(list: readonly string[], word: string): boolean {
 }
 
 /** Returns the resource in the form that RBAC rules use, for example `pods/eviction`. */
-function words({ resource: { plural }, subresource }: ResourceRequest): string {
+function words({ resource: { plural }, subresource }: Asked): string {
   return subresource === '' ? plural : `${plural}/${subresource}`
 }

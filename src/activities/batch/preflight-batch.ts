@@ -1,4 +1,4 @@
-import { type Batch, batchNodeName } from '../../core/batch.js'
+import { type Batch, serverName } from '../../core/batch.js'
 import type { Health } from '../../core/model.js'
 import { holdups, type PreflightFacts } from '../../core/preflight.js'
 import { controlNodes } from '../../core/quorum.js'
@@ -45,7 +45,7 @@ export async function withQuorum(
   { members, outsiders }: Pick<PreflightFacts, 'members' | 'outsiders'>,
 ): Promise<PreflightFacts> {
   if (batch.type === 'worker') return { members, outsiders, apiServers: {} }
-  const leaving = new Set(batch.nodes.map(batchNodeName))
+  const leaving = new Set(batch.nodes.map(serverName))
   const others = controlNodes({ members, outsiders }).filter((name) => !leaving.has(name))
   const healthOf = async (name: string): Promise<[string, Health]> => {
     if (controlPlane === null) return [name, { kind: 'unknown', why: 'the spec has no section "etcd"' }]

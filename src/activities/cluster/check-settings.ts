@@ -1,10 +1,15 @@
+import { failure } from '../../api/failures.js'
 import { cannotProve, type SettingsVerdict } from '../../core/check-settings.js'
+import { isSameRollout } from '../../core/holder.js'
+import { jobRefusals } from '../../core/jobs/job.js'
+import { scopeRefusals } from '../../core/jobs/pool-scope.js'
 import { versionRefusals } from '../../core/oldest-kubernetes.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { dataRefusals } from '../data/data-loss.js'
 import { startFirstRefusals } from '../drain/check-start-first.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { strategyRefusals } from '../strategies/once-per-rollout.js'
+import { checkAccess } from './check-access.js'
 import { type ClusterFacts, readFacts } from './facts.js'
 import { selfHostingRefusals } from './self-hosting.js'
 import { settingsVerdict } from './settings-verdict.js'
@@ -18,12 +23,16 @@ import { notThisCluster, refuseIfAny, sayOperation, sayProblem, withoutEtcd } fr
 export const checkSettings = defineStep<'checkSettings'>(
   { does: 'accept the settings of', refusedAs: 'SettingsRefused' },
   async ({ spec }, step) => {
-    await mustNotBeBusy(step, null)
+    const lease = await mustNotBeBusy(step, null)
     // Read the nodes from the API server. This also updates the cache, so later steps see all node changes that were
     // made before the rollout.
     const facts = await readFacts(step, spec.pools, 'now')
     refuseIfAny(notThisCluster(spec.target, facts))
     refuseIfAny(await allRefusals(step, spec, facts, await settingsVerdict(step, facts, spec)))
+    // With the Lease, this rollout has already passed the next check.
+    if (isSameRollout(lease.value.holder, step.holder)) return
+    const { refusals } = await checkAccess(step, spec, facts, lease, 'required')
+    if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
   },
 )
 
@@ -39,6 +48,8 @@ export async function allRefusals(
     ...(operation === null ? [] : [sayOperation(operation)]),
     ...versionRefusals(await step.connections.cluster.serverVersion(step.attempt.signal)),
     ...notThisCluster(spec.target, facts),
+    ...jobRefusals(facts, spec, step.holder),
+    ...scopeRefusals(facts, spec),
     ...verdict.problems.map(sayProblem),
     ...withoutEtcd(spec.target, facts),
     ...(spec.rollout ? cannotProve({ ...facts, only: spec.only }) : []),

@@ -2,16 +2,19 @@ import type { PoolReport } from '../../api/activities.js'
 import { withKnownBootstrap } from '../../core/bootstrap.js'
 import { withAcceptedOffering } from '../../core/group-model.js'
 import { whyUnhealthy } from '../../core/health.js'
+import { askedPools, type JobFacts, withJob, withoutRemovedPools } from '../../core/jobs/job.js'
 import { type Membership, membership } from '../../core/membership.js'
 import type { EtcdView, Machine, NodeRecord, PoolSpec } from '../../core/model.js'
 import { countPools } from '../../core/next-batch.js'
 import { addedMachines, type ClusterRecord } from '../../core/record.js'
 import { type EffectivePool, effectivePools, poolsInForce, withRolePools } from '../../core/settings.js'
+import type { Job } from '../../core/spec.js'
 import type { Versioned } from '../../ports/records.js'
 import type { Step } from '../run/define-step.js'
+import { readRebootSignals } from './reboot-signals.js'
 
 /** The state of the whole cluster: nodes, machines, pools and the data that noderoll stored. */
-export interface ClusterFacts extends Membership {
+export interface ClusterFacts extends Membership, Pick<JobFacts, 'signals'> {
   readonly record: Versioned<ClusterRecord>
   readonly identity: string
   readonly nodes: readonly NodeRecord[]
@@ -28,7 +31,11 @@ export type ReadNodes = 'now' | 'recent'
 /** A provider can delay its list because of a rate limit. After this delay, the nodes are too old for a decision. */
 const STALE_NODES_MS = 3_000
 
-export async function readFacts(step: Step, specPools: readonly PoolSpec[], readNodes: ReadNodes) {
+export async function readFacts(
+  step: Step,
+  specPools: readonly PoolSpec[],
+  readNodes: ReadNodes,
+): Promise<ClusterFacts> {
   const { records, cluster, machines: provider } = step.connections
   const { signal } = step.attempt
   const nodesNow = () => (readNodes === 'now' ? cluster.nodes(signal) : cluster.recentNodes(signal))
@@ -40,21 +47,21 @@ export async function readFacts(step: Step, specPools: readonly PoolSpec[], read
   ])
   const nodes = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
   const machines = listed.map((machine) => withKnownBootstrap(machine, record.value.bootstrap))
-  return factsOf(specPools, { record, identity, nodes, machines })
+  const { spec = {} } = step
+  const signals = await readRebootSignals(step, machines)
+  const facts = { ...factsOf(specPools, spec.job ?? {}, { record, identity, nodes, machines }), signals }
+  return { ...facts, ...withJob(facts, spec) }
 }
 
 function factsOf(
   specPools: readonly PoolSpec[],
+  job: Job,
   { record, identity, nodes, machines }: Pick<ClusterFacts, 'record' | 'identity' | 'nodes' | 'machines'>,
-): ClusterFacts {
-  const asked = withRolePools(specPools, machines)
-  const found = membership(
-    poolsInForce(asked, record.value),
-    nodes,
-    machines,
-    addedMachines(record.value.groups, machines),
-  )
-  const pools = effectivePools(asked, record.value, found.members)
+): Omit<ClusterFacts, 'signals'> {
+  const stored = withoutRemovedPools(record.value, job)
+  const asked = withRolePools(askedPools(specPools, job, stored), machines)
+  const found = membership(poolsInForce(asked, stored), nodes, machines, addedMachines(record.value.groups, machines))
+  const pools = effectivePools(asked, stored, found.members)
   const members = found.members.map((member) => {
     const offerings = pools.find(({ name }) => name === member.pool)?.settings.offerings ?? null
     return { ...member, machine: withAcceptedOffering(member.machine, offerings) }

@@ -1,5 +1,6 @@
 import type { PlannedGroup } from '../../api/activities.js'
 import { START_POSITION, takesDown } from '../../core/batch.js'
+import { poolScope } from '../../core/jobs/pool-scope.js'
 import { nameOf } from '../../core/model.js'
 import { countPools } from '../../core/next-batch.js'
 import { expectedSeconds, type PlanGroup, planRollout, whyInPlan } from '../../core/plan.js'
@@ -11,6 +12,7 @@ import { startFirstWarnings } from '../drain/check-start-first.js'
 import { defineStep } from '../run/define-step.js'
 import { readImpact } from '../workloads/read-impact.js'
 import { allRefusals } from './check-settings.js'
+import { checkStart, HAS_STARTED } from './check-start.js'
 import { readFacts } from './facts.js'
 import { quorumWarnings } from './quorum-warnings.js'
 import { rolloutFacts } from './rollout-facts.js'
@@ -22,8 +24,9 @@ const ONLY_STORED =
 /** Plans the whole rollout, assuming that every node succeeds. Changes nothing and needs no Lease. */
 export const readPlan = defineStep<'readPlan'>(
   { does: 'plan the rollout of', refusedAs: 'SettingsRefused' },
-  async ({ spec }, step) => {
+  async ({ spec, beforeStart }, step) => {
     const facts = await readFacts(step, spec.pools, 'recent')
+    const start = beforeStart ? await checkStart(step, spec, facts) : HAS_STARTED
     const verdict = await settingsVerdict(step, facts, spec)
     const rollout = await rolloutFacts(step, spec, facts, spec.rollout ? verdict : undefined)
     const plan = planRollout(rollout, START_POSITION)
@@ -60,6 +63,7 @@ export const readPlan = defineStep<'readPlan'>(
         ),
       ]),
       warnings: bounded([
+        ...start.warnings,
         ...(await quorumWarnings(step, rollout, works)),
         ...workloads.warnings,
         ...data.warnings,
@@ -67,7 +71,9 @@ export const readPlan = defineStep<'readPlan'>(
         ...budgets.warnings,
       ]),
       impact: workloads.impact,
-      refusals: bounded(await allRefusals(step, spec, facts, verdict)),
+      refusals: bounded([...start.refusals, ...(await allRefusals(step, spec, facts, verdict))]),
+      ...(start.missingRecords.length > 0 && { missingRecords: start.missingRecords }),
+      scope: poolScope(facts, spec.job?.undo ? [] : spec.pools),
       pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
     }
   },

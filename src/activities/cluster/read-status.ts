@@ -1,10 +1,11 @@
+import { poolScope } from '../../core/jobs/pool-scope.js'
+import { differs } from '../../core/jobs/selection.js'
 import { whyMarked } from '../../core/marks/marked-nodes.js'
 import { nameOf } from '../../core/model.js'
 import { compareNames } from '../../core/order.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
 import type { ClusterState } from '../../core/record.js'
 import { releaseDecisions } from '../../core/release.js'
-import { outOfDate } from '../../core/work.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type ClusterFacts, readFacts, reportPools, whyNotHealthy } from './facts.js'
 import { isGone } from './take-lease.js'
@@ -36,6 +37,7 @@ export const readStatus = defineStep<'readStatus'>(
         pool: facts.members.find((member) => member.node?.name === node.name)?.pool ?? '',
         why: whyMarked(node, decision, working),
       })),
+      scope: poolScope(facts, []),
       problems: bounded(notThisCluster(target, facts)),
       nextPage: Math.max(marked.length, ...pools.map(({ outOfDate }) => outOfDate)) > end ? page + 1 : null,
     }
@@ -50,7 +52,8 @@ async function stateOf(step: Step, facts: ClusterFacts, working: string | null):
 }
 
 function outOfDateNodes(facts: ClusterFacts, name: string): string[] {
-  return outOfDate({ ...facts, only: [name] })
+  return facts.members
+    .filter((member) => member.pool === name && differs(member, facts.pools))
     .map(nameOf)
     .sort(compareNames)
 }

@@ -10,7 +10,7 @@ import type { Member } from '../../core/model.js'
 import { emptyGroupWarnings, sharedModelProblems } from '../../core/model-changes.js'
 import { cannotLoseANode } from '../../core/quorum.js'
 import type { EffectivePool } from '../../core/settings.js'
-import { isRolled, type RolloutSpec } from '../../core/spec.js'
+import { isIncluded, isRolled, type RolloutSpec } from '../../core/spec.js'
 import { differences } from '../../core/strategies/rules.js'
 import { listedGroups } from '../../ports/grouped-machines.js'
 import { inParallel } from '../../ports/in-parallel.js'
@@ -44,6 +44,8 @@ export async function settingsVerdict(
     if (pool === undefined || (!isRolled(only, pool.name) && !asksAnything(pool))) return []
     const model = groups.find(({ id }) => id === member.machine.group)?.model
     const isNewModel = model !== undefined && modelChange(pool.asked, model) !== null
+    // A skipped node must not block the others.
+    if (member.whySkipped !== undefined && !isNewModel) return []
     return isNewModel || differences(member.machine, pool.settings).length > 0 ? [{ member, pool }] : []
   })
   const check = async ({ member: { machine }, pool }: Changing) => {
@@ -60,7 +62,7 @@ export async function settingsVerdict(
   await inParallel(changing, REQUESTS_AT_ONCE, check)
   // Ignore machines that the rollout skips, for example the only etcd member (CKS-14).
   const isSkipped = ({ type }: Member) => cannotLoseANode(type, { members, outsiders }) !== null
-  const rolled = changing.filter(({ member, pool }) => isRolled(only, pool.name) && !isSkipped(member))
+  const rolled = changing.filter(({ member }) => isIncluded(only, member) && !isSkipped(member))
   const places = rolled.map(({ pool }) => pool.settings.offerings?.length || 1)
   let warnings: readonly string[] = []
   // Check whether all changes together are possible, for example whether a quota is large enough (CKS-01, CKS-04). The

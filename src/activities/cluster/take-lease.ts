@@ -5,7 +5,7 @@ import { isSameRollout, parseHolder } from '../../core/holder.js'
 import { isLeftBehind } from '../../core/record.js'
 import { endRecord } from '../../core/release.js'
 import { portErrorKind } from '../../ports/errors.js'
-import type { LeaseRecord } from '../../ports/records.js'
+import type { LeaseRecord, Versioned } from '../../ports/records.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { readFacts } from './facts.js'
 import { updateRecord } from './update-record.js'
@@ -25,11 +25,12 @@ export const takeLease = defineStep<'takeLease'>(
 )
 
 /** Throws `ClusterBusy` if a running rollout holds the Lease (CKS-23), unless `takeOver` specifies that rollout. */
-export async function mustNotBeBusy(step: Step, takeOver: string | null): Promise<void> {
-  const { value: lease } = await step.connections.records.lease(step.attempt.signal)
-  const { holder } = lease
-  if (holder === null || [step.holder, takeOver].some((one) => isSameRollout(holder, one))) return
-  if (!(await isGone(step, holder))) throw busy(lease)
+export async function mustNotBeBusy(step: Step, takeOver: string | null): Promise<Versioned<LeaseRecord>> {
+  const lease = await step.connections.records.lease(step.attempt.signal)
+  const { holder } = lease.value
+  if (holder === null || [step.holder, takeOver].some((one) => isSameRollout(holder, one))) return lease
+  if (!(await isGone(step, holder))) throw busy(lease.value)
+  return lease
 }
 
 /** True if the rollout in `text` has ended. False if it is on another Temporal server: noderoll cannot check it. */
@@ -71,7 +72,7 @@ async function settleLeftBehind(step: Step): Promise<void> {
   )
 }
 
-function busy({ holder, since }: LeaseRecord): ApplicationFailure {
+export function busy({ holder, since }: LeaseRecord): ApplicationFailure {
   if (holder === null)
     return failure('ClusterBusy', 'another rollout held the Lease, but has just released it. Start the rollout again')
   return failure(

@@ -73,7 +73,7 @@ async function cordonOne(step: LeaseStep, input: CordonInput, seen: Look): Promi
   if (isToDelete(job) && isDeleted) return { kind: 'cordoned', machineId, baseline: NO_BASELINE }
   if (machine === null)
     throw failure('NodeChanged', `machine ${job.machineName} no longer exists; start the rollout again`)
-  const upToDate = isUpToDate(machine, job.wants)
+  const upToDate = isUpToDate(machine, job.wants, seen.node)
   const isOurs = seen.node?.marks.attempt?.token === input.token
   // Another client started this machine after the batch was planned. Do not stop it, because its pods were not drained.
   if (job.how === 'start' && machine.power !== 'stopped' && !upToDate && !isOurs)

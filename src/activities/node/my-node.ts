@@ -26,7 +26,7 @@ export async function myNode(step: LeaseStep, job: NodeJob): Promise<NodeRecord 
   if (node === null) throw nodeDeleted(name)
   if (mayBeDone(node, job)) {
     const machine = await connections.machines.get(job.node.machineId, attempt.signal)
-    if (machine !== null && isUpToDate(machine, job.node.wants)) throw new AlreadyDone()
+    if (machine !== null && isUpToDate(machine, job.node.wants, node)) throw new AlreadyDone()
   }
   return takeOver(step, job, node)
 }

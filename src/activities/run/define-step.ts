@@ -6,6 +6,7 @@ import type { WorkLimit } from '../../api/timing.js'
 import { type Batch, batchNodeName } from '../../core/batch.js'
 import { isSameRollout, sayHolder } from '../../core/holder.js'
 import { type Step as ShownStep, sayNames } from '../../core/progress.js'
+import type { JobSpec } from '../../core/spec.js'
 import type { Connections, World } from '../../ports/connections.js'
 import { PortError } from '../../ports/errors.js'
 import { type EventTarget, type NodeEvent, tellNode, warning } from '../node/node-events.js'
@@ -19,6 +20,8 @@ export interface Step {
   readonly attempt: Attempt
   /** The text that identifies this rollout as the holder of the Lease. Empty if the activity belongs to no rollout. */
   readonly holder: string
+  /** From the spec in the input, if there is one. `readFacts` shows the cluster as this job sees it. */
+  readonly spec?: JobSpec | undefined
   /** Creates a Kubernetes Event for a node. Does not wait for the request. */
   tell(node: EventTarget, event: NodeEvent): void
 }
@@ -92,7 +95,7 @@ export function defineStep<
         const { value } = await connections.records.lease(attempt.signal)
         if (!isSameRollout(value.holder, holder)) throw leaseLost(value.holder)
       }
-      const step: LeaseStep = { world, connections, attempt, holder, tell, mustHoldLease }
+      const step: LeaseStep = { world, connections, attempt, holder, spec, tell, mustHoldLease }
       const output = await run(input, step)
       return limit?.reportsWork ? { ...output, workedSeconds: attempt.sinceScheduledMs() / 1000 } : output
     }

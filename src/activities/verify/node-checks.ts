@@ -1,4 +1,5 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
+import { serverName } from '../../core/batch.js'
 import type { Machine, NodeRecord } from '../../core/model.js'
 import { missingDaemonSets, whyNoNewPods } from '../../core/new-node.js'
 import { criticalPodsNotReady, type PodRecord } from '../../core/pods.js'
@@ -20,7 +21,7 @@ export async function checkNode(
 ): Promise<string[]> {
   const { node: job, baseline, limits, settings, peers } = input
   // The etcd member and the API server are named after the Node, or after the machine if there is no Node.
-  const name = job.node ?? node?.name ?? job.machineName
+  const name = serverName({ ...job, node: job.node ?? node?.name ?? null })
   const [etcd, apiServer] = await Promise.all([
     job.etcdMember && controlPlane !== null ? controlPlane.members(signal) : null,
     job.type === 'control' && controlPlane !== null ? controlPlane.apiServer(name, signal) : null,
@@ -33,7 +34,9 @@ export async function checkNode(
     bootId: baseline.expectNewBoot ? baseline.bootId : null,
     startupTaints: limits.startupTaints,
   }
-  const why = whyNotBack(expected, { machine, node, etcd, apiServer })
+  // The strategy of the job decides what proves the change. For a reboot, it differs from that of the provider.
+  const changed = machine && job.strategy ? { ...machine, strategy: job.strategy } : machine
+  const why = whyNotBack(expected, { machine: changed, node, etcd, apiServer })
   return peers === undefined ? why : [...why, ...whyNoNewPods(machine, node)]
 }
 

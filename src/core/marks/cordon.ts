@@ -47,7 +47,7 @@ export function cordon(
     expectNewBoot: goesDown || bootedSince(node),
   }
   if (isOurs && attempt.run === writer.run) return { kind: 'cordoned', baseline }
-  if (!wasMarked && isUpToDate(machine, job.wants)) return { kind: 'upToDate' }
+  if (!wasMarked && isUpToDate(machine, job.wants, node)) return { kind: 'upToDate' }
   if (job.how === 'roll' && bootId === null) {
     const why = `the boot id of node ${node.name} is missing or not unique, so noderoll could not detect a restart`
     return { kind: 'refused', why: `${why}; check status.nodeInfo.bootID of the node` }

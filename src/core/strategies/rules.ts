@@ -1,6 +1,7 @@
 import type { BatchNode } from '../batch.js'
-import type { Machine, Member, PoolSettings, StrategyName } from '../model.js'
+import { bootIdOf, type Machine, type Member, type NodeRecord, type PoolSettings, type StrategyName } from '../model.js'
 import { differences } from './differences.js'
+import { powerCycle, reboot } from './reboot.js'
 import { reimage } from './reimage.js'
 import { replace } from './replace.js'
 import { restart } from './restart.js'
@@ -10,7 +11,14 @@ import type { StrategyRules } from './strategy.js'
 export { differences }
 
 /** To add a strategy, add a line here and in `src/workflows/strategies/table.ts`. */
-const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = { restart, reimage, replace, services }
+const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = {
+  restart,
+  reimage,
+  replace,
+  services,
+  powerCycle,
+  reboot,
+}
 
 /** The default is `restart`, because some providers and older noderoll versions do not set `strategy`. */
 export function rulesOf({ strategy = 'restart' }: { readonly strategy?: StrategyName }): StrategyRules {
@@ -22,7 +30,10 @@ export function rulesOfPool(members: readonly Member[], pool: string): StrategyR
   return rulesOf(members.find((member) => member.pool === pool)?.machine ?? {})
 }
 
-export function isUpToDate(machine: Machine, settings: PoolSettings): boolean {
+export function isUpToDate(machine: Machine, settings: PoolSettings, node: NodeRecord | null = null): boolean {
+  const { oldBoot } = settings
+  // Only a new boot id proves a reboot.
+  if (oldBoot === '' || (oldBoot !== undefined && (bootIdOf({ machine, node }) ?? oldBoot) === oldBoot)) return false
   return machine.power === 'running' && !machine.host?.isUnconfirmed && differences(machine, settings).length === 0
 }
 

@@ -22,6 +22,8 @@ export interface Question {
 /** Returns the reasons why a VM cannot get the planned settings, one sentence each. */
 export async function refusalsOf(question: Question, signal: AbortSignal): Promise<string[]> {
   const { machine, wants } = question
+  if (machine.strategy === 'powerCycle' && isEphemeral(question.vm))
+    return ['a VM with an ephemeral OS disk cannot be deallocated; reboot it with the provider ssh']
   return [
     ...(await offeringRefusals(question, signal)),
     ...diskRefusals(machine, wants.rootDiskGiB),

@@ -23,6 +23,11 @@ export function* changeRefusals(change: PlannedChange): Generator<string> {
   const { machine, scaleSet, wants, sizes, inPlace } = change
   const { name, sku, location, virtualMachineProfile } = scaleSet
   const storage = virtualMachineProfile?.storageProfile
+  if (machine.strategy === 'powerCycle') {
+    if (isFlexible(scaleSet))
+      yield `scale set ${name} has Flexible orchestration, so noderoll cannot stop its instances; set reboot to replace, or machines.provider to azure-vm`
+    return
+  }
   if (wants.imageVersion !== undefined) yield* versionRefusals(storage?.imageReference, wants.imageVersion)
   if (wants.rootDiskGiB !== null) yield* osDiskRefusals(wants.rootDiskGiB)
   if (wants.offering !== null) yield* regionRefusals(wants.offering, sizes, location)

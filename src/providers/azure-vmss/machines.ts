@@ -108,7 +108,8 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
 
   async together(changes: readonly MachineChange[], signal: AbortSignal): Promise<Together> {
     const replacements: SizeChange[] = []
-    for (const change of changes) {
+    // A reboot adds no instance and changes no size, so it needs no quota.
+    for (const change of changes.filter(({ machine }) => machine.strategy !== 'powerCycle')) {
       const { location, sku, virtualMachineProfile } = await this.#seen(change.machine.id, signal)
       const has = await this.#region.size(location, change.machine.offering, signal)
       const wants = await this.#region.size(location, change.wants.offering ?? sku.name, signal)

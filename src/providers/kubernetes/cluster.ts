@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { AttachmentRecord } from '../../core/drain/volumes.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { Cluster } from '../../ports/cluster.js'
+import { isAllowed } from './access-review.js'
 import type { KubernetesApi } from './api.js'
 import { listBudgets } from './budgets.js'
 import { objectPath } from './call.js'
@@ -45,6 +46,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
       const call = { doing: 'read the identity of the cluster', path: '/api/v1/namespaces/kube-system' }
       return (await get(api, call, IDENTIFIED, signal)).metadata.uid
     },
+    isAllowed: (permission, signal) => isAllowed(api, permission, signal),
     nodes: (signal) => nodes.now(signal),
     recentNodes: (signal) => nodes.recent(signal),
     watchRecentNodes: (onChange) => nodes.onChange(onChange),

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { EXCLUDE_KEY } from '../../core/jobs/selection.js'
 import { ADDED_ANNOTATIONS } from '../../core/marks/additions.js'
 import type { NodeRecord, Readiness, Size } from '../../core/model.js'
 import { isBlank } from './boot-ids.js'
@@ -80,6 +81,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
     ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),
     busyWith: otherToolAt(taints, annotations),
+    ...((annotations[EXCLUDE_KEY] ?? 'false').toLowerCase() === 'false' ? {} : { isExcluded: true as const }),
     marks: parseMarks(annotations),
   }
 }

@@ -40,6 +40,20 @@ const GROUP = z.object({
   machines: TEXTS,
   protected: TEXTS.optional(),
 })
+const CHANGES = z.record(z.string(), z.object({ from: SETTINGS, to: SETTINGS }))
+const LAST_CHANGE = z.object({
+  rollout: z.string(),
+  at: z.string(),
+  pools: CHANGES,
+  models: CHANGES,
+  isUndone: z.boolean().optional(),
+})
+const REBOOT = z.object({
+  endsWith: z.string().nullable(),
+  bootIds: z.record(z.string(), z.string()),
+  others: TEXTS,
+  replaces: TEXTS.optional(),
+})
 const FORCED = z.object({ at: z.string(), pod: z.string(), node: z.string() })
 
 /** Schema for a text that contains JSON of the given shape. */
@@ -73,6 +87,8 @@ const DATA = z.object({
   nodeSeconds: json(z.record(z.string(), z.number())).default({}),
   groups: json(z.record(z.string(), GROUP)).optional(),
   bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
+  lastChange: json(LAST_CHANGE).optional(),
+  reboot: json(REBOOT).optional(),
 })
 
 export type Data = Readonly<Record<string, string>>

@@ -50,6 +50,7 @@ function hostFacts(found: FoundHost, role: MachineType): HostFacts {
   const others = [...versions].filter(([name]) => !wanted.some((one) => one.name === name))
   return {
     address: host.address,
+    ...(found.bootId && { bootId: found.bootId }),
     isUnconfirmed: [...services, ...unlisted].some((one) => one.wanted.role === role && one.isUnconfirmed),
     versions: [
       ...listed.map(({ name, version }) => ({ service: name, now: versions.get(name) ?? null, wanted: version })),

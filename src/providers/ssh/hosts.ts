@@ -17,6 +17,7 @@ export interface FoundHost {
   readonly unlisted: readonly FoundService[]
   /** The versions of all standard services that run on the host. Null if a program reports no version. */
   readonly versions: ReadonlyMap<string, string | null>
+  readonly bootId?: string | undefined
   /** Why noderoll could not read the host. */
   readonly error?: PortError
   /** The services of the release, if noderoll could not read the host. */
@@ -40,7 +41,9 @@ export class Hosts {
   async read(host: Host, wanted: readonly WantedService[] | null, signal: Deadline): Promise<FoundHost> {
     const units = [...STANDARD_SERVICES, ...(wanted ?? []).map(({ name }) => name)].map((name) => `${name}.service`)
     const paths = wanted?.flatMap(({ files }) => files.map(({ path }) => path)) ?? []
-    const state = readState(await this.#ssh.read(host, READ, [...units, '--', ...paths], signal))
+    const output = await this.#ssh.read(host, READ, [...units, '--', ...paths], signal)
+    const state = readState(output)
+    const bootId = /^boot (\S+)$/m.exec(output)?.[1]
     const prepared = state.prepared.filter(({ role }) => host.roles.includes(role)).sort(byUpdateOrder)
     const services = wanted ?? prepared.filter(({ name }) => !state.removed.has(name))
     const unlisted = prepared.filter(({ name }) => !services.some((one) => one.name === name))
@@ -49,7 +52,7 @@ export class Hosts {
     const versions = await this.#versions(host, state, signal)
     const compare = (service: WantedService): FoundService =>
       foundService(service, state, sums, versions.get(service.name) ?? null)
-    return { host, services: services.map(compare), unlisted: unlisted.map(compare), versions }
+    return { host, services: services.map(compare), unlisted: unlisted.map(compare), versions, bootId }
   }
 
   /** Copies the files that are not on the host yet. Does not install them. */

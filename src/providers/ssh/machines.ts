@@ -1,9 +1,11 @@
+import type { RebootSignal } from '../../core/jobs/reboot.js'
 import type { Machine, MachineType } from '../../core/model.js'
 import { printableLine } from '../../core/printable.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { MachineChange, OperationState, Together } from '../../ports/machines.js'
+import type { RebootableMachines } from '../../ports/rebootable-machines.js'
 import type { CheckedService, HostService, UpdatableMachines } from '../../ports/updatable-machines.js'
 import type { SshEnvironment } from './environment.js'
 import type { FoundService } from './found-service.js'
@@ -13,6 +15,7 @@ import { propertiesIn } from './host-state.js'
 import { type FoundHost, Hosts } from './hosts.js'
 import { type Host, readHosts } from './inventory.js'
 import type { SshOptions } from './options.js'
+import { REBOOT, REBOOT_SIGNAL, rebootSignalIn } from './reboot-scripts.js'
 import { Release } from './release.js'
 import { SshClient } from './ssh-client.js'
 import { byUpdateOrder } from './standard-services.js'
@@ -24,7 +27,7 @@ const HOSTS_AT_ONCE = 50
 const COPIES_AT_ONCE = 10
 
 /** Self-managed hosts. Each role of a host is a machine with an id such as `etcd/cp-1`. */
-export class SshMachines implements UpdatableMachines {
+export class SshMachines implements UpdatableMachines, RebootableMachines {
   readonly #options: SshOptions
   readonly #ssh: SshClient
   readonly #hosts: Hosts
@@ -144,6 +147,14 @@ export class SshMachines implements UpdatableMachines {
 
   async finishRevert(id: string, token: string, signal: Deadline): Promise<void> {
     await this.#run(id, FINISH_REVERT, [token], signal)
+  }
+
+  async reboot(id: string, bootId: string, signal: Deadline): Promise<void> {
+    await this.#ssh.run(await this.#mustHaveHost(id), REBOOT, [bootId], signal, undefined, 'unreachable')
+  }
+
+  async rebootSignal(id: string, signal: Deadline): Promise<RebootSignal> {
+    return rebootSignalIn(await this.#ssh.read(await this.#mustHaveHost(id), REBOOT_SIGNAL, [], signal))
   }
 
   async #run(id: string, script: string, args: readonly string[], signal: Deadline): Promise<string> {

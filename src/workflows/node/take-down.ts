@@ -12,6 +12,7 @@ const WORDS = {
   stopMachine: { at: 'stop', done: 'stopped' },
   removeMachine: { at: 'removeMachine', done: 'deleted' },
   installServices: { at: 'update', done: 'updated' },
+  rebootHost: { at: 'reboot', done: 'rebooted' },
 } as const
 
 /** Takes a drained node out of service. Drains it again if new pods have started on it (B03). */

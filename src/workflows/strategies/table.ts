@@ -1,5 +1,6 @@
 import type { BatchNode } from '../../core/batch.js'
 import type { StrategyName } from '../../core/model.js'
+import { powerCycle, reboot } from './reboot.js'
 import { reimage } from './reimage.js'
 import { replace } from './replace.js'
 import { restart } from './restart.js'
@@ -7,7 +8,7 @@ import { services } from './services.js'
 import type { Strategy } from './strategy.js'
 
 /** To add a strategy, add a line here and in `src/core/strategies/rules.ts`. */
-const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = { restart, reimage, replace, services }
+const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = { restart, reimage, replace, services, powerCycle, reboot }
 
 const nothing = async (): Promise<void> => undefined
 

@@ -57,7 +57,7 @@ describeRollout('a request that noderoll cannot carry out', { proxy: true }, (be
       'pools.spot.maxUnavailable: must be an integer of at least 1, or a percentage',
       'pools.worker.rootDiskGib: is not a known field; remove this field, or correct its name',
       'pools.worker.rootDiskGiB: must be a whole number of GiB',
-      'pools.worker.select: must have either labels or machines',
+      'pools.worker.select: must have either labels or machines, or all: true',
       'rollout: ',
       'drain.timeout: "soon" is not a valid duration; write 90s, 15m or 6h',
       'drain.barePods: ',

@@ -74,7 +74,11 @@ export class AuditLog {
   async writes(position: number, user?: string): Promise<AuditRecord[]> {
     return await this.since(
       position,
-      (record) => WRITES.includes(record.verb) && (user === undefined || record.user === user),
+      // An access review is a question, although its verb is `create`.
+      (record) =>
+        WRITES.includes(record.verb) &&
+        record.resource !== 'selfsubjectaccessreviews' &&
+        (user === undefined || record.user === user),
     )
   }
 

@@ -17,7 +17,7 @@ export interface OldPool {
   off(): string[]
 }
 
-export type Way = StrategyName | 'replace without surge'
+export type Way = Exclude<StrategyName, 'powerCycle' | 'reboot'> | 'replace without surge'
 
 export function startOldPool(bed: RolloutBed, way: Way, size: number): Promise<OldPool> {
   const names = Array.from({ length: size }, (_, index) => `w-${index + 1}`)

@@ -13,7 +13,11 @@ export async function hostRefusals(
 ): Promise<string[]> {
   const { machines } = facts
   const problems = machines.flatMap(({ name, host }) => (host?.refusal ? [{ machine: name, why: host.refusal }] : []))
-  if (spec.rollout && machines.some(({ host }) => host?.versions.some(({ wanted }) => wanted !== null))) {
+  if (
+    spec.rollout &&
+    !spec.job?.reboot &&
+    machines.some(({ host }) => host?.versions.some(({ wanted }) => wanted !== null))
+  ) {
     const apiVersion = await connections.cluster.serverVersion(attempt.signal)
     problems.push(...skewProblems(clusterVersions(facts, spec.only, apiVersion)))
   }

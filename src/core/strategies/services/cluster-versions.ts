@@ -1,6 +1,6 @@
 import { type Member, type NodeRecord, nameOf, TYPE_ORDER } from '../../model.js'
 import { type ClusterNodes, cannotLoseANode } from '../../quorum.js'
-import { isRolled, type RolloutSpec } from '../../spec.js'
+import { isIncluded, type RolloutSpec } from '../../spec.js'
 import type { ServiceVersion } from './version-skew.js'
 
 /**
@@ -14,7 +14,7 @@ export function clusterVersions(
 ): ServiceVersion[] {
   const rolledTypes = TYPE_ORDER.filter((type) => cannotLoseANode(type, cluster) === null)
   const ofMember = (member: Member): ServiceVersion[] => {
-    const changes = isRolled(only, member.pool) && rolledTypes.includes(member.type)
+    const changes = isIncluded(only, member) && rolledTypes.includes(member.type)
     const listed = member.machine.host?.versions ?? []
     const reported: Readonly<Record<string, string | null | undefined>> = {
       kubelet: member.node?.kubeletVersion,

@@ -1,0 +1,44 @@
+import type { RebootSignal } from '../../core/jobs/reboot.js'
+import { printableLine } from '../../core/printable.js'
+import { UNSUPPORTED } from './host-scripts.js'
+
+/** Argument: the boot id to end. The shutdown can kill this script, so only `UNSUPPORTED` proves a refusal. */
+export const REBOOT = `
+[ "$(cat /proc/sys/kernel/random/boot_id)" = "$1" ] || exit 0
+[ "$(systemctl is-system-running)" != stopping ] || exit 0
+systemctl reboot && exit 0
+case $(systemctl is-system-running) in running|degraded) exit ${UNSUPPORTED}; esac
+exit 1
+`
+
+/**
+ * Asks each tool that the host has, and prints one line for each: `yes`, `no` or `unknown TOOL`. A missing file means
+ * `no` only if a kernel hook would create it. needs-restarting also ends with code 1 after an error.
+ */
+export const REBOOT_SIGNAL = `
+export LC_ALL=C
+has() { command -v "$1" >/dev/null; }
+ask() { code=0; said=$(timeout -k 1 60 "$@" 2>&1 </dev/null) || code=$?; }
+if [ -e /var/run/reboot-required ] || [ -e /var/run/reboot-needed ]; then echo yes; exit 0; fi
+if grep -qs reboot-required /etc/kernel/postinst.d/*; then echo no; fi
+if has needrestart; then
+  ask needrestart -b -k
+  case $said in *'NEEDRESTART-KSTA: '[23]*) echo yes;; *'NEEDRESTART-KSTA: 1'*) echo no;; *) echo unknown needrestart; esac
+fi
+if has zypper; then
+  ask zypper needs-rebooting
+  case $code in 102) echo yes;; 0) echo no;; *) echo unknown zypper; esac
+elif has needs-restarting; then
+  ask needs-restarting -r
+  case $code:$said in 1:*'Reboot is required'*) echo yes;; 0:*) echo no;; *) echo unknown needs-restarting; esac
+fi
+`
+
+export function rebootSignalIn(output: string): RebootSignal {
+  const lines = output.split('\n')
+  if (lines.includes('yes')) return { kind: 'yes' }
+  const tool = /^unknown (.*)/m.exec(output)?.[1]
+  if (tool !== undefined) return { kind: 'unknown', why: `${printableLine(tool)} gave no answer; fix this program` }
+  if (lines.includes('no')) return { kind: 'no' }
+  return { kind: 'unknown', why: 'no program reports it; install needrestart or needs-restarting' }
+}

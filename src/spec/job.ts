@@ -1,0 +1,60 @@
+import { z } from 'zod'
+import type { Problem } from '../core/model.js'
+import type { Job } from '../core/spec.js'
+
+/** The selected names are in the input of many steps, so they fill the workflow history. */
+const MOST_NODES = 500
+
+const names = z.array(z.string().min(1)).max(MOST_NODES, `must have at most ${MOST_NODES} names`)
+
+/** The fields of a spec that apply to one rollout. docs/jobs.md explains them. */
+export const jobShape = {
+  reboot: z
+    .union([z.boolean(), z.enum(['ifRequired', 'replace'])], 'must be true, false, ifRequired or replace')
+    .optional()
+    .describe(
+      'true: reboot the nodes, and change no setting. ifRequired: only hosts that ask for it. replace: replace the ' +
+        'instances of scale sets. See docs/jobs.md',
+    ),
+  undo: z
+    .boolean()
+    .optional()
+    .describe('go back to the settings before the last change. Ignores the settings in pools'),
+  nodes: names.min(1).optional().describe('names of the nodes to roll. Default: all nodes of the pools'),
+  skipNodes: names.optional().describe('names of nodes that this rollout must not change'),
+  limit: z
+    .int()
+    .min(1)
+    .max(MOST_NODES, `must be at most ${MOST_NODES}`)
+    .optional()
+    .describe('roll at most this many nodes. Default: no limit'),
+  removePools: names.optional().describe('names of stored pools that noderoll forgets. This deletes no machine'),
+}
+
+type JobRequest = z.output<z.ZodObject<typeof jobShape>>
+
+/** Returns no job for a spec without these fields. */
+export function toJob({ reboot, undo, nodes, skipNodes, limit, removePools }: JobRequest): { readonly job?: Job } {
+  const job: Job = {
+    ...(reboot && { reboot: reboot === true ? 'always' : reboot }),
+    ...(undo && { undo: 'last' }),
+    ...(nodes && { nodes }),
+    ...(skipNodes?.length && { skipNodes }),
+    ...(limit && { limit }),
+    ...(removePools?.length && { removePools }),
+  }
+  return Object.keys(job).length === 0 ? {} : { job }
+}
+
+export function* jobProblems(request: JobRequest & { rollout: boolean; pools: object }): Iterable<Problem> {
+  const { job = {} } = toJob(request)
+  const fix = 'remove one of them'
+  for (const where of ['reboot', 'nodes', 'limit'] as const)
+    if (job[where] && !request.rollout)
+      yield { where, what: 'has no effect with rollout: false', fix: 'remove this field, or write rollout: true' }
+  for (const where of ['reboot', 'removePools'] as const)
+    if (job[where] && job.undo) yield { where, what: 'cannot be used with undo', fix }
+  for (const name of job.removePools ?? [])
+    if (Object.hasOwn(request.pools, name))
+      yield { where: 'removePools', what: `contains ${name}, which is also in pools`, fix }
+}

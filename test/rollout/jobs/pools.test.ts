@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest'
+import { planText } from '../../../src/cli/plan.js'
+import { patchNode } from '../../support/rollout/batch-nodes.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { planOf, stopped } from '../../support/rollout/jobs.js'
+import { storedSettings } from '../../support/rollout/story-world.js'
+
+const select = { labels: { 'kubernetes.io/hostname': 'w-2' } }
+const large = { offering: 'large' }
+
+describeRollout('the nodes that a rollout selects', { keepsWorker: true }, (bed) => {
+  it('reports a stored selector that leaves nodes out, and removes it on request', async () => {
+    await bed.startCluster({ workers: 3 })
+    await bed.startWorker()
+    await bed.roll({ pools: { worker: { ...large, select } } })
+    await patchNode(bed, 'w-3', { metadata: { annotations: { 'noderoll.io/exclude': 'a long job runs' } } })
+
+    const plan = planText(await planOf(bed, bed.spec({ pools: { worker: large } })))
+    const kept = await bed.roll({ pools: { worker: large } })
+    const all = await bed.roll({ pools: { worker: { ...large, select: { all: true } } } })
+
+    expect(plan).toContain('stored selector of worker: kubernetes.io/hostname=w-2\n2 nodes in no pool: w-1, w-3')
+    expect(kept).toMatchObject({ result: { warnings: [expect.stringContaining('leaves 2 nodes in no pool')] } })
+    expect(all).toMatchObject({ result: { skipped: [{ name: 'w-3', why: expect.stringContaining('exclude') }] } })
+    expect(stopped(bed)).toEqual(['w-2', 'w-1'])
+  })
+
+  it('refuses a selector with a typo, and removes a pool on request', async () => {
+    await bed.startCluster({ workers: 2 })
+    await bed.startWorker()
+    await bed.roll({ pools: { canary: { type: 'worker', select } }, rollout: false })
+
+    const typo = await bed.roll({ pools: { worker: { ...large, select: { labels: { pool: 'gneral' } } } } })
+    const beside = await bed.roll({ pools: { worker: large } })
+    await bed.roll({ pools: { worker: large }, removePools: ['canary'], rollout: false })
+
+    expect(typo).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining('labels pool=gneral') })
+    expect(beside).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining('removePools') })
+    expect(Object.keys(await storedSettings(bed))).toEqual(['worker'])
+  })
+})
