@@ -146,6 +146,8 @@ export function safetyCheck(input: StopInput): (step: LeaseStep) => Promise<Seen
   let unsureSince: number | null = null
   return async (step) => {
     const { type, pool, how } = input.node
+    // This read can wait for the provider's rate limit, so the check of the Lease must come after it.
+    if (how === 'roll') await mustBeOnlyOperation(step)
     const node = await myNode(step, input)
     if (how !== 'roll') {
       if (await isDone(step, input)) throw new AlreadyDone()
@@ -155,7 +157,6 @@ export function safetyCheck(input: StopInput): (step: LeaseStep) => Promise<Seen
         'the machine was off when the batch was planned, but another client has started it since. Start the rollout again',
       )
     }
-    await mustBeOnlyOperation(step)
     if (node !== null) await mustBeEmpty(step, input, node)
     await mustLoseNoData(step, input)
     if (type === 'worker') return { done: node }
