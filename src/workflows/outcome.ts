@@ -33,6 +33,8 @@ export interface BatchFailure extends FailedStep {
   readonly outcome: keyof typeof OUTCOMES
   /** State of the machine. Only set if `outcome` is `failed`. */
   readonly machine?: string | null
+  /** False for a machine without a Node, such as an etcd host. noderoll cannot cordon it. */
+  readonly hasNode?: boolean
 }
 
 /** How the batches of a rollout ended. */
@@ -155,9 +157,10 @@ function trimmed(sentence: string): string {
   return sentence.replace(/[.\s]+$/, '')
 }
 
-function sayOutcome({ outcome, machine, step }: BatchFailure): string {
+function sayOutcome({ outcome, machine, step, hasNode }: BatchFailure): string {
   if (outcome === 'putBack' && step !== 'cordon') return `${OUTCOMES.putBack}; evicted pods stay on their new nodes`
   if (outcome !== 'failed') return OUTCOMES[outcome]
   if (machine === 'deleted') return 'its machine was deleted'
+  if (hasNode === false) return `it has no Node to cordon; state of its machine: ${machine ?? 'unknown'}`
   return `${OUTCOMES.failed}; state of its machine: ${machine ?? 'unknown'}`
 }

@@ -1,6 +1,7 @@
 import { CancellationScope } from '@temporalio/workflow'
 import type { NodeJob } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
+import { rulesOf } from '../../core/strategies/rules.js'
 import type { FailedStep } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'
@@ -14,7 +15,8 @@ export async function markFailed(rollout: Rollout, job: NodeJob, failed: FailedS
   try {
     const input = { ...job, step: at, reason: message }
     const { machine } = await CancellationScope.nonCancellable(() => step('failNode', options, input))
-    rollout.fail({ ...failed, outcome: 'failed', machine })
+    const hasNode = job.node.node !== null || rulesOf(job.node).hasNode(job.node.type)
+    rollout.fail({ ...failed, outcome: 'failed', machine, hasNode })
     return machine
   } catch (error) {
     const why = failedOf(error, `writing the annotation noderoll.io/failure on ${node}`).message

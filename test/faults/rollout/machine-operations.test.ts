@@ -154,6 +154,19 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
     },
   )
 
+  it('K2 does not report a cordon for a failed machine that has no Node', async () => {
+    await bed.startCluster({ control: 1, etcd: 3, workers: 0 })
+    for (const { name } of bed.cluster.machines) bed.cluster.cloud.faults.add({ machine: name, ...NO_ROOM })
+    await bed.startWorker()
+
+    const end = await bed.roll({ pools: { etcd: { select: { machines: ['e-1', 'e-2', 'e-3'] }, offering: 'large' } } })
+
+    expect(end).toMatchObject({
+      kind: 'failed',
+      message: expect.stringContaining('it has no Node to cordon; state of its machine: stopped'),
+    })
+  })
+
   it('K2 leaves the node cordoned, with a failure mark that gives the reason, if the old size does not start either', async () => {
     await bed.startCluster({ workers: 3 })
     faults([NO_ROOM])

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
+import { SLACK_SECONDS } from '../../../src/workflows/steps.js'
 import { pass } from '../../support/proxy.js'
 import {
   behindProxy,
@@ -264,6 +265,18 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
       ({ requestBody }) => requestBody.spec?.unschedulable === false,
     )
     expect((uncordon?.time ?? Number.NaN) - goodAgainAt).toBeGreaterThanOrEqual(3_000)
+  })
+
+  it('CKS-18 lets a healthy node settle for longer than verify.timeout', async () => {
+    await bed.startCluster({ workers: 1 })
+    await bed.startWorker()
+
+    const handle = await bed.start(bed.spec({ ...TO_LARGE, verify: { timeout: '5s', settle: '7s' } }))
+
+    expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { names: ['w-1'] } } })
+    const steps = (await handle.fetchHistory()).events?.map((event) => event.activityTaskScheduledEventAttributes)
+    const verify = steps?.find((step) => step?.activityType?.name === 'verifyHealth')
+    expect(Number(verify?.startToCloseTimeout?.seconds)).toBe(5 + 7 + SLACK_SECONDS)
   })
 
   it('CKS-18, CKS-24 succeeds after the verify timeout if the node came back while no worker was running', async () => {
