@@ -18,6 +18,8 @@ noderoll progress prod-eu
 noderoll progress prod-eu -o json | jq .nodes
 noderoll watch prod-eu                    # Ctrl-C does not stop the rollout
 noderoll watch prod-eu | tee rollout.log  # one line for each change
+noderoll report prod-eu > ticket.md
+noderoll report prod-eu --html > report.html
 noderoll pause prod-eu
 noderoll resume prod-eu
 noderoll cancel prod-eu

@@ -10,6 +10,7 @@ import { addList } from './list.js'
 import { addGlobalOptions } from './options.js'
 import { addPlan } from './plan.js'
 import { addRelease } from './release.js'
+import { addReport } from './report/command.js'
 import { addRun } from './run.js'
 import { addSchema } from './schema.js'
 import { addStart } from './start.js'
@@ -24,6 +25,7 @@ const COMMANDS = [
   addStatus,
   addList,
   addControls,
+  addReport,
   addRelease,
   addSchema,
   addWorker,

@@ -12,10 +12,12 @@ import {
 } from '../api/messages.js'
 import type { RolloutResult } from '../api/results.js'
 import type { Progress } from '../core/progress.js'
+import type { RolloutReport } from '../core/report/report.js'
 import { completePlan } from './complete-plan.js'
 import { newestRun } from './newest-run.js'
 import { NoderollError } from './noderoll-error.js'
 import { NEVER_BEGUN, wasPickedUp } from './picked-up.js'
+import { readReport } from './report/read-report.js'
 import { CODE, statusOf } from './service-error.js'
 import { isPolled, lastPolls } from './task-queue.js'
 import { type Asked, asResult, callTemporal } from './temporal-error.js'
@@ -162,6 +164,11 @@ export class RolloutHandle {
     if (result !== null) return result
     const message = `workflow ${this.workflowId} is not a rollout; use the workflow id of a rollout`
     throw new NoderollError('notFound', message)
+  }
+
+  /** Returns what the rollout has done so far, in all its runs. Needs no worker. */
+  report(): Promise<RolloutReport> {
+    return callTemporal(this.#asked, () => readReport(this.#client, this))
   }
 
   #workflow(): WorkflowHandle {

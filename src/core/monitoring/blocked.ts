@@ -15,7 +15,11 @@ export function blockedAtMs(timing: Timing, afterMs: number, reportedAtMs = Numb
 }
 
 /** Returns what the rollout waits for, and its slowest nodes. */
-export function whyBlocked(timing: Timing, { nodes, hold, waitsFor }: Progress, nowMs: number): string[] {
+export function whyBlocked(
+  timing: Timing,
+  { nodes, hold, waitsFor }: Pick<Progress, 'nodes' | 'hold' | 'waitsFor'>,
+  nowMs: number,
+): string[] {
   const since = (ms: number): string => sayTimeSpan((nowMs - ms) / 1000)
   const slowest = timing.nodes.filter(({ step }) => !isEnded(step)).sort((a, b) => a.sinceMs - b.sinceMs)
   const lines = slowest.slice(0, MOST_NODES).map(({ node, step, sinceMs }) => {

@@ -1,0 +1,41 @@
+import { type Command, InvalidArgumentError } from 'commander'
+import { NoderollError } from '../../client/noderoll-error.js'
+import { connected } from '../connected.js'
+import { type RolloutOptions, workflowIdOption } from '../options.js'
+import { reportHtml } from './html.js'
+import { reportMarkdown } from './markdown.js'
+
+interface ReportOptions extends RolloutOptions {
+  readonly html?: true
+  readonly runId?: string
+}
+
+export function addReport(program: Command): void {
+  const command: Command = program
+    .command('report')
+    .description('Print what a rollout did, as Markdown or HTML')
+    .argument('<cluster>', 'Name of the cluster')
+    .option('--html', 'Print an HTML page with a timeline')
+    .option('--run-id <id>', 'Select an earlier rollout by one of its runs', parseRunId)
+    .addOption(workflowIdOption())
+    .action((cluster: string) => {
+      const options = command.optsWithGlobals<ReportOptions>()
+      if (options.html && options.output !== 'text')
+        throw new NoderollError('usage', `--html and --output ${options.output} are two formats; use only one of them`)
+      return connected(options, async ({ noderoll, output }) => {
+        const { workflowId, runId } = options
+        const rollout = runId
+          ? noderoll.rollout(cluster, workflowId, runId)
+          : await noderoll.findRollout(cluster, workflowId)
+        const report = await rollout.report()
+        // `output` would wrap long lines in a terminal, which breaks the tables.
+        if (options.output === 'text') process.stdout.write(options.html ? reportHtml(report) : reportMarkdown(report))
+        else output.answer(report, reportMarkdown)
+      })
+    })
+}
+
+function parseRunId(text: string): string {
+  if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text)) return text.toLowerCase()
+  throw new InvalidArgumentError("Copy the run id from Temporal's Web UI.")
+}

@@ -1,0 +1,40 @@
+import type { RolloutReport } from '../../core/report/report.js'
+import { html, type Markup, tableMarkup } from './markup.js'
+import { STYLE } from './style.js'
+import { alertsOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.js'
+import { overview, timeline, toneOf } from './timeline.js'
+
+/** A longer table starts closed, so that the timeline stays near the top. */
+const MOST_OPEN_ROWS = 10
+
+/** Returns one page without scripts, which loads nothing. So it also works as an attachment of a ticket. */
+export function reportHtml(report: RolloutReport): string {
+  const { cluster, outcome } = report
+  return html`<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Rollout of ${cluster}: ${outcome}</title>
+<style>${{ source: STYLE }}</style>
+</head>
+<body>
+<h1>Rollout of ${cluster} <span class="${toneOf(outcome)}">${outcome}</span></h1>
+${alertsOf(report).map((alert) => html`<p class="alert">${alert}</p>`)}
+<dl>${factsOf(report).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
+${overview(report)}
+${problemTables(report).map((table) => section(table, table.rows.length <= MOST_OPEN_ROWS))}
+${detailTables(report).map((table) => section(table, false))}
+${timeline(report)}
+<footer>${saySource(report)}</footer>
+</body>
+</html>
+`.source
+}
+
+function section(table: Table, isOpen: boolean): Markup {
+  if (table.rows.length === 0) return html``
+  return html`<details class="table" ${isOpen ? 'open' : ''}><summary>${table.title} <small>${table.rows.length}</small></summary>${tableMarkup(table)}</details>
+`
+}

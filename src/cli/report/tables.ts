@@ -1,0 +1,81 @@
+import { type Period, type ReportedStep, type RolloutReport, secondsOf } from '../../core/report/report.js'
+import { sayTimeSpan } from '../../core/time-span.js'
+
+/** The content that the Markdown and the HTML page share. Its texts are not escaped. */
+export interface Table {
+  readonly title: string
+  readonly head: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+}
+
+export function sayTime(iso: string): string {
+  return iso.slice(0, 19).replace('T', ' ')
+}
+
+export function sayLength(period: Period): string {
+  return sayTimeSpan(secondsOf(period))
+}
+
+export function factsOf(report: RolloutReport): [name: string, value: string][] {
+  const outcomes = report.nodes.map(({ outcome }) => outcome)
+  const counts = [...new Set(outcomes)].map((kind) => `${outcomes.filter((one) => one === kind).length} ${kind}`)
+  return [
+    ['Nodes', counts.join(', ') || 'none'],
+    ['Duration', sayLength(report)],
+    [report.isComplete ? 'Started' : 'Covers from', `${sayTime(report.start)} UTC`],
+    [report.outcome === 'running' ? 'Reported' : 'Ended', `${sayTime(report.end)} UTC`],
+  ]
+}
+
+/** What a reader must see first. */
+export function alertsOf({ error, isComplete }: RolloutReport): string[] {
+  const incomplete =
+    'This report is incomplete: Temporal has deleted the first runs. Raise the retention of the namespace'
+  return [...(isComplete ? [] : [incomplete]), ...(error === null ? [] : [error])]
+}
+
+export function saySource({ workflowId, runIds }: RolloutReport): string {
+  return `All times are UTC. Source: workflow ${workflowId}, ${runIds.length === 1 ? 'run' : 'runs'} ${runIds.join(', ')}`
+}
+
+export function problemTables({ nodes, steps, warnings }: RolloutReport): Table[] {
+  const failed = [...nodes, { name: '(rollout)', steps }].flatMap(({ name, steps: own }) =>
+    own
+      .filter(({ outcome }) => outcome === 'failed')
+      .map(({ step, end, note }) => [sayTime(end), name, step, note ?? '']),
+  )
+  return [
+    { title: 'Failed steps', head: ['time', 'node', 'step', 'reason'], rows: failed },
+    { title: 'Warnings', head: ['warning'], rows: warnings.map((warning) => [warning]) },
+  ]
+}
+
+export function detailTables(report: RolloutReport): Table[] {
+  const commands = report.commands.map(({ at, command, by }) => [sayTime(at), command, by ?? 'unknown'])
+  const holds = report.holds.map((hold) => [sayTime(hold.start), sayLength(hold), hold.kind, hold.reason])
+  return [
+    { title: 'Commands', head: ['time', 'command', 'by'], rows: commands },
+    { title: 'Holds', head: ['start', 'duration', 'kind', 'reason'], rows: holds },
+    durationTable(report),
+  ]
+}
+
+export function stepTable(steps: readonly ReportedStep[]): Table {
+  const rows = steps.map((one) => {
+    const attempts = one.attempts > 1 ? ` after ${one.attempts} attempts` : ''
+    return [sayTime(one.start), one.step, sayLength(one), `${one.outcome}${attempts}`, one.note ?? '']
+  })
+  return { title: 'Steps', head: ['start', 'step', 'duration', 'result', 'note'], rows }
+}
+
+function durationTable({ nodes }: RolloutReport): Table {
+  const all = nodes.flatMap(({ name, steps }) =>
+    steps.map((one) => ({ name, step: one.step, seconds: secondsOf(one) })),
+  )
+  const rows = [...new Set(all.map(({ step }) => step))].map((step) => {
+    const sorted = all.filter((one) => one.step === step).sort((a, b) => b.seconds - a.seconds)
+    const say = (index: number): string => sayTimeSpan(sorted[index]?.seconds ?? 0)
+    return [step, String(sorted.length), say(Math.floor(sorted.length / 2)), say(0), sorted[0]?.name ?? '']
+  })
+  return { title: 'Step durations', head: ['step', 'count', 'median', 'longest', 'slowest node'], rows }
+}

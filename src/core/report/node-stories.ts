@@ -1,0 +1,106 @@
+import { type BatchNode, batchNodeName } from '../batch.js'
+import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.js'
+
+/** Other activities appear with the words of their name: `addMachine` becomes `add machine`. */
+const STEP_NAMES: Readonly<Record<string, string>> = {
+  preflightBatch: 'preflight',
+  cordonNodes: 'cordon',
+  drainNode: 'drain',
+  drainNodeGently: 'drain',
+  stopMachine: 'stop',
+  resizeMachine: 'resize',
+  startMachine: 'start',
+  removeMachine: 'delete machine',
+  installServices: 'update services',
+  verifyHealth: 'verify',
+  verifyNode: 'verify',
+  uncordonNode: 'uncordon',
+  restoreMachine: 'restore',
+  revertServices: 'restore',
+  restoreServices: 'restore',
+  undoNodes: 'undo cordon',
+  quarantineNode: 'quarantine',
+  failNode: 'mark as failed',
+  rebootHost: 'reboot',
+  callHook: 'hook',
+  nextBatch: 'choose nodes',
+  letGo: 'release',
+}
+
+export function reportedStep({ activity, start, end, outcome, attempts, note }: RecordedStep): ReportedStep {
+  const step = STEP_NAMES[activity] ?? activity.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+  return { step, start, end, outcome, attempts, note }
+}
+
+/** Groups the steps by node, in the order in which the nodes began. */
+export function nodeStories(steps: readonly RecordedStep[], isRunning: boolean): ReportedNode[] {
+  const stories = new Map<string, { node: BatchNode; start: string; changes: Set<string>; steps: RecordedStep[] }>()
+  for (const step of steps) {
+    for (const node of step.nodes) {
+      const key = `${node.pool} ${node.machineId}`
+      const story = stories.get(key) ?? { node, start: step.start, changes: new Set<string>(), steps: [] }
+      stories.set(key, story)
+      story.steps.push(step)
+      story.changes.add(step.isSpare ? 'new machine' : node.why)
+    }
+  }
+  return [...stories.values()].map(({ node, start, changes, steps: own }) => ({
+    name: batchNodeName(node),
+    pool: node.pool,
+    outcome: outcomeOf(node, own, isRunning),
+    changes: [...changes],
+    start,
+    end: own.at(-1)?.end ?? start,
+    steps: own.map(reportedStep),
+  }))
+}
+
+function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: boolean): NodeOutcome {
+  if (steps.some(({ outcome }) => outcome === 'running')) return 'in progress'
+  let outcome: NodeOutcome = 'not changed'
+  /** A node can have several turns. If one is undone, the result of the turn before it stays. */
+  let before: NodeOutcome = outcome
+  let isRestored = false
+  for (const step of steps) {
+    const kind = step.outcome === 'done' ? answerFor(node, step.answer) : null
+    const back = isRestored ? 'restored' : 'done'
+    switch (reportedStep(step).step) {
+      case 'cordon':
+        before = outcome
+        isRestored = false
+        if (kind === 'cordoned' || kind === null) outcome = 'unfinished'
+        break
+      case 'restore':
+        isRestored = true
+        outcome = 'unfinished'
+        break
+      case 'verify':
+        if (step.isSpare) outcome = kind === null ? 'unfinished' : 'added'
+        // A machine without a Node needs no uncordon, and `verifyNode` includes it.
+        else if (kind !== null && (node.node === null || step.activity === 'verifyNode')) outcome = back
+        break
+      case 'uncordon':
+        if (kind === 'done') outcome = back
+        break
+      case 'delete machine':
+        if (kind === 'stopped' || kind === 'alreadyDone') outcome = 'replaced'
+        break
+      case 'undo cordon':
+      case 'quarantine':
+        if (kind === 'restored') outcome = before
+        if (kind === 'quarantined') outcome = kind
+        break
+      case 'mark as failed':
+        outcome = 'failed'
+        break
+      default:
+    }
+  }
+  return outcome === 'unfinished' && isRunning ? 'in progress' : outcome
+}
+
+/** A step for several nodes returns a list with one answer for each machine. */
+function answerFor({ machineId }: BatchNode, answer: unknown): string {
+  const own = Array.isArray(answer) ? answer.find((one) => one?.machineId === machineId) : answer
+  return own?.kind ?? ''
+}

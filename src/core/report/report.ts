@@ -1,0 +1,75 @@
+import type { Hold } from '../admission/hold.js'
+import type { BatchNode } from '../batch.js'
+
+/** Both are ISO times. If the period has not ended, `end` is the time of the report. */
+export interface Period {
+  readonly start: string
+  readonly end: string
+}
+
+export interface ReportedStep extends Period {
+  readonly step: string
+  readonly outcome: 'done' | 'failed' | 'cancelled' | 'running'
+  readonly attempts: number
+  /** Why the step failed, or else the last thing that it waited for. */
+  readonly note: string | null
+}
+
+/** One activity in the history of a rollout. */
+export interface RecordedStep extends Omit<ReportedStep, 'step'> {
+  readonly activity: string
+  readonly nodes: readonly BatchNode[]
+  /** True if the node is a new one that replaces an old one. */
+  readonly isSpare: boolean
+  readonly answer: unknown
+}
+
+export type NodeOutcome =
+  | 'done'
+  | 'replaced'
+  | 'added'
+  | 'restored'
+  | 'not changed'
+  | 'quarantined'
+  | 'failed'
+  | 'in progress'
+  | 'unfinished'
+
+export interface ReportedNode extends Period {
+  readonly name: string
+  readonly pool: string
+  readonly outcome: NodeOutcome
+  /** Why noderoll chose the node, for example `offering small → large`. An undo adds a second entry. */
+  readonly changes: readonly string[]
+  readonly steps: readonly ReportedStep[]
+}
+
+export interface ReportedHold extends Period, Pick<Hold, 'kind' | 'reason'> {}
+
+/** A request of an operator. noderoll does not verify `by`. */
+export interface ReportedCommand {
+  readonly at: string
+  readonly command: string
+  readonly by: string | null
+}
+
+/** Everything that a rollout has done, in all its runs. */
+export interface RolloutReport extends Period {
+  readonly cluster: string
+  readonly workflowId: string
+  readonly runIds: readonly string[]
+  /** False if Temporal has already deleted the first runs. */
+  readonly isComplete: boolean
+  readonly outcome: 'running' | 'done' | 'stored' | 'cancelled' | 'failed' | 'terminated'
+  readonly error: string | null
+  readonly warnings: readonly string[]
+  readonly nodes: readonly ReportedNode[]
+  /** The steps that belong to no node, such as the checks at the start. */
+  readonly steps: readonly ReportedStep[]
+  readonly holds: readonly ReportedHold[]
+  readonly commands: readonly ReportedCommand[]
+}
+
+export function secondsOf({ start, end }: Period): number {
+  return (Date.parse(end) - Date.parse(start)) / 1000
+}
