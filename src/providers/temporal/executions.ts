@@ -132,8 +132,13 @@ export async function temporalExecutions(
       const { customAttributes } = await ask(() => operatorService.listSearchAttributes({ namespace }))
       return searchAttributes.every((name) => customAttributes?.[name] === KEYWORD)
     } catch {
-      // Some Temporal servers do not allow a worker to list search attributes. noderoll then sets no search attributes.
-      return false
+      // Temporal Cloud has no operator service. A server accepts this query only for existing attributes of type Keyword.
+      const query = searchAttributes.map((name) => `${name} STARTS_WITH 'none'`).join(' AND ')
+      // If the query fails for another reason, set no attributes either: a wrong one would block the workflow.
+      return ask(() => workflowService.countWorkflowExecutions({ namespace, query })).then(
+        () => true,
+        () => false,
+      )
     }
   }
 }
