@@ -1,7 +1,7 @@
 import { inspect } from 'node:util'
 import { NoderollError } from '../client/noderoll-error.js'
 import { printable, printableIn, printableLine } from '../core/printable.js'
-import { sayProblems } from '../spec/say-problems.js'
+import { problemLines } from '../spec/say-problems.js'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
 import { Interrupted } from './interrupts.js'
 import { foldLines, terminalWidth } from './layout.js'
@@ -23,7 +23,7 @@ function sentences(error: unknown): string {
   if (result !== null && result.failed.length > 0) return failureText(printableIn(result))
   if (problems.length < 2) return printableLine(message)
   const [head = ''] = message.split(': ')
-  return [`${head}:`, ...problems.map((problem) => `  ${sayProblems([problem])}`)].map(printableLine).join('\n')
+  return [`${head}:`, ...problemLines(problems).map((line) => `  ${line}`)].map(printableLine).join('\n')
 }
 
 export function exitCodeOf(error: unknown): ExitCode {

@@ -2,6 +2,7 @@ import { Composer, type CST, type ErrorCode, isScalar, Lexer, LineCounter, type 
 import { FileError, mistakeAt } from './file-error.js'
 
 export const MOST_DEPTH = 50
+export const MOST_VALUES = 100_000
 
 type Advice = readonly [why: string, fix: string]
 
@@ -42,9 +43,8 @@ export function parseSyntax(text: string, file: string): Syntax {
   for (const { errors, warnings, contents } of composer.compose(tokensOf(text, file, lines), true, text.length)) {
     const error = errors[0] ?? warnings.find(({ code }) => code === 'TAG_RESOLVE_FAILED')
     if (error !== undefined) {
-      const [why, fix] =
-        isJson && error.code === 'TAG_RESOLVE_FAILED' ? BARE_WORD_IN_JSON : (ADVICE[error.code] ?? OTHER)
       const { line } = lines.linePos(error.pos[0])
+      const [why, fix] = adviceFor(error.code, text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]), isJson)
       throw new FileError(
         'invalid',
         `${file} is not valid ${isJson ? 'JSON' : 'YAML or JSON'}: line ${line}: ${why}`,
@@ -60,17 +60,34 @@ export function parseSyntax(text: string, file: string): Syntax {
   return { file, root, lineOf }
 }
 
+function adviceFor(code: ErrorCode, line: string, isJson: boolean): Advice {
+  if (/^\s*```/.test(line)) return ['the line is a code fence of Markdown', 'remove both fences']
+  if (/^\s*\/[/*]/.test(line)) return ['comments with a slash are not allowed', 'remove the comment']
+  if (line.includes('\u00A0')) return ['the line has a no-break space', 'replace it with a normal space']
+  return isJson && code === 'TAG_RESOLVE_FAILED' ? BARE_WORD_IN_JSON : (ADVICE[code] ?? OTHER)
+}
+
 export function tooDeep(file: string, line: number): FileError {
   const fix = 'check the brackets, and that no alias refers to its own section'
   return mistakeAt(file, line, `the file has more than ${MOST_DEPTH} levels`, fix)
 }
 
-/** Stops at deep nesting, before it can exhaust the stack. */
+export function tooLarge(file: string, line: number): FileError {
+  const what = 'the file has more than 100,000 values or 1 MiB, including the copies that aliases make'
+  return mistakeAt(file, line, what, 'check that it is the right file')
+}
+
+/** Stops early, because deep nesting exhausts the stack, and the parser is slow to collect many errors. */
 function* tokensOf(text: string, file: string, lines: LineCounter): Generator<CST.Token> {
   const parser = new Parser(lines.addNewLine)
+  let separators = 0
   lines.addNewLine(0)
   for (const lexeme of new Lexer().lex(text)) {
-    yield* parser.next(lexeme)
+    for (const token of parser.next(lexeme)) {
+      yield token
+      if (token.type === 'error') return
+    }
+    if (/^[-:,?]$/.test(lexeme) && ++separators > MOST_VALUES) throw tooLarge(file, lines.lineStarts.length)
     if (parser.stack.length > 2 * MOST_DEPTH) throw tooDeep(file, lines.lineStarts.length)
   }
   yield* parser.end()

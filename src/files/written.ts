@@ -1,9 +1,7 @@
 import { type Alias, isAlias, isMap, isScalar, type ParsedNode, type Scalar, visit, type YAMLMap } from 'yaml'
 import { MOST_BYTES } from '../spec/limits.js'
 import { mistakeAt } from './file-error.js'
-import { MOST_DEPTH, type Syntax, tooDeep } from './syntax.js'
-
-const MOST_VALUES = 100_000
+import { MOST_DEPTH, MOST_VALUES, type Syntax, tooDeep, tooLarge } from './syntax.js'
 
 export interface WrittenScalar {
   readonly kind: 'scalar'
@@ -39,10 +37,7 @@ export function expand({ file, root, lineOf }: Syntax): Written {
     if (depth > MOST_DEPTH) throw tooDeep(file, line)
     values += 1
     characters += isScalar(node) ? node.source.length : 0
-    if (values > MOST_VALUES || characters > MOST_BYTES) {
-      const what = 'the file has more than 100,000 values or 1 MiB, including the copies that aliases make'
-      throw mistakeAt(file, line, what, 'check that it is the right file')
-    }
+    if (values > MOST_VALUES || characters > MOST_BYTES) throw tooLarge(file, line)
     if (isAlias(node)) {
       const target = targets.get(node)
       if (target !== undefined) return writtenOf(target, line, depth)
@@ -63,7 +58,12 @@ export function expand({ file, root, lineOf }: Syntax): Written {
     const ownLines = new Map<string, number>()
     for (const { key, value } of items) {
       const line = lineOf(key)
+      if (isMap(key))
+        throw mistakeAt(file, line, 'a value looks like a template', 'put quotes around a value that starts with {{')
       const name = nameOf(writtenOf(key, line, depth), file)
+      // YAML reads `{pool=gpu}` and `{pool:gpu}` as a name without a value.
+      if (value === null)
+        throw mistakeAt(file, line, 'a field has no value', 'write a colon and a space after its name')
       const written = writtenOf(value, line, depth)
       if (name === '<<') {
         for (const [merged, one] of mergedFields(written, file)) if (!fields.has(merged)) fields.set(merged, one)
@@ -106,9 +106,7 @@ function scalarOf({ source: text, value, type }: Scalar.Parsed, line: number, fi
 function nameOf(key: Written, file: string): string {
   // zod would drop a field `__proto__` without an error.
   if (key.kind === 'scalar' && key.text !== '__proto__') return key.text
-  const fix =
-    key.kind === 'map' ? 'put quotes around a value that starts with {{' : 'write another name before the colon'
-  throw mistakeAt(file, key.line, 'a field has no valid name', fix)
+  throw mistakeAt(file, key.line, 'a field has no valid name', 'write another name before the colon')
 }
 
 function mergedFields(written: Written, file: string): [string, Written][] {

@@ -1,22 +1,22 @@
-import { readFileSync, statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
-import { parse } from 'yaml'
 import { z } from 'zod'
 import type { Access } from '../core/access.js'
 import { plainAddress } from '../core/address.js'
 import type { Problem } from '../core/model.js'
-import { read } from '../spec/read.js'
+import { bytesOfFile } from '../files/bytes.js'
+import { asProblem, FileError } from '../files/file-error.js'
+import { readChecked } from '../files/read-document.js'
 import { namedEndpoints } from './named-endpoints.js'
 
 const VARIABLE = 'NODEROLL_ACCESS_FILE'
-const MOST_BYTES = 1024 * 1024
 
 const paths = z.array(z.string().refine(isAbsolute, 'must be an absolute path')).optional()
 const isAddress = (text: string) => plainAddress(text) !== null
 const addresses = z.array(z.string().refine(isAddress, 'must be https://address:port without a path')).optional()
 const apiServer = z.string().refine(isApiServer, 'must be https://address:port')
 
-const accessFile = z.strictObject({
+export const accessFile = z.strictObject({
   kubeconfigs: paths,
   endpoints: z.array(apiServer).optional(),
   etcd: addresses,
@@ -29,23 +29,16 @@ const accessFile = z.strictObject({
 /** Reads the worker's access file (docs/access.md). Returns {} if `path` is not set. Adds mistakes to `problems`. */
 export function readAccessFile(path: string | undefined, problems: Problem[]): Access {
   if (!path) return {}
-  const unreadable = (why: string): Access => {
-    problems.push({ where: VARIABLE, what: `${path} ${why}`, fix: 'write the path of a readable YAML file' })
-    return {}
-  }
-  let content: unknown
   try {
-    const file = statSync(path)
-    if (!file.isFile() || file.size > MOST_BYTES) return unreadable('is not a regular file of at most 1 MiB')
-    content = parse(readFileSync(path, 'utf8'))
+    // A pipe without a writer would block the start of the worker.
+    if (existsSync(path) && !statSync(path).isFile())
+      throw new FileError('unreadable', `${path} is not a regular file`, 'write the path of a YAML file')
+    const parsed = readChecked(bytesOfFile(path), path, accessFile)
+    if (parsed.ok) return parsed.value
+    for (const problem of parsed.problems) problems.push({ ...problem, where: `${VARIABLE} ${problem.where}` })
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown error'
-    return unreadable(`could not be read as YAML (${code})`)
+    problems.push(asProblem(error, VARIABLE))
   }
-  const parsed = read(accessFile, content ?? {}, [VARIABLE])
-  if (parsed.ok) return parsed.value
-  for (const { where, what, fix } of parsed.problems)
-    problems.push({ where: where.replace('.', ' '), what, fix: fix || `correct this value in ${path}` })
   return {}
 }
 

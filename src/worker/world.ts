@@ -9,7 +9,7 @@ import { httpEndpoints } from '../providers/endpoints/endpoints.js'
 import { KubernetesApi } from '../providers/kubernetes/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
 import { kubernetesRecords } from '../providers/kubernetes/records.js'
-import { read } from '../spec/read.js'
+import { providerProblems } from '../spec/provider-problems.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { notAllowed } from './allowed.js'
 import { CONTROL_PLANES, MACHINES, type Provider, type Providers } from './providers.js'
@@ -57,14 +57,7 @@ function problemsOf(target: Target, access: Access): Problem[] {
 }
 
 function checkProvider<T>(where: string, access: MachinesAccess, providers: Providers<T>) {
-  const provider = providerIn(providers, access)
-  if (provider === undefined) {
-    const fix = `write ${Object.keys(providers).join(' or ')}`
-    const problem = { where: `${where}.provider`, what: `${access.provider} is not a valid provider`, fix }
-    return { problems: [problem], naming: {} }
-  }
-  const parsed = read(provider.options, access.options, [where])
-  return { problems: parsed.ok ? [] : parsed.problems, naming: provider.naming }
+  return { problems: providerProblems(where, access, providers), naming: providerIn(providers, access)?.naming ?? {} }
 }
 
 function connect(target: Target, access: Access, kubernetes: Map<string, Kubernetes>): Connections {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type WorkerSources, workerConfig } from '../../src/worker/config.js'
+import { programWithoutActions } from '../cli/program.js'
 
 const FOLDER = '/nonexistent'
 
@@ -22,6 +23,24 @@ describe('the settings of a worker', () => {
         workflowBundle: null,
         activitiesPerSecond: null,
       },
+    })
+  })
+
+  it.each([
+    [{}, {}, 100],
+    [{ NODEROLL_ACTIVITY_SLOTS: '20' }, {}, 20],
+    [{ NODEROLL_ACTIVITY_SLOTS: '20' }, { activitySlots: '5000' }, 5000],
+  ])('take the activity slots from %j and %j', (env, options, activitySlots) => {
+    expect(config(env, options)).toMatchObject({ ok: true, value: { activitySlots } })
+  })
+
+  it.each(['0', '-1', '2.5', '1e3', '5001', 'many', ''])('refuse --activity-slots "%s"', async (typed) => {
+    const { commands } = await programWithoutActions().parseAsync(['worker', `--activity-slots=${typed}`], {
+      from: 'user',
+    })
+
+    expect(config({}, commands.find((command) => command.name() === 'worker')?.opts())).toMatchObject({
+      problems: [{ where: '--activity-slots', fix: 'write a whole number from 1 to 5000' }],
     })
   })
 
@@ -134,7 +153,7 @@ describe('the settings of a worker', () => {
 kubeconfigs: [prod.yaml]
 endpoints: [http://10.0.0.5, https://me@10.0.0.5]
 etcd: [https://10.0.0.5:2379/v3]
-files: /etc
+files: etc
 azureSubscriptions: [prod]
 url: []
 `)
@@ -144,14 +163,14 @@ url: []
         'NODEROLL_ACCESS_FILE endpoints.0',
         'NODEROLL_ACCESS_FILE endpoints.1',
         'NODEROLL_ACCESS_FILE etcd.0',
-        'NODEROLL_ACCESS_FILE files',
+        'NODEROLL_ACCESS_FILE files.0',
         'NODEROLL_ACCESS_FILE azureSubscriptions.0',
         'NODEROLL_ACCESS_FILE url',
       ])
     })
 
     it.each([
-      ['that is missing', '/nonexistent/access.yaml', /ENOENT/],
+      ['that is missing', '/nonexistent/access.yaml', /does not exist/],
       ['that is a device', '/dev/zero', /is not a regular file/],
     ])('prevent the start of the worker with a file %s', (_, path, what) => {
       expect(config({ NODEROLL_ACCESS_FILE: path })).toMatchObject({

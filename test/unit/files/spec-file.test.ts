@@ -62,6 +62,9 @@ it.each([
   ['drain:\n\ttimeout: 5m', 'line 6: the line is indented with a tab'],
   ['drain:\n\u00A0 timeout: 5m', 'a.yaml:6: the line has a no-break space'],
   ['drain:\n  timeout: 5m\n   order: priority', 'line 6: the indentation is wrong'],
+  ['only:\u00A0a\nzones: together', 'line 5: the line has a no-break space'],
+  ['```', 'line 5: the line is a code fence'],
+  [pool('select: { labels: { pool=gpu } }'), 'a.yaml:5: a field has no value'],
   ['drain: { <<: 1 }', '<< can merge only sections'],
   ['drain: &a { <<: *a }', 'more than 50 levels'],
   ['batchTimeout: 3.600', 'can mean 3.6 or 3600'],
@@ -79,7 +82,7 @@ it.each([
 
 it.each([
   ['{\n"rollout": false,\n"rollout": true }', 'a.json:3: rollout is already set in line 2'],
-  ['{\n// note\n"rollout": true }', 'a.json is not valid JSON: line 2'],
+  ['{\n// note\n"rollout": true }', 'a.json is not valid JSON: line 2: comments'],
 ])('refuses the JSON %j', (text, message) => {
   expect(refusalOf(text, 'a.json')).toContain(message)
 })
@@ -96,6 +99,8 @@ it.each([
     `a0: &a0 []\n${times(40, (n) => `a${n + 1}: &a${n + 1} [*a${n}, *a${n}]`)}`,
     '100,000 values',
   ],
+  ['stray brackets', ']'.repeat(1_000_000), 'is not valid YAML or JSON: line 5'],
+  ['commas', `only: [${','.repeat(1_000_000)}]`, '100,000 values'],
   ['copies of a long text', `a: &a ${'x'.repeat(400_000)}\nonly: [*a, *a]`, '1 MiB'],
   ['pools', `pools:\n${times(1001, (n) => `  p${n}:`)}`, 'has 1001 pools, but the limit is 1000'],
   ['mistakes', `pools:\n${times(1000, (n) => `  p${n}:`)}`, '950 more not shown'],

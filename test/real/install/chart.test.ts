@@ -1,0 +1,124 @@
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { beforeAll, expect, it } from 'vitest'
+import { parse, parseAllDocuments, stringify } from 'yaml'
+import valuesSchema from '../../../deploy/values.schema.json' with { type: 'json' }
+import { ensureHelm } from '../../../scripts/helm.mjs'
+import { accessFile } from '../../../src/worker/access-file.js'
+
+const DEPLOY = fileURLToPath(new URL('../../../deploy', import.meta.url))
+const PAGE = readFileSync(`${DEPLOY}/../docs/chart.md`, 'utf8')
+const DIGEST = `sha256:${'a'.repeat(64)}`
+
+let helm: string
+// The first run builds Helm.
+beforeAll(async () => {
+  helm = await ensureHelm()
+}, 1_200_000)
+
+function render(values: object) {
+  const args = ['template', DEPLOY, '--namespace', 'ops', '--values', '-']
+  const text = execFileSync(helm, args, { input: stringify(values), encoding: 'utf8', stdio: 'pipe' })
+  const objects = parseAllDocuments(text).flatMap((document) => document.toJS() ?? [])
+  const { metadata, spec: pod } = objects.find(({ kind }) => kind === 'Deployment').spec.template
+  const [container] = pod.containers
+  return {
+    metadata,
+    pod,
+    container,
+    env: Object.fromEntries(
+      container.env.map((one: Record<string, unknown>) => [one.name, one.value ?? one.valueFrom]),
+    ),
+    accounts: objects.filter(({ kind }) => kind === 'ServiceAccount').map((account) => account.metadata),
+    subjects: [
+      ...new Set(objects.flatMap(({ subjects = [] }) => subjects).map((one) => `${one.namespace}/${one.name}`)),
+    ],
+  }
+}
+
+const POD = {
+  priorityClassName: 'high',
+  affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'rack' }] } },
+  topologySpreadConstraints: [{ maxSkew: 2, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule' }],
+  initContainers: [{ name: 'fetch', image: 'release' }],
+}
+
+it.each<[string, object, object]>([
+  ['fields of the pod', POD, { pod: POD }],
+  ['a tag that is a number', { image: { tag: 20261225 } }, { container: { image: 'noderoll:20261225' } }],
+  ['a digest', { image: { digest: DIGEST } }, { container: { image: `noderoll@${DIGEST}` } }],
+  [
+    'limits and variables',
+    { activitySlots: 20, activitiesPerSecond: 2.5, env: { A: 10_000_000 }, extraEnv: [{ name: 'B', value: 'b' }] },
+    { env: { NODEROLL_ACTIVITY_SLOTS: '20', NODEROLL_ACTIVITIES_PER_SECOND: '2.5', A: '10000000', B: 'b' } },
+  ],
+  [
+    'labels and annotations as texts, but keeps the label of its selector',
+    {
+      podLabels: { a: false, 'app.kubernetes.io/name': 'x' },
+      podAnnotations: { port: 9464 },
+      access: { files: ['/a'] },
+    },
+    {
+      metadata: {
+        labels: { a: 'false', 'app.kubernetes.io/name': 'noderoll' },
+        annotations: { port: '9464', 'checksum/access': expect.any(String) },
+      },
+    },
+  ],
+  [
+    'an existing service account in all bindings',
+    { serviceAccount: { create: false, name: 'mine' }, startFirst: true },
+    { accounts: [], pod: { serviceAccountName: 'mine' }, subjects: ['ops/mine'] },
+  ],
+  [
+    'the values of an older chart',
+    { serviceAccount: null, ssh: null, podLabels: null, azure: { identity: null } },
+    { accounts: [{ name: 'noderoll' }], subjects: ['ops/noderoll'] },
+  ],
+  [
+    'a workload identity',
+    { azure: { clientId: 'id' }, serviceAccount: { annotations: { a: 'b' } } },
+    {
+      accounts: [{ annotations: { a: 'b', 'azure.workload.identity/client-id': 'id' } }],
+      metadata: { labels: { 'azure.workload.identity/use': 'true' } },
+      env: { AZURE_TOKEN_CREDENTIALS: 'WorkloadIdentityCredential' },
+    },
+  ],
+  [
+    'a managed identity',
+    { azure: { identity: 'managed', clientId: 'id' } },
+    { env: { AZURE_TOKEN_CREDENTIALS: 'ManagedIdentityCredential', AZURE_CLIENT_ID: 'id' } },
+  ],
+])('the chart renders %s', (_, values, expected) => {
+  expect(render(values)).toMatchObject(expected)
+})
+
+it('the values in docs/chart.md give the workers their keys, programs and a folder for downloads', () => {
+  const [, ssh, cloud] = [...PAGE.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text = '']) => render(parse(text)))
+  const mounts: { name: string; mountPath: string }[] = ssh?.container.volumeMounts
+
+  expect(ssh?.pod.volumes).toMatchObject(mounts.map(({ name }) => ({ name })))
+  // Kubernetes requires a DNS label as the name of a volume.
+  for (const { name } of mounts) expect(name).toMatch(/^[a-z0-9-]{1,63}$/)
+  expect(mounts.map(({ mountPath }) => mountPath)).toEqual(
+    expect.arrayContaining(['/tmp', '/srv/prod', '/etc/noderoll/prod-ssh']),
+  )
+  expect(ssh?.env.NODEROLL_SSH_KNOWN_HOSTS).toBe('/etc/noderoll/prod-ssh/known_hosts')
+  expect(cloud?.env.TEMPORAL_API_KEY).toEqual({ secretKeyRef: { name: 'temporal-cloud', key: 'api-key' } })
+})
+
+it.each([
+  [{ access: { file: ['/srv'] } }, /'file' not allowed/],
+  [{ activitySlots: 5001 }, /activitySlots/],
+  [{ image: { tag: 1 } }, /put quotes around the tag/],
+])('the chart refuses %j', (values, message) => {
+  expect(() => render(values)).toThrow(message)
+})
+
+it('the chart accepts every part of the access file', () => {
+  expect(Object.keys(valuesSchema.properties.access.properties)).toEqual(
+    expect.arrayContaining(Object.keys(accessFile.shape)),
+  )
+})
