@@ -10,6 +10,8 @@ import { answerWithin } from '../ports/deadline.js'
 import type { WorkerConfig } from './config.js'
 import { createWorker } from './create-worker.js'
 import { startHealth } from './health.js'
+import { startMetrics } from './metrics/server.js'
+import { WorkflowReader } from './metrics/workflow-reader.js'
 import { installTelemetry } from './telemetry.js'
 
 const CONNECT_MS = 10_000
@@ -25,7 +27,8 @@ export async function runWorker(config: WorkerConfig): Promise<void> {
   // Start garbage collection earlier, because large lists of nodes would otherwise fill the memory.
   // `npm run bench -- scale` measures the memory.
   setFlagsFromString('--heap-growing-percent=50')
-  const runtime = installTelemetry(config)
+  const metrics = config.metricsAddress === null ? null : await startMetrics(config.metricsAddress)
+  const runtime = installTelemetry({ ...config, metricsAddress: metrics?.sdkAddress ?? null })
   for (const { name, value, from } of config.described)
     runtime.logger.info('Using setting', { setting: name, value, from })
   const { connection: settings, healthPort, workflowBundle, place, access, activitiesPerSecond } = config
@@ -51,6 +54,8 @@ export async function runWorker(config: WorkerConfig): Promise<void> {
     }).catch((error: unknown) => {
       throw unreachable(error) ?? error
     })
+    if (metrics)
+      metrics.reader = new WorkflowReader(new Client({ connection, namespace: queue.namespace }), queue.taskQueue)
     const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
     runtime.logger.info('Worker started', { ...queue, timeZone })
     await worker.run().catch((error: unknown) => {
@@ -60,6 +65,7 @@ export async function runWorker(config: WorkerConfig): Promise<void> {
     runtime.logger.info('Worker stopped')
   } finally {
     await health?.close()
+    await metrics?.close()
     // If `close` fails, only log its error. If thrown, this error would replace the error that stopped the worker.
     await connection?.close().catch((error: unknown) => {
       runtime.logger.warn('Could not close the connection to Temporal', { reason: String(error) })
