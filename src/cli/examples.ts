@@ -28,6 +28,8 @@ noderoll set-max-unavailable prod-eu 25%
 noderoll set-max-unavailable prod-eu 2 --pool worker
 noderoll release --file rollout.yaml
 noderoll release -f rollout.yaml --take-over 'SERVER/NAMESPACE/ID/RUN'
+noderoll validate --file rollout.yaml
+noderoll validate -f rollout.yaml -o json > rollout.json
 noderoll schema > rollout.schema.json
 noderoll worker --env prod
 NODEROLL_HEALTH_PORT=8080 noderoll worker

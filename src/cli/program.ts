@@ -15,6 +15,7 @@ import { addRun } from './run.js'
 import { addSchema } from './schema.js'
 import { addStart } from './start.js'
 import { addStatus } from './status.js'
+import { addValidate } from './validate.js'
 import { addWorker } from './worker.js'
 
 const COMMANDS = [
@@ -27,6 +28,7 @@ const COMMANDS = [
   addControls,
   addReport,
   addRelease,
+  addValidate,
   addSchema,
   addWorker,
   addCompletion,

@@ -17,3 +17,4 @@ export {
 } from './noderoll-client.js'
 export { type ErrorKind, NoderollError } from './noderoll-error.js'
 export { type Beginning, RolloutHandle } from './rollout-handle.js'
+export type { StrictRolloutRequest } from './strict-spec.js'
