@@ -2,7 +2,7 @@ import type { Drained, RolloutActivities } from '../../api/activities.js'
 import { failedOf, failure } from '../../api/failures.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
 import { isOrderStalled, orderPatienceSeconds, whoseTurn } from '../../core/drain/order.js'
-import { returningOf, sayReturning } from '../../core/drain/returning.js'
+import { lastEvictionsChange, returningOf, sayReturning } from '../../core/drain/returning.js'
 import { type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
 import { cordonAgain } from '../../core/marks/cordon.js'
 import { isBeingDeleted, type NodeRecord } from '../../core/model.js'
@@ -11,9 +11,10 @@ import { isToDelete } from '../../core/strategies/rules.js'
 import { changeNode, nodeDeleted, unlessRefused } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
 import { normal } from '../node/node-events.js'
-import { defineStep, type LeaseStep } from '../run/define-step.js'
+import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
 import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
+import type { DrainOwner } from './drain-owner.js'
 import { evictions } from './evictions.js'
 import { forcedDeletion } from './forced-deletion.js'
 import { podSorter } from './pods-left.js'
@@ -57,7 +58,7 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
   async (input, step) => {
     try {
       const node = await myNode(step, input)
-      return node === null ? NOTHING : await drain(step, input, node)
+      return node === null ? NOTHING : await drain(step, input, node, batchOwner(step, input))
     } catch (error) {
       if (error instanceof AlreadyDone || (await isDeletedByOthers(step, input, error))) return NOTHING
       throw error
@@ -76,8 +77,25 @@ async function isDeletedByOthers(
   return machine === null || isBeingDeleted(machine)
 }
 
-/** Drains a node that belongs to the batch of `input`. */
-async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promise<Drained> {
+function batchOwner(step: LeaseStep, job: DrainJob): DrainOwner {
+  return {
+    confirm: () => myNode(step, job),
+    cordonAgain: (node) => cordonAgain(node, job.token),
+    returningOf: ({ marks }) => returningOf(marks.attempt),
+    recordReturning: async (node, pods) =>
+      (await changeNode(step, node.name, (now) => ({ change: lastEvictionsChange(now, job.token, pods) })))?.node ??
+      node,
+    graceOf: () => job.policy.gracePeriodSeconds,
+  }
+}
+
+/** Drains a node that `owner` has cordoned. */
+export async function drain(
+  step: Step,
+  input: Pick<DrainJob, 'policy' | 'limitSeconds' | 'isRepeated'>,
+  found: NodeRecord,
+  owner: DrainOwner,
+): Promise<Drained> {
   const { attempt } = step
   const { cluster } = step.connections
   const { policy, limitSeconds } = input
@@ -93,10 +111,10 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
   let wake: () => void = () => undefined
   const changed = () => wake()
   const sort = podSorter(cluster, policy)
-  const evicting = evictions(step, policy, changed)
+  const evicting = evictions(step, policy, owner.graceOf, changed)
   const forced = forcedDeletion(step, policy)
   const starting = successors(step, policy, mustBeMine)
-  const returning = returningPods(step, input.token, input.isRepeated === true)
+  const returning = returningPods(owner, input.isRepeated === true)
   const givenUp: string[] = []
   // The first drain starts with cached pods, which may not include new pods. If `stopMachine` finds a new pod, the
   // workflow repeats the drain, which then reads the pods from the API server.
@@ -129,15 +147,16 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     // Even after a failure, wait for running eviction requests: they must end before the next step restores the node.
     await evicting.end()
   }
-  const returned = Object.keys(returningOf(node.marks.attempt) ?? {}).map((owner) => sayReturning(owner, name))
+  const returned = Object.keys(owner.returningOf(node) ?? {}).map((controller) => sayReturning(controller, name))
   return {
     evicted: await evicting.end(),
     warnings: [...forced.warnings, ...givenUp, ...starting.warnings, ...returned],
   }
 
   async function blocked(why: string): Promise<Error> {
-    const limit = `${Math.round(limitSeconds)} s (drain.timeout or batchTimeout)`
-    const others = policy.onBlocked === 'stop' ? ', or set drain.onBlocked to quarantine or force' : ''
+    const limit = `${Math.round(limitSeconds)} s (${owner.unavoidable ?? 'drain.timeout or batchTimeout'})`
+    const others =
+      policy.onBlocked === 'stop' && !owner.unavoidable ? ', or set drain.onBlocked to quarantine or force' : ''
     // This read only improves the message, so its failure must not hide the blocked drain.
     const unready = await budgetsWaitFor(step, budgets).catch(() => [])
     const remedy = unready.length > 0 ? '. Fix that pod first' : `. Add a replica${others}`
@@ -152,12 +171,12 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     budgets = []
     await mustBeMine()
     const { signal } = attempt
-    const left = await sort(await pods.current(signal), node, signal)
-    if (left.refused.length > 0) {
-      const advice = 'Move or delete these pods, or change the drain settings in the spec'
+    const left = await sort(await pods.current(signal), node, signal, owner.returningOf(node))
+    podsLeft = left.evict.length + left.wait.length
+    if (left.refused.length > 0 && (podsLeft === 0 || !owner.unavoidable)) {
+      const advice = `Move or delete these pods, or change the drain settings ${owner.unavoidable ? 'of notices' : 'in the spec'}`
       throw failure('DrainRefused', `${left.refused.join('; ')}. ${advice}`)
     }
-    podsLeft = left.evict.length + left.wait.length
     await volumes?.mustBeReadable(signal)
     // Wait even if only DaemonSet pods are left, because load balancers may send traffic to these pods.
     const settleMs = policy.loadBalancerSettleSeconds * 1000 - attempt.sinceScheduledMs()
@@ -187,7 +206,7 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
     if (performance.now() - reassuredAtMs >= REASSURE_MS) await reassure()
     if (node.unschedulable && !nodeChanged) return
     nodeChanged = false
-    const cordoned = await changeNode(step, name, (now) => unlessRefused(cordonAgain(now, input.token)))
+    const cordoned = await changeNode(step, name, (now) => unlessRefused(owner.cordonAgain(now)))
     if (cordoned === null) throw nodeDeleted(name)
     node = cordoned.node
     if (cordoned.decision.kind !== 'change') return
@@ -199,7 +218,7 @@ async function drain(step: LeaseStep, input: DrainJob, found: NodeRecord): Promi
   async function reassure(): Promise<void> {
     const now = performance.now()
     nodeChanged = false
-    node = (await myNode(step, input)) ?? node
+    node = (await owner.confirm()) ?? node
     reassuredAtMs = now
   }
 

@@ -5,6 +5,7 @@ import type { DrainPolicy } from '../../core/spec.js'
 import type { EvictionAnswer } from '../../ports/cluster.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
+import type { DrainOwner } from './drain-owner.js'
 
 /** Pause before the first retry of a refused eviction. The pause doubles with each retry, up to `LONGEST_RETRY_MS`. */
 const FIRST_RETRY_MS = 250
@@ -25,7 +26,12 @@ interface Answered {
  * Evicts the pods of one node in the background, at most `drain.parallelEvictions` at the same time. Calls `onAnswer`
  * after every eviction request, even if it failed.
  */
-export function evictions({ connections: { cluster }, attempt }: Step, policy: DrainPolicy, onAnswer: () => void) {
+export function evictions(
+  { connections: { cluster }, attempt }: Step,
+  policy: DrainPolicy,
+  graceOf: DrainOwner['graceOf'],
+  onAnswer: () => void,
+) {
   const answers = new Map<string, Answered>()
   const running = new Map<string, Promise<void>>()
   let wanted: readonly PodRecord[] = []
@@ -79,7 +85,7 @@ export function evictions({ connections: { cluster }, attempt }: Step, policy: D
     const sentAtMs = performance.now()
     try {
       attempt.mayStillAct()
-      await heard(pod, await cluster.evict(pod, policy.gracePeriodSeconds, attempt.signal), sentAtMs)
+      await heard(pod, await cluster.evict(pod, graceOf(pod), attempt.signal), sentAtMs)
     } catch (error) {
       failed(pod, error, sentAtMs)
     } finally {

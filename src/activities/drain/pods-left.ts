@@ -1,5 +1,5 @@
 import { daemonSetOf, type PodsLeft, silentSeconds, sortPods } from '../../core/drain/filters.js'
-import { returningOf } from '../../core/drain/returning.js'
+import { type Returning, returningOf } from '../../core/drain/returning.js'
 import type { NodeRecord } from '../../core/model.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
@@ -23,7 +23,12 @@ export async function toBeGone(
 export function podSorter(cluster: Cluster, policy: DrainPolicy) {
   /** Stores for each DaemonSet (`namespace/name`) whether it exists. */
   const exists = new Map<string, boolean>()
-  return async (pods: readonly PodRecord[], node: Kubelet, signal: Deadline): Promise<PodsLeft> => {
+  return async (
+    pods: readonly PodRecord[],
+    node: Kubelet,
+    signal: Deadline,
+    returning: Returning = returningOf(node.marks?.attempt),
+  ): Promise<PodsLeft> => {
     const owners = new Set(pods.map(daemonSetOf).filter((name) => name !== null))
     const read = async (full: string) => {
       const [namespace = '', name = ''] = full.split('/')
@@ -31,7 +36,6 @@ export function podSorter(cluster: Cluster, policy: DrainPolicy) {
     }
     await Promise.all([...owners].filter((full) => !exists.has(full)).map(read))
     const daemonSets = new Set([...owners].filter((full) => exists.get(full)))
-    const returning = returningOf(node.marks?.attempt)
     return sortPods(pods, policy, { daemonSets, returning, silentSeconds: silentSeconds(node, Date.now()) })
   }
 }

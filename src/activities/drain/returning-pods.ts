@@ -1,15 +1,9 @@
 import { selectsPod } from '../../core/disruption-budgets.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
-import {
-  lastEvictionsChange,
-  ownerOf,
-  returningOf,
-  sayProtectedReturn,
-  toleratesCordon,
-} from '../../core/drain/returning.js'
+import { ownerOf, sayProtectedReturn, toleratesCordon } from '../../core/drain/returning.js'
 import type { NodeRecord } from '../../core/model.js'
-import { changeNode } from '../node/change-node.js'
 import type { Step } from '../run/define-step.js'
+import type { DrainOwner } from './drain-owner.js'
 
 interface ReturningPods {
   /** Call this before the evictions. Returns the node with its current marks. */
@@ -19,10 +13,10 @@ interface ReturningPods {
 }
 
 /**
- * Finds controllers that put new pods on the cordoned node. Stores them on the node, so that a later attempt and the
- * check before the stop also let their next pods stay.
+ * Finds controllers that put new pods on the cordoned node. A rollout stores them on the node, so that a later attempt
+ * and the check before the stop also let their next pods stay.
  */
-export function returningPods(step: Step, token: string, isRepeated: boolean): ReturningPods {
+export function returningPods(records: DrainOwner, isRepeated: boolean): ReturningPods {
   let foundAtStart: ReadonlySet<string> | null = isRepeated ? new Set() : null
   /** The UID of each controller's first pod that arrived after the cordon. */
   const firstArrivals = new Map<string, string>()
@@ -34,7 +28,7 @@ export function returningPods(step: Step, token: string, isRepeated: boolean): R
       const owners = new Set<string | null>()
       for (const { pod } of evict) {
         const owner = ownerOf(pod)
-        if (owner === null || foundAtStart.has(pod.uid) || returningOf(node.marks.attempt)?.[owner]) continue
+        if (owner === null || foundAtStart.has(pod.uid) || records.returningOf(node)?.[owner]) continue
         const first = firstArrivals.get(owner) ?? pod.uid
         firstArrivals.set(owner, first)
         // Without the toleration, the scheduler may only have been late. A second arrival shows a fixed nodeName.
@@ -42,8 +36,7 @@ export function returningPods(step: Step, token: string, isRepeated: boolean): R
       }
       if (owners.size === 0) return node
       const last = present.filter((pod) => owners.has(ownerOf(pod)))
-      const changed = await changeNode(step, node.name, (now) => ({ change: lastEvictionsChange(now, token, last) }))
-      return changed?.node ?? node
+      return records.recordReturning(node, last)
     },
   }
 }

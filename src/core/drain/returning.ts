@@ -25,14 +25,18 @@ export function lastEvictionsChange(
   pods: readonly PodRecord[],
 ): NodeChange | null {
   if (attempt?.token !== token) return null
+  const next: MarkAfterDrain = { ...attempt, returning: withLastEvictions(returningOf(attempt), pods) }
+  const mark = attemptAnnotation(next)
+  return mark.length > LONGEST_MARK ? null : { annotations: { [MARK_KEYS.attempt]: mark } }
+}
+
+export function withLastEvictions(earlier: Returning, pods: readonly PodRecord[]): Returning {
   const returning: Record<string, readonly string[]> = {}
   for (const pod of pods) {
     const owner = ownerOf(pod)
     if (owner !== null) returning[owner] = [...(returning[owner] ?? []), pod.uid]
   }
-  const next: MarkAfterDrain = { ...attempt, returning: { ...returning, ...returningOf(attempt) } }
-  const mark = attemptAnnotation(next)
-  return mark.length > LONGEST_MARK ? null : { annotations: { [MARK_KEYS.attempt]: mark } }
+  return { ...returning, ...earlier }
 }
 
 export function sayReturning(owner: string, node: string): string {

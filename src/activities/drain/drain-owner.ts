@@ -1,0 +1,18 @@
+import type { Returning } from '../../core/drain/returning.js'
+import type { Transition } from '../../core/marks/transition.js'
+import type { NodeRecord } from '../../core/model.js'
+import type { PodRecord } from '../../core/pods.js'
+
+/** The batch of a rollout, or the notice, for which a node is drained. */
+export interface DrainOwner {
+  /** Reads the node. Throws if the owner may no longer drain it. */
+  confirm(): Promise<NodeRecord | null>
+  cordonAgain(node: NodeRecord): Transition
+  returningOf(node: NodeRecord): Returning
+  /** Records that these pods are the last ones to evict of their controllers. Returns the current node. */
+  recordReturning(node: NodeRecord, pods: readonly PodRecord[]): Promise<NodeRecord>
+  /** Returns the seconds for an eviction now. Null means the pod's own grace period. */
+  graceOf(pod: PodRecord): number | null
+  /** The event that interrupts the node even without a drain. A refused pod then does not keep the others there. */
+  readonly unavoidable?: string
+}
