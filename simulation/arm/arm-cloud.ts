@@ -230,6 +230,10 @@ export class ArmCloud {
     this.#changed(key)
   }
 
+  finishOperation(id: string): void {
+    this.#operations.finish(id)
+  }
+
   finishOperations(): void {
     for (const { id, endedAt } of Object.values(this.state.operations)) {
       if (endedAt === null) this.#operations.finish(id)

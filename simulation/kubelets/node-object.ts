@@ -87,7 +87,7 @@ export function statusPatch(node: NodeObject, machine: SimulatedMachine, report:
     Object.entries(wanted.capacity).every(([name, quantity]) => sameQuantity(capacity[name], quantity))
   if (same) return null
   return {
-    metadata: { uid: node.metadata.uid },
+    metadata: preconditionsOf(node),
     status: { addresses: addressesOf(machine), ...wanted },
   }
 }
@@ -98,7 +98,13 @@ export function statusPatch(node: NodeObject, machine: SimulatedMachine, report:
 export function readyPatch(node: NodeObject, ready: NodeReport['ready'], now: string): unknown {
   const before = node.status.conditions ?? []
   if (readyOf(before)?.status === ready.status) return null
-  return { metadata: { uid: node.metadata.uid }, status: { conditions: withReady(before, ready, now) } }
+  return { metadata: preconditionsOf(node), status: { conditions: withReady(before, ready, now) } }
+}
+
+/** A real kubelet patches only its own conditions. This one replaces the list, so its copy of the others must be current. */
+function preconditionsOf({ metadata: { uid, resourceVersion }, status }: NodeObject): object {
+  const hasOthers = status.conditions?.some(({ type }) => !/^Ready$|Pressure$/.test(type))
+  return hasOthers ? { uid, resourceVersion } : { uid }
 }
 
 export function readyOf(conditions: readonly NodeCondition[] | undefined): NodeCondition | undefined {

@@ -31,6 +31,7 @@ noderoll release -f rollout.yaml --take-over 'SERVER/NAMESPACE/ID/RUN'
 noderoll validate --file rollout.yaml
 noderoll validate -f rollout.yaml -o json > rollout.json
 noderoll schema > rollout.schema.json
+noderoll agent --node w-1 --metadata-url http://169.254.169.254
 noderoll worker --env prod
 NODEROLL_HEALTH_PORT=8080 noderoll worker
 source <(noderoll completion bash)  # add to ~/.bashrc

@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module'
 import { Command } from 'commander'
+import { addAgent } from './agent.js'
 import { addCompletion } from './completion.js'
 import { addControls } from './controls.js'
 import { examplesOf } from './examples.js'
@@ -31,6 +32,7 @@ const COMMANDS = [
   addValidate,
   addSchema,
   addWorker,
+  addAgent,
   addCompletion,
 ]
 

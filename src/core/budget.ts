@@ -46,12 +46,12 @@ export function clampOf({ pools, members }: Fleet, position: Position, poolName:
   return unavailableClamp(position.maxUnavailable[poolName] ?? own ?? { count: 1 }, workers)
 }
 
-/** True if the machine is not running, or if its node is missing, not Ready or cordoned by any client (CKS-09). */
+/** True if the machine is not running, or if its node is missing, not Ready, cordoned or announced (CKS-09). */
 export function isUnavailable({ machine, node, type }: Member): boolean {
   if (machine.power !== 'running') return true
   // External etcd machines have no Node, and neither do hosts that run only the control plane.
   if (node === null) return type === 'worker' || (type === 'control' && machine.role === undefined)
-  return node.ready !== 'ready' || node.unschedulable
+  return node.ready !== 'ready' || node.unschedulable || node.announcedBy !== undefined
 }
 
 /** Returns the nodes that may go out of service now. At most `clamp` nodes of a pool may be unavailable (CKS-09). */

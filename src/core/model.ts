@@ -1,3 +1,5 @@
+import type { MarkedNotice, Notice } from './notices/notice.js'
+
 /** The role of a pool's machines. `etcd` is for machines that run etcd but no other part of the control plane. */
 export type MachineType = 'control' | 'worker' | 'etcd'
 
@@ -127,6 +129,20 @@ export interface NodeRecord extends Size {
   /** True if an operator has set the annotation `noderoll.io/exclude`. */
   readonly isExcluded?: true
   readonly marks: Marks
+  /** What the agent reports. Missing if the node has no agent, or if its report is not valid. */
+  readonly notices?: readonly Notice[]
+  readonly noticeMark?: NoticeMark
+  /** Who has announced that the machine goes down soon. A rollout counts such a node as down. */
+  readonly announcedBy?: string
+}
+
+/** `noderoll.io/notice`: the notices that keep a node cordoned, and the data to undo the cordon. */
+export interface NoticeMark {
+  readonly notices: readonly MarkedNotice[]
+  /** False if another client or a rollout had cordoned the node. */
+  readonly ownsCordon: boolean
+  readonly taints: readonly string[]
+  readonly added: Added
 }
 
 /** The annotations that noderoll wrote on a node (`noderoll.io/…`), parsed. */

@@ -17,6 +17,8 @@ export interface PodRecord {
   readonly deletionAgeSeconds: number | null
   /** Seconds since the grace period of the deletion ended, 0 before its end. Null if the pod is not being deleted. */
   readonly overdueSeconds: number | null
+  /** The pod's `terminationGracePeriodSeconds`. */
+  readonly graceSeconds?: number | undefined
   readonly finalizers: readonly string[]
   readonly mirror: boolean
   readonly controller: { readonly apiVersion: string; readonly kind: string; readonly name: string } | null

@@ -27,7 +27,11 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
   const why: string[] = []
   const unreadyWorkers: string[] = []
   for (const member of facts.members) {
-    if (ours.has(member.machine.id)) continue
+    // The platform could restart an announced node of the batch in the middle of its change.
+    const isContested =
+      member.node?.announcedBy !== undefined &&
+      batch.nodes.some((node) => node.machineId === member.machine.id && takesDown(node))
+    if (ours.has(member.machine.id) && !isContested) continue
     const rules = rulesOf(member.machine)
     if (rules.countsExactly || (member.type === 'worker' && member.whySkipped !== undefined)) continue
     // Ignore nodes that only an administrator can fix. Otherwise, they would block every batch.
@@ -91,7 +95,7 @@ export function isUnsure({ etcd, etcdReady, apiServers }: PreflightFacts): boole
 function goingDownElsewhere(alike: ReadonlySet<string>, { members, outsiders }: PreflightFacts): string[] {
   return [...members.map((member) => member.node), ...outsiders].flatMap((node) => {
     // Ignore nodes with noderoll's annotations, because noderoll recovers them itself.
-    if (node === null || !alike.has(node.name) || isMarked(node.marks)) return []
+    if (node === null || !alike.has(node.name) || (isMarked(node.marks) && !node.announcedBy)) return []
     const what = `${node.controlPlane ? 'control-plane' : 'etcd'} node ${node.name}`
     if (node.busyWith !== null)
       return [`${what} is being taken down by ${node.busyWith}; wait until this tool has finished`]
@@ -108,6 +112,8 @@ function apiHoldups(leaving: readonly string[], facts: PreflightFacts): string[]
 
 function whyNotThere(member: Member): string | null {
   const { power, operation } = member.machine
+  const by = member.node?.announcedBy
+  if (by !== undefined) return `node ${nameOf(member)} is being taken down by ${by}; wait until the event is over`
   if (power !== 'running' || operation === null) return whyNotReady(member)
   return `the machine of ${nameOf(member)} has an operation in progress: ${operation}`
 }

@@ -39,7 +39,7 @@ export interface Expected {
  */
 export function whyNotBack(expected: Expected, facts: VerifyFacts): string[] {
   const why: string[] = []
-  const { machine, node, etcd, apiServer } = facts
+  const { machine, node } = facts
   if (machine === null) why.push('the provider does not list its machine')
   else {
     if (machine.power !== 'running') why.push(sayPower('its machine', machine))
@@ -47,10 +47,19 @@ export function whyNotBack(expected: Expected, facts: VerifyFacts): string[] {
     why.push(...found.map(({ text }) => `its machine does not have the configured settings: ${text}`))
   }
   if (expected.needsNode) why.push(...whyNodeNotBack(expected, node, machine))
+  return [...why, ...whyControlPlaneNotBack(expected.name, facts)]
+}
+
+/** Returns why the etcd member or the API server of the node `name` is not healthy. */
+export function whyControlPlaneNotBack(
+  name: string,
+  { etcd, apiServer }: Pick<VerifyFacts, 'etcd' | 'apiServer'>,
+): string[] {
+  const why: string[] = []
   if (etcd?.kind === 'unknown') why.push(`could not read the etcd members: ${etcd.why}`)
   if (etcd?.kind === 'members') {
     // If a machine was replaced, etcd may list two members with its name. It is sufficient if one of them is healthy.
-    const own = etcd.members.filter((member) => member.name === expected.name)
+    const own = etcd.members.filter((member) => member.name === name)
     const down = own.length === 0 ? [whyDown(undefined)] : own.map(whyDown)
     if (!down.includes(null)) why.push(`its etcd member ${down.join(', ')}`)
   }

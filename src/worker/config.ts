@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { z } from 'zod'
 import { DEFAULT_SLOTS, MOST_SLOTS } from '../activities/run/slots.js'
+import type { NoticeSettings } from '../api/notices.js'
 import {
   type ConnectionOptions,
   type ConnectionSettings,
@@ -14,6 +15,7 @@ import type { Problem } from '../core/model.js'
 import type { PodPlace } from '../core/self-hosting.js'
 import { type Parsed, read } from '../spec/read.js'
 import { readAccessFile } from './access-file.js'
+import { readNoticeSettings } from './notice-settings.js'
 import { CONTROL_PLANES, MACHINES } from './providers.js'
 
 const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR'] as const
@@ -36,6 +38,7 @@ export interface WorkerConfig {
   readonly activitySlots: number
   /** The files, URLs and other resources that specs may use, from the access file. */
   readonly access: Access
+  readonly notices: readonly NoticeSettings[]
   /** Every setting and its source, for the log. Secrets appear as `(secret)`. */
   readonly described: ConnectionSettings['described']
 }
@@ -88,6 +91,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
   const rate = rateOf(sources.options.activitiesPerSecond, env, problems)
   const slots = slotsOf(sources.options.activitySlots, env, problems)
   const access = readAccessFile(env.NODEROLL_ACCESS_FILE, problems)
+  const notices = readNoticeSettings(env.NODEROLL_NOTICES, problems)
   const providers = [...Object.values(MACHINES), ...Object.values(CONTROL_PLANES)]
   // Providers for the same cloud read the same environment variables. Check and show each variable only once.
   const readers = new Set(providers.map(({ environment }) => environment))
@@ -104,6 +108,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
     activitiesPerSecond: rate?.value ?? null,
     activitySlots: slots.value,
     access,
+    notices,
   }
   const shown = (name: string, value: string | number, variable: string) => ({
     name,
@@ -120,6 +125,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
     { name: 'activities per second', value: String(rate?.value ?? 'unlimited'), from: rate?.from ?? 'default' },
     { name: 'activity slots', value: String(slots.value), from: slots.from },
     shown('access file', env.NODEROLL_ACCESS_FILE ?? 'none', 'NODEROLL_ACCESS_FILE'),
+    ...notices.map(({ target }) => shown('notices', target.cluster, 'NODEROLL_NOTICES')),
     // Log the settings of all providers, so that operators can find a mistake before a rollout uses the provider.
     ...environments.flatMap((found) => found.described),
   ]

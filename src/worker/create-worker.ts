@@ -1,8 +1,10 @@
 import { type NativeConnection, Worker, type WorkerOptions } from '@temporalio/worker'
 import { createActivities } from '../activities/create.js'
 import { deliverNotification } from '../activities/monitoring/deliver-notification.js'
+import { noticeActivities } from '../activities/notice/notice-activities.js'
 import { DEFAULT_SLOTS, MOST_SLOTS, withSlots } from '../activities/run/slots.js'
 import { SEARCH_ATTRIBUTES } from '../api/messages.js'
+import type { NoticeSettings } from '../api/notices.js'
 import { HEARTBEAT_HELD_SECONDS } from '../api/timing.js'
 import { workflowPage } from '../client/web-ui.js'
 import type { Access } from '../core/access.js'
@@ -10,6 +12,7 @@ import type { PodPlace } from '../core/self-hosting.js'
 import type { Target } from '../core/spec.js'
 import { temporalExecutions, workerIdentity } from '../providers/temporal/executions.js'
 import { ownBundle } from './bundle.js'
+import { noticeWatch } from './notice-watch.js'
 import { worldOfOneTarget } from './one-target.js'
 import { createWorld } from './world.js'
 
@@ -39,6 +42,8 @@ export interface WorkerSettings {
   readonly place?: PodPlace | null
   /** The address of Temporal's Web UI, for the link in notifications. */
   readonly uiAddress?: string | null | undefined
+  /** The clusters whose nodes this worker watches for notices. */
+  readonly notices?: readonly NoticeSettings[] | undefined
   /** Additional SDK options for tests. */
   readonly more?: Pick<WorkerOptions, 'interceptors' | 'debugMode'>
 }
@@ -56,7 +61,7 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     namespace,
     taskQueue,
     activities: {
-      ...withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS),
+      ...{ ...withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS), ...noticeActivities(world) },
       deliverNotification: deliverNotification(world.endpoints, (id) =>
         uiAddress ? workflowPage(uiAddress, namespace, id) : null,
       ),
@@ -64,7 +69,10 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     // The SDK's own limit treats all steps alike. Keep it far away, so that it never delays the start of a machine.
     maxConcurrentActivityTaskExecutions: 4 * MOST_SLOTS,
     // Close the Kubernetes watches when the worker stops, even after an error.
-    plugins: [{ name: 'noderoll.world', runWorker: (running, next) => next(running).finally(world.close) }],
+    plugins: [
+      { name: 'noderoll.world', runWorker: (running, next) => next(running).finally(world.close) },
+      await noticeWatch(world, settings, settings.notices ?? []),
+    ],
     identity: workerIdentity(settings.place ?? null),
     ...settings.more,
     workflowBundle: settings.workflowBundle ?? (await ownBundle()),

@@ -50,6 +50,7 @@ export async function runWorker(config: WorkerConfig): Promise<void> {
       uiAddress: settings.uiAddress?.value,
       activitiesPerSecond,
       activitySlots: config.activitySlots,
+      notices: config.notices,
       ...(workflowBundle === null ? {} : { workflowBundle: { codePath: workflowBundle } }),
     }).catch((error: unknown) => {
       throw unreachable(error) ?? error

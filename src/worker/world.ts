@@ -12,6 +12,7 @@ import { kubernetesRecords } from '../providers/kubernetes/records.js'
 import { providerProblems } from '../spec/provider-problems.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { notAllowed } from './allowed.js'
+import { NO_MACHINES, noMachines } from './no-machines.js'
 import { CONTROL_PLANES, MACHINES, type Provider, type Providers } from './providers.js'
 
 /** The clients for one Kubernetes cluster. Targets with the same `kubernetes` field share them. */
@@ -32,7 +33,7 @@ export function createWorld(executions: Executions, access: Access): OpenWorld {
   return {
     executions,
     endpoints: httpEndpoints(access.namedEndpoints),
-    checkTarget: (target) => problemsOf(target, access),
+    checkTarget: (target) => problemsOf(target, access, MACHINES),
     connect: async (target) => {
       const key = JSON.stringify(target)
       const connections = known.get(key) ?? connect(target, access, kubernetes)
@@ -45,9 +46,9 @@ export function createWorld(executions: Executions, access: Access): OpenWorld {
   }
 }
 
-function problemsOf(target: Target, access: Access): Problem[] {
+function problemsOf(target: Target, access: Access, providers: Providers<Machines>): Problem[] {
   const { machines, etcd, kubernetes } = target
-  const ofMachines = checkProvider('machines', machines, MACHINES)
+  const ofMachines = checkProvider('machines', machines, providers)
   const ofEtcd = etcd === null ? { problems: [], naming: {} } : checkProvider('etcd', etcd, CONTROL_PLANES)
   const found = [...ofMachines.problems, ...ofEtcd.problems]
   const references = referencesIn(target, ofMachines.naming, ofEtcd.naming)
@@ -61,7 +62,9 @@ function checkProvider<T>(where: string, access: MachinesAccess, providers: Prov
 }
 
 function connect(target: Target, access: Access, kubernetes: Map<string, Kubernetes>): Connections {
-  const problems = problemsOf(target, access)
+  const providers =
+    target.machines.provider === NO_MACHINES.provider ? { [NO_MACHINES.provider]: noMachines } : MACHINES
+  const problems = problemsOf(target, access, providers)
   if (problems.length > 0) {
     const message = `this worker refuses to connect to ${target.cluster}: ${sayProblems(problems)}`
     throw new PortError('refused', message, { onlyHere: true })
@@ -69,7 +72,7 @@ function connect(target: Target, access: Access, kubernetes: Map<string, Kuberne
   const key = JSON.stringify(target.kubernetes)
   const clients = kubernetes.get(key) ?? connectKubernetes(target.kubernetes)
   kubernetes.set(key, clients)
-  const machines = made(target.machines, MACHINES, clients.cluster)
+  const machines = made(target.machines, providers, clients.cluster)
   return {
     ...clients,
     machines,

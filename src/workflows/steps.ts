@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/common'
 import { ActivityCancellationType, proxyActivities } from '@temporalio/workflow'
-import type { RolloutActivities } from '../api/activities.js'
+import type { Activities } from '../api/all-activities.js'
 import { rootOf, saidAt } from '../api/failures.js'
 import { HEARTBEAT_SECONDS, LONGEST_BACKOFF_SECONDS, type WorkLimit } from '../api/timing.js'
 import { LONGEST_RETRY_AFTER_SECONDS } from '../core/retry-after.js'
@@ -37,21 +37,21 @@ export interface StepOptions {
   readonly reportsWork?: true
 }
 
-type Input<K extends keyof RolloutActivities> = Parameters<RolloutActivities[K]>[0]
-type Output<K extends keyof RolloutActivities> = Awaited<ReturnType<RolloutActivities[K]>>
+type Input<K extends keyof Activities> = Parameters<Activities[K]>[0]
+type Output<K extends keyof Activities> = Awaited<ReturnType<Activities[K]>>
 
 /**
  * Runs one activity within its time limit. Throws `ActivityFailure` with the activity's failure as cause. If no worker
  * with access to the cluster was running, starts the activity again (CKS-24). `input` can be a function, so that each
  * start gets the current remaining time.
  */
-export async function step<K extends keyof RolloutActivities>(
+export async function step<K extends keyof Activities>(
   name: K,
   { summary, budgetSeconds = SHORT_SECONDS, reportsWork }: StepOptions,
   input: Input<K> | (() => Input<K>),
 ): Promise<Output<K>> {
   const limit: WorkLimit = { seconds: Math.max(1, Math.ceil(budgetSeconds)), ...(reportsWork && { reportsWork }) }
-  const activities = proxyActivities<RolloutActivities>({
+  const activities = proxyActivities<Activities>({
     summary,
     startToCloseTimeout: `${limit.seconds} seconds`,
     scheduleToCloseTimeout: `${limit.seconds + LONGEST_OUTAGE_SECONDS} seconds`,
@@ -75,7 +75,7 @@ export async function step<K extends keyof RolloutActivities>(
 }
 
 /** Like `step`, but also returns how long the activity has worked. */
-export async function timedStep<K extends keyof RolloutActivities>(
+export async function timedStep<K extends keyof Activities>(
   name: K,
   options: StepOptions,
   input: Input<K>,

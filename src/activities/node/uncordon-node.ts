@@ -19,7 +19,8 @@ export async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned
   if (changed === null) throw failure('VerifyFailed', 'the Node was deleted after it passed all checks')
   const { node, decision } = changed
   if (decision.kind === 'notReady') return { kind: 'changed' }
-  const end = node.unschedulable ? 'The node stays cordoned, as it was before the rollout' : 'Uncordoned the node'
+  const why = node.noticeMark ? 'because Azure has announced an event' : 'as it was before the rollout'
+  const end = node.unschedulable ? `The node stays cordoned, ${why}` : 'Uncordoned the node'
   if (decision.kind === 'change') step.tell(node, normal('NoderollGivenBack', end))
   return { kind: 'done' }
 }

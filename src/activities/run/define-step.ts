@@ -1,6 +1,7 @@
 import { activityInfo, log } from '@temporalio/activity'
 import { ApplicationFailure, CancelledFailure } from '@temporalio/common'
-import type { NodeJob, RolloutActivities, WithSpec } from '../../api/activities.js'
+import type { NodeJob, WithSpec } from '../../api/activities.js'
+import type { Activities } from '../../api/all-activities.js'
 import { type FailureType, failure, notYet } from '../../api/failures.js'
 import type { WorkLimit } from '../../api/timing.js'
 import { type Batch, batchNodeName } from '../../core/batch.js'
@@ -49,8 +50,8 @@ interface StepRules<I, O> {
   }
 }
 
-type Input<K extends keyof RolloutActivities> = Parameters<RolloutActivities[K]>[0]
-type Output<K extends keyof RolloutActivities> = Awaited<ReturnType<RolloutActivities[K]>>
+type Input<K extends keyof Activities> = Parameters<Activities[K]>[0]
+type Output<K extends keyof Activities> = Awaited<ReturnType<Activities[K]>>
 
 /** Fields that the input of an activity can have. If the input has no `target`, noderoll uses `spec.target`. */
 type AnyInput = Pick<WithSpec, 'spec'> &
@@ -61,7 +62,7 @@ type AnyInput = Pick<WithSpec, 'spec'> &
  * messages begin with, for example, "could not drain w-1: ".
  */
 export function defineStep<
-  K extends keyof RolloutActivities,
+  K extends keyof Activities,
   Needs extends 'needsLease' | 'nothing' = 'nothing',
   I = Input<K>,
   O = Output<K>,

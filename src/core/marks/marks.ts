@@ -1,4 +1,5 @@
 import type { ActingMark, Added, AttemptMark, FailureMark, NodeChange, NodeRecord, QuarantineMark } from '../model.js'
+import { handOverToNotice } from '../notices/hand-over.js'
 import { NOTHING_ADDED, priors } from './additions.js'
 
 /** Keys of the annotations that noderoll writes on nodes. docs/concepts.md explains them. */
@@ -34,12 +35,14 @@ export function ownCordonMark(
 
 /** Removes noderoll's changes from a node. Uses `added` only if the annotation `noderoll.io/attempt` is missing. */
 export function clearMarksChange(
-  node: Pick<NodeRecord, 'marks' | 'labels' | 'annotations'>,
+  node: Pick<NodeRecord, 'marks' | 'labels' | 'annotations' | 'noticeMark'>,
   added: Added = NOTHING_ADDED,
 ): NodeChange {
   const { bootId, attempt } = node.marks
   const { labels, annotations } = priors(node, attempt?.added ?? added)
   const gone = Object.fromEntries(Object.values(MARK_KEYS).map((key) => [key, null]))
+  const handedOver = handOverToNotice(node, attempt?.added ?? added)
+  if (handedOver !== null) return { annotations: { ...gone, ...handedOver } }
   const change = { labels, annotations: { ...annotations, ...gone } }
   return bootId === null ? change : { unschedulable: false, ...change }
 }

@@ -4,12 +4,13 @@ import { ADDED_ANNOTATIONS } from '../../core/marks/additions.js'
 import type { NodeRecord, Readiness, Size } from '../../core/model.js'
 import { isBlank } from './boot-ids.js'
 import { parseMarks } from './mark-data.js'
+import { withNotices } from './notice-data.js'
 import { METADATA, understood } from './objects.js'
 import { otherToolAt } from './other-tools.js'
 
 const TEXT = z.string().nullish()
 const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
-const CONDITION = z.object({ type: z.string(), status: z.string(), lastTransitionTime: TEXT })
+const CONDITION = z.object({ type: z.string(), status: z.string(), lastTransitionTime: TEXT, message: TEXT })
 
 /** The fields of a Node that noderoll reads. `nodeRecord` treats missing fields as unknown. */
 export const NODE = z.object({
@@ -53,7 +54,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const said = status?.conditions?.find(({ type }) => type === 'Ready')
   const systemUuid = status?.nodeInfo?.systemUUID ?? ''
   const ready = READINESS[said?.status ?? ''] ?? 'unknown'
-  return {
+  const plain: NodeRecord = {
     name: metadata.name,
     uid: metadata.uid ?? '',
     resourceVersion: metadata.resourceVersion ?? '',
@@ -84,6 +85,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     ...((annotations[EXCLUDE_KEY] ?? 'false').toLowerCase() === 'false' ? {} : { isExcluded: true as const }),
     marks: parseMarks(annotations),
   }
+  return withNotices(plain, { conditions: status?.conditions ?? [], taints, annotations })
 }
 
 function sizeIn(amounts: z.infer<typeof AMOUNTS>): Size {

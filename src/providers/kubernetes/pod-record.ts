@@ -34,6 +34,7 @@ const POD = z.object({
     restartPolicy: TEXT,
     hostNetwork: z.boolean().nullish(),
     priority: COUNT,
+    terminationGracePeriodSeconds: COUNT,
     priorityClassName: TEXT,
     volumes: listOf(VOLUME),
   }).nullish(),
@@ -73,6 +74,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     ageSeconds: secondsSince(Date.parse(metadata.creationTimestamp ?? ''), nowMs),
     deletionAgeSeconds: secondsSince(deletedAtMs, nowMs),
     overdueSeconds: secondsSince(graceEndsMs, nowMs),
+    graceSeconds: spec?.terminationGracePeriodSeconds ?? undefined,
     finalizers: metadata.finalizers ?? [],
     mirror: 'kubernetes.io/config.mirror' in (metadata.annotations ?? {}),
     controller:

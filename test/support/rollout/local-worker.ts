@@ -1,4 +1,5 @@
 import { NativeConnection } from '@temporalio/worker'
+import type { NoticeSettings } from '../../../src/api/notices.js'
 import type { Access } from '../../../src/core/access.js'
 import { createWorker } from '../../../src/worker/create-worker.js'
 import { workflowBundle } from '../temporal/bundle.js'
@@ -11,6 +12,7 @@ export interface LocalWorkerSettings {
   readonly namespace: string
   readonly taskQueue: string
   readonly access?: Access
+  readonly notices?: readonly NoticeSettings[]
   /** The Temporal cluster id that the worker receives from the server. If null, it receives the real id. */
   readonly temporalClusterId?: string | null
   /** Returns the function to run before each activity, or null to run none. */
@@ -33,6 +35,7 @@ export async function startLocalWorker(settings: LocalWorkerSettings): Promise<L
     address,
     access,
     workflowBundle: await workflowBundle(),
+    notices: settings.notices,
     shutdownGraceSeconds: 1,
     // Run workflows in the main thread. This saves 0.2 s of CPU time for each worker.
     more: { debugMode: true, interceptors: { activity: [beforeEachStep(settings.beforeStep ?? (() => null))] } },

@@ -25,6 +25,7 @@ const worker = await createWorker({
   access: ACCESS === undefined ? TEST_ACCESS : JSON.parse(ACCESS),
   place: PLACE === undefined ? null : JSON.parse(PLACE),
   workflowBundle: { codePath: BUNDLE },
+  notices: JSON.parse(process.env.NOTICES ?? '[]'),
   shutdownGraceSeconds: 1,
   more: {
     // Run workflows in the main thread, because starting another thread is slow.

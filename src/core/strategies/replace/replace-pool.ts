@@ -55,7 +55,7 @@ export function isOld({ machine }: Member): boolean {
 export function isInService(member: Member): boolean {
   const { machine, node } = member
   // Other operations, such as the attachment of a disk, do not disturb a node.
-  if (node?.ready !== 'ready' || isBeingDeleted(machine)) return false
+  if (node?.ready !== 'ready' || isBeingDeleted(machine) || node.announcedBy !== undefined) return false
   // In doubt, an old node needs a spare, and a new node is not yet a spare.
   const isRunning = isOld(member)
     ? machine.power !== 'stopped' && machine.power !== 'stopping'

@@ -1,0 +1,21 @@
+import { LONGEST_EVENT_SECONDS } from '../../api/notices.js'
+import { whyNotOver } from '../../core/notices/notice-state.js'
+import { defineStep } from '../run/define-step.js'
+import { timeLimit, waitFor } from '../run/wait.js'
+import { announcedNode } from './announced-node.js'
+
+/** Only the agent's report ends an event. The boot id proves nothing: a `Reboot` can turn out to be a pause. */
+export const awaitNoticeEnd = defineStep<'awaitNoticeEnd'>(
+  { does: 'wait for an announced node of', refusedAs: 'NotAllowed' },
+  (job, step) =>
+    waitFor<'over' | 'deleted'>(step.attempt, {
+      watch: (wake) => [step.connections.cluster.watchNode(job.nodeName, wake)],
+      limit: timeLimit(LONGEST_EVENT_SECONDS, 'fixed', 'VerifyFailed', `the agent on ${job.nodeName} reported no end`),
+      look: async () => {
+        const node = await announcedNode(step, job)
+        if (node === null) return { done: 'deleted' }
+        const why = whyNotOver(node)
+        return why.length === 0 ? { done: 'over' } : { why }
+      },
+    }),
+)

@@ -1,0 +1,23 @@
+import { isTooLateToDrain } from '../../core/notices/notice-drain.js'
+import { cordonForNotice, markedNotice } from '../../core/notices/notice-mark.js'
+import { currentNotice } from '../../core/notices/notice-state.js'
+import { warning } from '../node/node-events.js'
+import { defineStep } from '../run/define-step.js'
+import { changeAnnouncedNode, tellOfNotice } from './announced-node.js'
+
+/** Needs no Lease, because the platform does not wait for a paused rollout. */
+export const cordonAnnouncedNode = defineStep<'cordonAnnouncedNode'>(
+  { does: 'cordon an announced node of', refusedAs: 'NotAllowed' },
+  async (job, step) => {
+    const node = await changeAnnouncedNode(step, job, (now) => {
+      const notice = currentNotice(now, job.notice)
+      return notice && cordonForNotice(now, notice, Date.now())
+    })
+    if (node === null) return 'tooLate'
+    const notice = currentNotice(node, job.notice)
+    if (markedNotice(node, job.notice.id)?.isOfRollout) return 'byRollout'
+    if (notice === null) return 'withdrawn'
+    void tellOfNotice(step, job, warning('NoderollNotice', 'Cordoned, because Azure interrupts the machine'))
+    return isTooLateToDrain(notice) ? 'tooLate' : 'cordoned'
+  },
+)

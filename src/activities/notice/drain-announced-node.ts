@@ -1,0 +1,65 @@
+import { failedOf, failure } from '../../api/failures.js'
+import { type Returning, withLastEvictions } from '../../core/drain/returning.js'
+import { NOTHING } from '../../core/marks/transition.js'
+import type { NodeRecord } from '../../core/model.js'
+import { graceWithin, isTooLateToDrain, policyForNotice } from '../../core/notices/notice-drain.js'
+import { cordonForNotice } from '../../core/notices/notice-mark.js'
+import { currentNotice } from '../../core/notices/notice-state.js'
+import { drain } from '../drain/drain-node.js'
+import type { DrainOwner } from '../drain/drain-owner.js'
+import { normal } from '../node/node-events.js'
+import { defineStep, type Step } from '../run/define-step.js'
+import { announcedNode, tellOfNotice } from './announced-node.js'
+
+class Withdrawn extends Error {}
+
+/** Runs the drain of a rollout within the time that the notice leaves. */
+export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
+  { does: 'drain an announced node of', refusedAs: 'NotAllowed' },
+  async (job, step) => {
+    const { attempt } = step
+    const leftSeconds = (): number => (job.endsAtMs - Date.now()) / 1000
+    const policy = policyForNotice(job.drain, job.notice, leftSeconds())
+    let returning: Returning
+    let waits = attempt.before.waitsFor ?? []
+    const waitsFor: Step['attempt']['waitsFor'] = (why) => {
+      waits = why
+      return attempt.waitsFor(why)
+    }
+    const overtaken = (): Error =>
+      failure('DrainBlocked', [`the ${job.notice.type} began before ${job.nodeName} was empty`, ...waits].join('; '))
+    const stillAnnounced = (node: NodeRecord | null): NodeRecord => {
+      if (node?.uid !== job.nodeUid) throw overtaken()
+      const notice = currentNotice(node, job.notice)
+      if (notice === null && leftSeconds() > 0) throw new Withdrawn()
+      if (notice === null || isTooLateToDrain(notice)) throw overtaken()
+      return node
+    }
+    const confirm = async (): Promise<NodeRecord> => stillAnnounced(await announcedNode(step, job))
+    const owner: DrainOwner = {
+      confirm,
+      cordonAgain: (node) => {
+        const change = cordonForNotice(stillAnnounced(node), job.notice, Date.now())
+        return change === null ? NOTHING : { kind: 'change', change }
+      },
+      returningOf: () => returning,
+      recordReturning: async (node, pods) => {
+        returning = withLastEvictions(returning, pods)
+        return node
+      },
+      graceOf: (pod) => graceWithin(pod, policy, leftSeconds()),
+      unavoidable: `the ${job.notice.type} of ${job.nodeName}`,
+    }
+    try {
+      const limitSeconds = attempt.sinceScheduledMs() / 1000 + leftSeconds()
+      const listening = { ...step, attempt: { ...attempt, waitsFor } }
+      const { evicted } = await drain(listening, { policy, limitSeconds }, await confirm(), owner)
+      void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
+      return { kind: 'drained', returning }
+    } catch (error) {
+      if (error instanceof Withdrawn) return { kind: 'withdrawn' }
+      const isDeleted = failedOf(error, 'drain').type === 'NodeChanged' && (await announcedNode(step, job)) === null
+      throw isDeleted ? overtaken() : error
+    }
+  },
+)

@@ -1,0 +1,9 @@
+import { normal } from '../node/node-events.js'
+import { defineStep } from '../run/define-step.js'
+import { tellOfNotice } from './announced-node.js'
+
+export const reportNotice = defineStep<'reportNotice'>(
+  { does: 'report a notice in', refusedAs: 'NotAllowed' },
+  (job, step) =>
+    tellOfNotice(step, job, normal('NoderollNotice', 'Azure has announced an event for which noderoll does not drain')),
+)

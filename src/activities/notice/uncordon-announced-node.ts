@@ -1,0 +1,23 @@
+import { endNoticeChange, markedNotice } from '../../core/notices/notice-mark.js'
+import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.js'
+import { whyNotOver } from '../../core/notices/notice-state.js'
+import { normal } from '../node/node-events.js'
+import { defineStep } from '../run/define-step.js'
+import { changeAnnouncedNode, tellOfNotice } from './announced-node.js'
+
+/** Removes the notice from a verified node. Uncordons the node only if the cordon belongs to this notice alone. */
+export const uncordonAnnouncedNode = defineStep<'uncordonAnnouncedNode'>(
+  { does: 'uncordon an announced node of', refusedAs: 'NotAllowed' },
+  async (job, step) => {
+    const { id } = job.notice
+    const node = await changeAnnouncedNode(step, job, (now) => {
+      const why = [...whyNotOver(now), ...whyNotFitAgain(now, job.limits.startupTaints)]
+      return needsVerification(now, id) && why.length > 0 ? null : endNoticeChange(now, id)
+    })
+    if (node === null) return 'deleted'
+    if (markedNotice(node, id) !== undefined) return 'changed'
+    const end = node.unschedulable ? 'stays cordoned for another reason' : 'is in service'
+    await tellOfNotice(step, job, normal('NoderollNoticeEnded', `The event is over, and the node ${end}`))
+    return node.unschedulable ? 'cordoned' : 'inService'
+  },
+)

@@ -1,0 +1,48 @@
+import type { NoticeJob } from '../../api/notices.js'
+import type { NodeRecord } from '../../core/model.js'
+import { isOfControlPlane } from '../../core/notices/notice-quorum.js'
+import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.js'
+import { criticalPodsNotReady } from '../../core/pods.js'
+import { whyControlPlaneNotBack } from '../../core/verify.js'
+import { defineStep, type Step } from '../run/define-step.js'
+import { timeLimit, waitFor } from '../run/wait.js'
+import { announcedNode } from './announced-node.js'
+
+/** Makes the checks of a rollout, except those of the machine and of the boot id. */
+export const verifyAnnouncedNode = defineStep<'verifyAnnouncedNode'>(
+  { does: 'verify an announced node of', refusedAs: 'VerifyFailed' },
+  async (job, step) => {
+    const { verifySeconds, settleSeconds } = job.limits
+    let healthySince: number | null = null
+    await waitFor<true>(step.attempt, {
+      slowestSeconds: 2,
+      watch: (wake) => [step.connections.cluster.watchNode(job.nodeName, wake)],
+      limit: timeLimit(verifySeconds, 'verify.timeout', 'VerifyFailed', `${job.nodeName} did not pass all checks`),
+      look: async () => {
+        const before = healthySince
+        healthySince = null
+        const node = await announcedNode(step, job)
+        if (node === null || !needsVerification(node, job.notice.id)) return { done: true }
+        const why = await check(step, job, node)
+        if (why.length > 0) return { why }
+        healthySince = before ?? performance.now()
+        const againMs = healthySince + settleSeconds * 1000 - performance.now()
+        if (againMs <= 0) return { done: true }
+        return { why: [`the node must stay healthy for ${settleSeconds} s (verify.settle)`], againMs }
+      },
+    })
+  },
+)
+
+async function check({ connections, attempt }: Step, { limits }: NoticeJob, node: NodeRecord): Promise<string[]> {
+  const { cluster, controlPlane } = connections
+  const { signal } = attempt
+  const why = whyNotFitAgain(node, limits.startupTaints)
+  if (why.length > 0) return why
+  if (limits.waitsForCriticalPods) why.push(...criticalPodsNotReady(await cluster.podsOn(node.name, signal)))
+  if (controlPlane === null || !isOfControlPlane(node)) return why
+  const view = await controlPlane.members(signal)
+  const runsEtcd = view.kind === 'unknown' || node.etcdRole || view.members.some(({ name }) => name === node.name)
+  const apiServer = node.controlPlane ? await controlPlane.apiServer(node.name, signal) : null
+  return [...why, ...whyControlPlaneNotBack(node.name, { etcd: runsEtcd ? view : null, apiServer })]
+}

@@ -1,0 +1,56 @@
+import type { Returning } from '../core/drain/returning.js'
+import type { Subscription } from '../core/monitoring/notification.js'
+import type { NoticeWork } from '../core/notices/notice-state.js'
+import type { DrainPolicy, Limits, Target } from '../core/spec.js'
+
+/** How a worker treats the notices of one cluster (docs/notices.md). */
+export interface NoticeSettings {
+  readonly target: Target
+  readonly drain: DrainPolicy
+  readonly notify?: readonly Subscription[] | undefined
+  readonly limits: Pick<Limits, 'verifySeconds' | 'settleSeconds' | 'waitsForCriticalPods' | 'startupTaints'>
+}
+
+/** The input of the workflow `nodeNotice` and of its activities. */
+export interface NoticeJob extends NoticeSettings, NoticeWork {
+  readonly nodeName: string
+  readonly nodeUid: string
+}
+
+interface TimedJob extends NoticeJob {
+  /** The platform does not wait for a worker, so this is a fixed time, not an amount of work. */
+  readonly endsAtMs: number
+}
+
+/**
+ * - `withdrawn`: the platform cancelled or postponed the event before the node was empty.
+ * - `tooLate`: the event had started before the drain could begin.
+ * - `byRollout`: a rollout has drained the node and caused the event.
+ */
+export type NoticeDrain = 'drained' | 'byRollout' | 'withdrawn' | 'tooLate' | 'notNeeded'
+
+export interface NoticeResult {
+  readonly drain: NoticeDrain
+  /** Why the event of a drained node had to wait for its time. */
+  readonly whyNotApproved?: string
+  /** `cordoned`: another client, another notice or a rollout still needs the cordon. */
+  readonly node: 'inService' | 'cordoned' | 'deleted' | 'unchanged'
+}
+
+export type NoticeApproval =
+  | { readonly kind: 'approved' }
+  | { readonly kind: 'withheld' | 'notDrained'; readonly why: string }
+
+export interface NoticeActivities {
+  reportNotice(job: NoticeJob): Promise<void>
+  cordonAnnouncedNode(job: NoticeJob): Promise<'cordoned' | 'byRollout' | 'withdrawn' | 'tooLate'>
+  drainAnnouncedNode(job: TimedJob): Promise<{ readonly kind: 'drained' | 'withdrawn'; readonly returning?: Returning }>
+  approveNotice(job: TimedJob & { readonly returning?: Returning }): Promise<NoticeApproval>
+  awaitNoticeEnd(job: NoticeJob): Promise<'over' | 'deleted'>
+  verifyAnnouncedNode(job: NoticeJob): Promise<void>
+  /** Returns `changed` if the node needs another verification. */
+  uncordonAnnouncedNode(job: NoticeJob): Promise<NoticeResult['node'] | 'changed'>
+}
+
+/** How long a workflow waits for the end of an event. A stopped Spot machine can stay away for days. */
+export const LONGEST_EVENT_SECONDS = 2 * 3600

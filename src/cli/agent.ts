@@ -1,0 +1,27 @@
+import type { Command } from 'commander'
+import { type AgentOptions, agentSettings } from '../agent/agent-settings.js'
+import type { AgentLog } from '../agent/run-agent.js'
+import { printableJson } from '../core/printable.js'
+import { invalidSettings } from './connected.js'
+
+export function addAgent(program: Command): void {
+  program
+    .command('agent')
+    .description("Report Azure's scheduled events on this node")
+    .requiredOption('--node <name>', 'Write to this Node, on which the agent runs')
+    .requiredOption('--metadata-url <url>', "Read the events from this address of Azure's metadata service")
+    .option('--service-account <folder>', "Read token and ca.crt from this folder, not from the pod's")
+    .action(async (options: AgentOptions) => {
+      const { access, problems } = agentSettings(options, process.env)
+      if (problems.length > 0) throw invalidSettings(problems)
+      const { runAgent } = await import('../agent/run-agent.js')
+      const { scheduledEvents } = await import('../agent/scheduled-events.js')
+      const stopped = new AbortController()
+      for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stopped.abort())
+      const log: AgentLog = (level, message, fields) => {
+        process.stderr.write(`${printableJson({ time: new Date().toISOString(), level, message, ...fields })}\n`)
+      }
+      log('INFO', 'Agent started', { node: access.node, metadataUrl: options.metadataUrl })
+      await runAgent(scheduledEvents(options.metadataUrl), access, log, stopped.signal)
+    })
+}

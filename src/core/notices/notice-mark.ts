@@ -1,0 +1,65 @@
+import { additions, NOTHING_ADDED, priors } from '../marks/additions.js'
+import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
+import { baselineBootId, isMarked, type NodeChange, type NodeRecord } from '../model.js'
+import { bothAdded, noticeAnnotation } from './hand-over.js'
+import { LEAD_SECONDS, type MarkedNotice, type Notice, removesMachine } from './notice.js'
+
+export function markedNotice({ noticeMark }: NodeRecord, id: string): MarkedNotice | undefined {
+  return noticeMark?.notices.find((one) => one.id === id)
+}
+
+/** Cordons a node for a notice. Approves the event in the same patch if a rollout has caused it. */
+export function cordonForNotice(node: NodeRecord, notice: Notice, nowMs: number): NodeChange | null {
+  const { noticeMark: earlier, unschedulable } = node
+  const { id, type } = notice
+  if (unschedulable && markedNotice(node, id) !== undefined) return null
+  const isOfRollout = isCausedByRollout(node, notice, nowMs)
+  const approvedUntil = new Date(nowMs + LEAD_SECONDS * 1000).toISOString()
+  const others = (earlier?.notices ?? [])
+    .filter((one) => one.id !== id)
+    // Pods may have arrived while the node was schedulable.
+    .map((one) => (unschedulable ? one : { ...one, approvedUntil: undefined }))
+  const { added, values } = additions(node, earlier?.added ?? null)
+  const mark = noticeAnnotation({
+    notices: [...others, isOfRollout ? { id, type, isOfRollout, approvedUntil } : { id, type }],
+    ownsCordon: !unschedulable || earlier?.ownsCordon === true,
+    taints: earlier?.taints ?? node.taints,
+    added,
+  })
+  return { unschedulable: true, labels: values.labels, annotations: { ...values.annotations, ...mark } }
+}
+
+/** A rollout writes `noderoll.io/acting` right after it has found the node empty. An old annotation proves nothing. */
+function isCausedByRollout({ marks, unschedulable }: NodeRecord, notice: Notice, nowMs: number): boolean {
+  const { acting, failure } = marks
+  if (acting === null || failure !== null || !unschedulable) return false
+  const isRecent = nowMs - Date.parse(acting.at) < LEAD_SECONDS * 1000
+  return isRecent && acting.act === (removesMachine(notice) ? 'delete' : 'reimage')
+}
+
+/** Lets the agent approve the event. Null if the node has lost its cordon or its annotation since the drain. */
+export function approvalChange(node: NodeRecord, id: string, approvedUntil: string): NodeChange | null {
+  const { noticeMark } = node
+  if (noticeMark === undefined || !node.unschedulable || markedNotice(node, id) === undefined) return null
+  const notices = noticeMark.notices.map((one) => (one.id === id ? { ...one, approvedUntil } : one))
+  return { annotations: noticeAnnotation({ ...noticeMark, notices }) }
+}
+
+/** Removes a notice from a node. The last notice uncordons the node, or passes its cordon to a rollout. */
+export function endNoticeChange(node: NodeRecord, id: string): NodeChange | null {
+  const { noticeMark, marks } = node
+  if (noticeMark === undefined || markedNotice(node, id) === undefined) return null
+  const notices = noticeMark.notices.filter((one) => one.id !== id)
+  if (notices.length > 0) return { annotations: noticeAnnotation({ ...noticeMark, notices }) }
+  const { attempt } = marks
+  const { labels, annotations: restored } = attempt === null ? priors(node, noticeMark.added) : NOTHING_ADDED
+  const annotations = { ...restored, ...noticeAnnotation(null) }
+  if (!isMarked(marks)) return { labels, annotations, ...(noticeMark.ownsCordon && { unschedulable: false }) }
+  if (attempt !== null)
+    annotations[MARK_KEYS.attempt] = attemptAnnotation({
+      ...attempt,
+      added: bothAdded(attempt.added, noticeMark.added),
+    })
+  if (noticeMark.ownsCordon) annotations[MARK_KEYS.bootId] = baselineBootId(marks) ?? 'none'
+  return { labels, annotations }
+}

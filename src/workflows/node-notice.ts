@@ -1,0 +1,74 @@
+import { TemporalFailure } from '@temporalio/common'
+import { isCancellation, setCurrentDetails, setHandler } from '@temporalio/workflow'
+import { type Failed, failedOf, failure } from '../api/failures.js'
+import { waitingSignal } from '../api/messages.js'
+import { LONGEST_EVENT_SECONDS, type NoticeJob, type NoticeResult } from '../api/notices.js'
+import { LEAD_SECONDS, needsDrain } from '../core/notices/notice.js'
+import { drainEndsAtMs } from '../core/notices/notice-drain.js'
+import { inMarkdown } from '../core/printable.js'
+import { withActivityErrors } from './activity-errors.js'
+import { notifyOfEnd, notifyOfFailure, notifyOfStart } from './notice-notifications.js'
+import { SLACK_SECONDS, step } from './steps.js'
+
+/** How often the workflow repeats a drain or a verification because the node changed right after it. */
+const MOST_ROUNDS = 5
+
+type Prepared = Omit<NoticeResult, 'node'>
+
+/**
+ * Drains a node before the platform interrupts its machine, and returns the node to service afterwards. Takes no Lease
+ * and never changes a machine. Fails if the node was not empty in time, or is not healthy afterwards.
+ */
+export const nodeNotice = withActivityErrors(async (job: NoticeJob): Promise<NoticeResult> => {
+  setHandler(waitingSignal, ({ why }) => setCurrentDetails(`Last wait: ${inMarkdown(why.join('; '))}`))
+  if (job.isCleanup) return notifyOfEnd(job, { drain: 'notNeeded', node: await returnToService(job) })
+  if (!needsDrain(job.notice)) {
+    await step('reportNotice', { summary: job.nodeName }, job)
+    return { drain: 'notNeeded', node: 'unchanged' }
+  }
+  // The event also happens after a failed drain, so the node must return to service in both cases.
+  const prepared = await prepare(job).catch((error) => reportFailure(job, error))
+  const node = await returnToService(job).catch((error) => reportFailure(job, error))
+  if (typeof node !== 'string') {
+    const advice = 'Check the machine. The node stays cordoned until the event is over and the node is healthy'
+    throw failure(node.type, `${node.message}. ${advice}`, prepared)
+  }
+  if ('message' in prepared) throw failure(prepared.type, prepared.message, { node })
+  return notifyOfEnd(job, { ...prepared, node })
+})
+
+async function prepare(job: NoticeJob): Promise<Prepared> {
+  const options = { summary: job.nodeName, budgetSeconds: LEAD_SECONDS + SLACK_SECONDS }
+  const cordon = await step('cordonAnnouncedNode', options, job)
+  if (cordon !== 'byRollout') await notifyOfStart(job)
+  if (cordon !== 'cordoned') return { drain: cordon }
+  const timed = { ...job, endsAtMs: drainEndsAtMs(job.notice, Date.now()) }
+  for (let round = 1; ; round++) {
+    const { kind: drain, returning } = await step('drainAnnouncedNode', options, timed)
+    if (drain === 'withdrawn') return { drain }
+    const approval = await step('approveNotice', options, { ...timed, returning })
+    if (approval.kind === 'approved') return { drain }
+    if (approval.kind === 'withheld') return { drain, whyNotApproved: approval.why }
+    if (round === MOST_ROUNDS) throw failure('DrainBlocked', `${job.nodeName} did not stay empty: ${approval.why}`)
+  }
+}
+
+async function returnToService(job: NoticeJob): Promise<NoticeResult['node']> {
+  const { nodeName: summary, limits } = job
+  const budgetSeconds = limits.verifySeconds + limits.settleSeconds + SLACK_SECONDS
+  for (let round = 1; round <= MOST_ROUNDS; round++) {
+    const end = await step('awaitNoticeEnd', { summary, budgetSeconds: LONGEST_EVENT_SECONDS + SLACK_SECONDS }, job)
+    if (end === 'deleted') return end
+    await step('verifyAnnouncedNode', { summary, budgetSeconds }, job)
+    const node = await step('uncordonAnnouncedNode', { summary }, job)
+    if (node !== 'changed') return node
+  }
+  throw failure('VerifyFailed', `${job.nodeName} passed its checks ${MOST_ROUNDS} times, but did not stay healthy`)
+}
+
+async function reportFailure(job: NoticeJob, error: unknown): Promise<Failed> {
+  if (isCancellation(error) || !(error instanceof TemporalFailure)) throw error
+  const failed = failedOf(error, 'a step')
+  await notifyOfFailure(job, failed)
+  return failed
+}
