@@ -8,8 +8,12 @@ noderoll list prod-eu -o json
 noderoll start --file rollout.yaml --watch
 noderoll start -f rollout.yaml --pool control
 noderoll start -f rollout.yaml -o json | jq .workflowId
+noderoll start -f rollout.yaml --limit 1
+noderoll start -f rollout.yaml --reboot --skip-node db-1
+noderoll undo --file rollout.yaml --watch
 noderoll plan --file rollout.yaml              # plan of a new rollout
 noderoll plan -f rollout.yaml --pool control
+noderoll plan -f rollout.yaml --undo
 noderoll plan prod-eu                          # plan of the running rollout
 noderoll status --file rollout.yaml
 noderoll status prod-eu

@@ -5,11 +5,11 @@ import { webUiPage } from '../client/web-ui.js'
 import { connectedToWorkers } from './connected.js'
 import { EXIT, type ExitCode } from './exit-codes.js'
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './follow-rollout.js'
-import { byOption, poolOption, type RolloutOptions, recordedName, specFileOption, workflowIdOption } from './options.js'
+import { addJobOptions, addSelectionOptions, type JobOptions, readJob } from './job-options.js'
+import { byOption, type RolloutOptions, recordedName, specFileOption, workflowIdOption } from './options.js'
 import type { Output } from './output.js'
 import { resultText } from './result-text.js'
 import { sayError } from './say-error.js'
-import { readRollout } from './spec-file.js'
 
 const SPEC = `
 Example of a spec (for all fields, see docs/spec.md or run: noderoll schema):
@@ -21,32 +21,37 @@ Example of a spec (for all fields, see docs/spec.md or run: noderoll schema):
     worker: { offering: Standard_D8s_v5, maxUnavailable: 10% }
   rollout: true`
 
-interface StartOptions extends RolloutOptions {
+interface StartOptions extends RolloutOptions, JobOptions {
   readonly file: string
-  readonly pool?: readonly string[]
   readonly watch?: true
   readonly wait: boolean
   readonly by?: string
 }
 
 export function addStart(program: Command): void {
-  program
-    .command('start')
+  addJobOptions(startingCommand(program, 'start', {}))
     .description('Start a rollout and wait until its preflight checks have passed')
+    .addHelpText('after', SPEC)
+  addSelectionOptions(startingCommand(program, 'undo', { undo: true })).description(
+    'Roll the nodes back to the settings before the last change',
+  )
+}
+
+function startingCommand(program: Command, name: string, job: JobOptions): Command {
+  return program
+    .command(name)
     .addOption(specFileOption())
     .option('-w, --watch', 'Show the progress until the rollout ends')
     .option('--no-wait', 'Return as soon as Temporal has accepted the rollout, before the preflight checks')
-    .addOption(poolOption())
     .addOption(byOption())
     .addOption(workflowIdOption('Start the rollout with this workflow id'))
-    .addHelpText('after', SPEC)
     .action(async (_, command: Command) => {
-      process.exitCode = await start(command.optsWithGlobals<StartOptions>())
+      process.exitCode = await start({ ...command.optsWithGlobals<StartOptions>(), ...job })
     })
 }
 
 async function start(options: StartOptions): Promise<ExitCode> {
-  const request = await readRollout(options.file, options.pool)
+  const request = await readJob(options.file, options)
   if (options.local) throw new NoderollError('usage', 'the command start needs a standing worker; use: noderoll run')
   return connectedToWorkers(options, async ({ noderoll, settings, output }) => {
     const by = recordedName(options)

@@ -8,6 +8,7 @@ import { connected } from './connected.js'
 import { paragraphs } from './layout.js'
 import { type GlobalOptions, specFileOption } from './options.js'
 import { poolLines } from './progress-text.js'
+import { scopeLines } from './scope-text.js'
 import { readTarget } from './spec-file.js'
 
 interface StatusOptions extends GlobalOptions {
@@ -56,6 +57,7 @@ function statusText(status: ClusterStatus): string {
     poolLines(status.pools),
     [
       ...status.pools.map(settingsLine),
+      ...scopeLines(status.scope),
       capacity !== null &&
         `capacity: ${counted(capacity.machines, 'machine')}, ${capacity.cpu} CPU, ${capacity.memoryMiB} MiB memory`,
     ],

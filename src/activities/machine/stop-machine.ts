@@ -2,7 +2,7 @@ import { log } from '@temporalio/activity'
 import { TemporalFailure } from '@temporalio/common'
 import type { RolloutActivities, Stopped } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
-import { batchNodeName, sayTooLate } from '../../core/batch.js'
+import { batchNodeName, sayTooLate, serverName } from '../../core/batch.js'
 import { removeActing, writeActing } from '../../core/marks/acting.js'
 import type { NodeRecord } from '../../core/model.js'
 import { podName } from '../../core/pods.js'
@@ -180,7 +180,7 @@ export function safetyCheck(input: StopInput): (step: LeaseStep) => Promise<Seen
 async function handOverLeadership(step: Step, { node, baseline }: StopInput): Promise<void> {
   const { controlPlane } = step.connections
   if (!node.etcdMember || controlPlane === null) return
-  const name = batchNodeName(node)
+  const name = serverName(node)
   const handed = await controlPlane.handOverFrom(name, step.attempt.signal)
   if (handed.kind === 'notLeading') return
   const failed = `noderoll could not move the etcd leadership away from ${name}`

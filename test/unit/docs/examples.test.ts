@@ -21,10 +21,11 @@ function yamlIn(path: string): [where: string, text: string][] {
   return blocks.map((block) => [`${path}:${text.slice(0, block.index).split('\n').length}`, block[1] ?? ''])
 }
 
-/** Access files and releases for hosts also have a field `etcd`, but without a provider. */
+/** Access files and releases for hosts also have a field `etcd`, but without a provider. Releases also have `nodes`. */
 function isSpec(text: string): boolean {
   const fields = parseAllDocuments(text)[0]?.toJS() ?? {}
-  return Object.keys(fields).some((key) => (key === 'etcd' ? fields.etcd?.provider : key in rolloutSchema.shape))
+  const keys = Object.keys(fields).filter((key) => key !== 'nodes' || Array.isArray(fields.nodes))
+  return keys.some((key) => (key === 'etcd' ? fields.etcd?.provider : key in rolloutSchema.shape))
 }
 
 const EXAMPLES = ['README.md', ...filesIn('docs'), ...filesIn('examples')]

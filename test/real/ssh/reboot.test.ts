@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest'
+import { deadline } from '../../support/deadline.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { OneHost } from '../../support/ssh/one-host.js'
+
+const ID = 'worker/w-1'
+const HOOK = '/etc/kernel/postinst.d/unattended-upgrades'
+const NEEDRESTART = '/usr/local/bin/needrestart'
+const DNF = '/usr/local/bin/needs-restarting'
+const ZYPPER = '/usr/local/bin/zypper'
+const FORGET =
+  'rm -rf /etc/kernel/postinst.d /run/reboot-required /usr/{,local/}{,s}bin/{needrestart,needs-restarting,zypper}'
+
+describe('the reboot of one host', () => {
+  const one = new OneHost()
+
+  it.each([
+    ['unknown', '/tmp/nothing', ''],
+    ['yes', '/run/reboot-required', ''],
+    ['no', HOOK, 'touch /var/run/reboot-required'],
+    ['yes', NEEDRESTART, 'echo NEEDRESTART-KSTA: 3'],
+    ['unknown', NEEDRESTART, 'echo NEEDRESTART-KSTA: 0'],
+    ['yes', DNF, 'echo Reboot is required to fully utilize these updates.; exit 1'],
+    ['unknown', DNF, 'echo Error: rpmdb open failed; exit 1'],
+    ['no', DNF, 'exit 0'],
+    ['yes', ZYPPER, 'exit 102'],
+  ])('is required: %s, with %s: %s', async (kind, path, script) => {
+    await one.sh(`bash -c '${FORGET}'; printf '#!/bin/sh\\n%s\\n' '${script}' >/tmp/new; install -D /tmp/new ${path}`)
+
+    expect(await one.machines.rebootSignal(ID, deadline())).toMatchObject({ kind })
+  })
+
+  it('does nothing if the host no longer has the boot id', async () => {
+    await one.machines.reboot(ID, 'an earlier boot', deadline())
+
+    expect(await one.sh('systemctl is-system-running || :')).toMatch(/starting|running|degraded/)
+    expect(one.hosts.host('w-1').boots).toBe(1)
+  })
+})
+
+describeRollout('a reboot of the hosts that ask for it', { keepsWorker: true }, (bed) => {
+  it('leaves the other hosts running, and stops at a host that still asks after its reboot', async () => {
+    const ssh = new HostsBed(bed)
+    await ssh.start({ nodes: ['w-1', 'w-2', 'w-3'] })
+    const { hosts } = ssh
+    for (const host of hosts.hosts) {
+      await host.run(`bash -c '${FORGET}'`)
+      await host.write(HOOK, 'touch /var/run/reboot-required')
+    }
+    await hosts.host('w-2').run('touch /run/reboot-required')
+    await hosts.host('w-3').write(ZYPPER, '#!/bin/sh\nexit 102\n', 0o755)
+    // The simulated kubelets do not run on the hosts.
+    const reported = new Set<string>()
+    bed.beforeStep = async (step, { node }) => {
+      const name = node?.machineName ?? ''
+      if (step !== 'verifyHealth' || reported.has(name)) return
+      reported.add(name)
+      bed.cluster.kubelets.reboot(name)
+    }
+    await bed.startWorker()
+    const nodes = hosts.hosts.map(({ name, address }) => `${name}=${address}`)
+
+    const end = await bed.roll({ machines: { provider: 'ssh', nodes }, reboot: 'ifRequired', machineTimeout: '150s' })
+
+    expect(end).toMatchObject({ type: 'MachineFailed', message: expect.stringContaining('w-3: the host still asks') })
+    expect(hosts.hosts.map(({ boots }) => boots)).toEqual([1, 2, 2])
+    expect((await bed.nodes()).filter(isCordoned)).toEqual([])
+  })
+})
