@@ -1,0 +1,101 @@
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { isAlive } from '../../../src/local/processes.js'
+import { CommandBed } from '../../support/rollout/command.js'
+import { localServerPid, stopLocalServer, temporalCli } from '../../support/rollout/local-commands.js'
+import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
+import { workflowBundle } from '../../support/temporal/bundle.js'
+import { waitUntil } from '../../support/wait.js'
+
+describe('noderoll run, interrupted while a machine is off', () => {
+  let bed: RolloutBed
+  let commands: CommandBed
+  let allowResize: () => void
+  let isOff: boolean
+  const RUN = ['run', '--file', 'rollout.json']
+  const writeSpec = (offering: string) =>
+    commands.file('rollout.json', {
+      ...bed.target(),
+      pools: { worker: { offering } },
+      verify: { settle: 0 },
+      rollout: true,
+    })
+  const untilOff = () => waitUntil(() => isOff, { for: 'a stopped machine', timeoutMs: 300_000 })
+  const machines = () => bed.cluster.cloud.machinesOf('prod').map(({ power, offering }) => `${power} ${offering}`)
+
+  beforeAll(async () => {
+    bed = await RolloutBed.open()
+  })
+  beforeEach(async () => {
+    const { codePath } = await workflowBundle()
+    commands = await CommandBed.open({ TEMPORAL_CLI: await temporalCli(), NODEROLL_WORKFLOW_BUNDLE: codePath })
+    const { cloud } = await bed.startCluster({ workers: 2 })
+    const allowed = new Promise<void>((resolve) => {
+      allowResize = resolve
+    })
+    isOff = false
+    const hold = () => {
+      isOff = true
+      return allowed
+    }
+    cloud.onRequest({ call: 'setOffering' }, hold, 'arrival')
+    await writeSpec('large')
+  })
+  afterEach(async () => {
+    allowResize()
+    await stopLocalServer(commands.folder)
+    await commands.close()
+    await bed.clean()
+  })
+  afterAll(() => bed.close())
+
+  async function expectNothingLeft() {
+    for (const node of await bed.nodes()) expect([node.spec.unschedulable ?? false, marksOf(node)]).toEqual([false, []])
+    expect(await bed.leaseHolder()).toBeNull()
+    expect(isAlive(await localServerPid(commands.folder))).toBe(false)
+  }
+
+  it('continues the same rollout after kill -9, but not with another spec', async () => {
+    const first = commands.start([...RUN, '--yes'])
+    await untilOff()
+    const [, runId] = /\(run (\S+)\)/.exec(first.stdout) ?? []
+    await first.kill()
+    allowResize()
+
+    await writeSpec('huge')
+    const other = await commands.run([...RUN, '--yes'])
+    expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('--continue') })
+    expect(machines()).toEqual([expect.stringMatching(/^stopped/), 'running small'])
+    expect(isAlive(await localServerPid(commands.folder))).toBe(false)
+
+    await writeSpec('large')
+    const next = await commands.run([...RUN, '--yes'])
+
+    expect(next).toMatchObject({ code: 0 })
+    expect(next.stdout).toContain(`continued cluster-rollout/prod (run ${runId})`)
+    expect(machines()).toEqual(['running large', 'running large'])
+    expect(bed.acts().filter((act) => act.startsWith('stop'))).toEqual(['stop w-1', 'stop w-2'])
+    expect((await commands.run(['status', 'prod', '--local'])).stdout).toContain('settings of worker: offering large')
+    await expectNothingLeft()
+  })
+
+  it('asks first, survives the end of its server, and starts the machine after Ctrl-C', async () => {
+    const screen = commands.screen(RUN)
+    await screen.shows('Roll 2 nodes of prod? [y/N]')
+    expect(bed.acts()).toEqual([])
+    screen.type('y\r')
+    await untilOff()
+    await screen.shows(/http:\/\/127\.0\.0\.1:\d+\/namespaces/)
+
+    screen.type('\x03')
+    await waitUntil(() => screen.bytes.includes('stopping safely'), { for: 'the answer to Ctrl-C' })
+    screen.type('\x03')
+    const progress = async () => JSON.parse((await commands.run(['progress', 'prod', '-o', 'json'])).stdout)
+    await waitUntil(async () => (await progress()).cancelRequested === 'now', { for: 'the cancel' })
+    process.kill(await localServerPid(commands.folder), 'SIGKILL')
+    allowResize()
+
+    expect(await screen.ended, screen.everything().join('\n')).toBe(5)
+    expect(machines()).toEqual(['running large', 'running small'])
+    await expectNothingLeft()
+  })
+})

@@ -1,0 +1,23 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { ensureTemporalCli } from '../../../scripts/temporal-cli.mjs'
+import { runningDevServer } from '../../../src/local/dev-server.js'
+import { stopProcess } from '../../../src/local/processes.js'
+
+export async function temporalCli(): Promise<string> {
+  const path = await ensureTemporalCli()
+  if (path === null) throw new Error('This test needs the Temporal CLI')
+  return path
+}
+
+export const stateIn = (home: string): string => join(home, '.local/state/noderoll')
+
+export async function localServerPid(home: string): Promise<number> {
+  return JSON.parse(await readFile(join(stateIn(home), 'server.json'), 'utf8')).pid
+}
+
+/** A killed command leaves its server running. */
+export async function stopLocalServer(home: string): Promise<void> {
+  const server = await runningDevServer(stateIn(home))
+  if (server !== null) await stopProcess(server.pid)
+}
