@@ -141,6 +141,8 @@ export interface PlanReport extends PlanInBatches {
   /** What the drains will do to workloads. Older noderoll versions do not set this field. */
   readonly impact?: readonly string[]
   readonly refusals: readonly string[]
+  /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
+  readonly onlyStores?: true
   /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */
   readonly missingRecords?: readonly RecordKind[]
   /** Older noderoll versions do not set this field. */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { printableIn } from '../core/printable.js'
 import type { NodeProgress, Progress } from '../core/progress.js'
 import type { Output, WatchView } from './output.js'
-import { headline, sayStep, shortTime } from './progress-text.js'
+import { headline, lastErrorLine, sayStep, shortTime } from './progress-text.js'
 
 /**
  * The result of a rollout contains its last error. If the final cleanup takes longer than this time, print the error
@@ -34,9 +34,10 @@ export function linesView(output: Output): WatchView {
 export function progressLines(before: Progress | null, after: Progress, now: string): string[] {
   const lines: string[] = []
   const say = (at: string, text: string) => lines.push(`${shortTime(at)} ${text}`)
-  if (before === null || standing(before) !== standing(after)) {
-    say(now, `${after.cluster}: ${headline(after)}`)
-  }
+  const hasNewHeadline = before === null || standing(before) !== standing(after)
+  // The last steps of the nodes happened before the end of the rollout.
+  const isOver = after.phase === 'releasing' || after.phase === 'ended'
+  if (hasNewHeadline && !isOver) say(now, `${after.cluster}: ${headline(after)}`)
   for (const why of after.waitsFor) {
     if (!before?.waitsFor.includes(why)) say(now, `${after.cluster} waits for: ${why}`)
   }
@@ -45,12 +46,13 @@ export function progressLines(before: Progress | null, after: Progress, now: str
     if (was?.step !== node.step || was.since !== node.since) say(node.since, `${node.node} ${sayStep(node.step)}`)
     for (const why of newReasons(was, node)) say(now, `${node.node} waits for: ${why}`)
   }
+  if (hasNewHeadline && isOver) say(now, `${after.cluster}: ${headline(after)}`)
   for (const skip of after.skipped) {
     if (!before?.skipped.some((one) => one.name === skip.name)) say(now, `skipped ${skip.name}: ${skip.why}`)
   }
   for (const note of after.notes) if (!before?.notes.includes(note)) say(now, `note: ${note}`)
   if (after.lastError !== null && after.lastError !== before?.lastError) {
-    say(now, `last error: ${after.lastError}`)
+    say(now, lastErrorLine(after.lastError))
   }
   return lines
 }

@@ -1,6 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { ListedRollout } from '../client/list-rollouts.js'
 import { counted } from '../core/progress.js'
+import { sayTimeSpan } from '../core/time-span.js'
 import { connected } from './connected.js'
 import { table, terminalWidth } from './layout.js'
 import type { GlobalOptions } from './options.js'
@@ -29,7 +30,7 @@ function listText(rollouts: readonly ListedRollout[]): string {
   const rows = rollouts.map((one) => [
     one.cluster ?? 'unknown',
     `${one.startedAt.slice(0, 16).replace('T', ' ')}Z`,
-    one.endedAt === null ? '' : `${Math.ceil((Date.parse(one.endedAt) - Date.parse(one.startedAt)) / 60_000)} min`,
+    one.endedAt === null ? '' : sayTimeSpan((Date.parse(one.endedAt) - Date.parse(one.startedAt)) / 1000),
     one.outcome,
     sayWhat(one),
   ])

@@ -3,7 +3,7 @@ import ms from 'ms'
 import type { PoolCounts } from '../core/batch.js'
 import { headline, isEnded, type NodeProgress, type Progress } from '../core/progress.js'
 import { foldLines, paragraphs, table } from './layout.js'
-import { sayStep, shortTime } from './progress-text.js'
+import { lastErrorLine, sayStep, shortTime } from './progress-text.js'
 
 export interface Frame {
   readonly columns: number
@@ -35,7 +35,7 @@ function liveLines(progress: Progress, frame: Frame, most: number): string[] {
       `${styleText('bold', progress.cluster)}: ${headline(progress)}`,
       timeLine(progress, frame.now),
       ...waitsFor.map((why) => styleText('yellow', `waits for: ${why}`)),
-      lastError !== null && styleText('red', `last error: ${lastError}`),
+      lastError !== null && lastErrorLine(lastError),
     ],
     nodeLines(progress.nodes, frame, most),
     pools.map((pool) => barLine(pool, pools, frame)),

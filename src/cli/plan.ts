@@ -59,8 +59,12 @@ export function planText(plan: PlanReport): string {
   const { cluster, expectedSeconds, nodeCount } = plan
   const duration = expectedSeconds ? `, about ${roughly(expectedSeconds)}` : ''
   const what = nodeCount === 0 ? 'nothing to do' : `${counted(nodeCount, 'node')}${duration}`
+  const stores = plan.onlyStores ? 'only stores the settings; with "rollout: true": ' : ''
   return paragraphs(
-    [styleText('bold', `${cluster}: ${what}`), ...plan.refusals.map((why) => styleText('red', `refused: ${why}`))],
+    [
+      styleText('bold', `${cluster}: ${stores}${what}`),
+      ...plan.refusals.map((why) => styleText('red', `refused: ${why}`)),
+    ],
     plan.pools.flatMap(({ pool, why = [] }) => why.map((reason) => `pool ${pool}: ${reason}`)),
     // Older versions of noderoll return a plan without `order`.
     (plan.order ?? []).flatMap(groupLines),
@@ -82,7 +86,7 @@ export function planText(plan: PlanReport): string {
 function groupLines({ pool, recovery, atOnce, nodeCount, nodes }: PlannedGroup): string[] {
   const unnamed = nodeCount - nodes.length
   return [
-    `${pool}${recovery ? ' (recovery)' : ''}, at most ${counted(atOnce, 'node')} at a time:`,
+    `${pool}${recovery ? ' (recovery)' : ''}, at most ${counted(Math.min(atOnce, nodeCount), 'node')} at a time:`,
     ...nodes.map((node) => `  ${node}`),
     ...(unnamed > 0 ? [`  and ${counted(unnamed, 'more node')}`] : []),
   ]

@@ -21,7 +21,7 @@ export function progressText(progress: Progress): string {
     [
       ...progress.skipped.map((skip) => styleText('yellow', `skipped ${skip.name}: ${skip.why}`)),
       ...progress.notes.map((note) => `note: ${note}`),
-      progress.lastError !== null && styleText('red', `last error: ${progress.lastError}`),
+      progress.lastError !== null && lastErrorLine(progress.lastError),
     ],
   ).join('\n')
 }
@@ -31,6 +31,11 @@ export function headline(progress: Progress): string {
   const { expectedEnd, phase } = progress
   const end = expectedEnd === null || phase === 'ended' ? '' : `, expected end ${shortTime(expectedEnd)}`
   return sayProgress(progress) + end
+}
+
+/** The field `lastError` also records a cancel, which is not an error. */
+export function lastErrorLine(text: string): string {
+  return text.startsWith('cancelled by ') ? `the rollout was ${text}` : styleText('red', `last error: ${text}`)
 }
 
 export const sayStep = (step: Step) => STEP_WORDS[step] ?? step

@@ -4,7 +4,7 @@ import type { Released } from '../api/activities.js'
 import { connected } from './connected.js'
 import { paragraphs } from './layout.js'
 import { type GlobalOptions, specFileOption } from './options.js'
-import { poolLines } from './progress-text.js'
+import { lastErrorLine, poolLines } from './progress-text.js'
 import { readTarget } from './spec-file.js'
 
 interface ReleaseOptions extends GlobalOptions {
@@ -46,6 +46,6 @@ function releaseText(cluster: string, released: Released): string {
       ...leftCordoned.map(({ name, why }) => styleText('yellow', `${name} stays cordoned: ${why}`)),
     ],
     poolLines(released.pools),
-    [lastError !== null && `last error: ${lastError}`],
+    [lastError !== null && lastErrorLine(lastError)],
   ).join('\n')
 }

@@ -2,7 +2,7 @@ import { styleText } from 'node:util'
 import type { RolloutResult } from '../api/results.js'
 import { counted, sayNames } from '../core/progress.js'
 import { paragraphs } from './layout.js'
-import { poolLines } from './progress-text.js'
+import { lastErrorLine, poolLines } from './progress-text.js'
 
 /** Formats the result of a rollout, except the failed nodes. The function `failureText` formats failed nodes. */
 export function resultText(result: RolloutResult): string {
@@ -18,7 +18,7 @@ export function resultText(result: RolloutResult): string {
     poolLines(result.pools),
     // Print the last error only for a cancelled rollout. For other outcomes, the lines above or `failureText` already
     // contain it.
-    [outcome === 'cancelled' && lastError !== null && `last error: ${lastError}`],
+    [outcome === 'cancelled' && lastError !== null && lastErrorLine(lastError)],
   ).join('\n')
 }
 

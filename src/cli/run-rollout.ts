@@ -7,7 +7,6 @@ import type { RolloutHandle } from '../client/rollout-handle.js'
 import { webUiPage } from '../client/web-ui.js'
 import { counted } from '../core/progress.js'
 import type { Unfinished } from '../local/local-client.js'
-import { missingRecords } from '../local/read-cluster.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { agrees } from './agree.js'
 import { EXIT, type ExitCode } from './exit-codes.js'
@@ -64,7 +63,7 @@ async function showPlan(request: RolloutRequest, { noderoll, output }: LocalSess
   if (plan.refusals.length > 0) return null
   const { target, rollout } = checkRollout(request)
   const action = rollout && plan.nodeCount > 0 ? `Roll ${counted(plan.nodeCount, 'node')}` : 'Store the settings'
-  const missing = await missingRecords(target.kubernetes)
+  const missing = (plan.missingRecords ?? []).map((kind) => `the ${kind} ${target.kubernetes.namespace}/noderoll`)
   const records = missing.length === 0 ? '' : `, and create ${missing.join(' and ')} for noderoll's records`
   return `${action} of ${target.cluster}${records}?`
 }

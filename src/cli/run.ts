@@ -2,9 +2,9 @@ import { type Command, Option } from 'commander'
 import type { RolloutRequest } from '../spec/schema.js'
 import { connectedLocally } from './connected.js'
 import type { ExitCode } from './exit-codes.js'
-import { byOption, poolOption, specFileOption } from './options.js'
+import { addJobOptions, type JobOptions, readJob } from './job-options.js'
+import { byOption, specFileOption } from './options.js'
 import type { RunOptions } from './run-rollout.js'
-import { readRollout } from './spec-file.js'
 
 const ABOUT = `
 This command needs no worker and no Temporal server, and uses your own rights.
@@ -13,18 +13,18 @@ Ctrl-C stops the rollout safely. After a crash, repeat the command to continue.`
 export const yesOption = (): Option => new Option('-y, --yes', 'Answer all questions with yes')
 
 export function addRun(program: Command): void {
-  program
+  const command = program
     .command('run')
     .description('Show the plan, ask, and roll from this computer')
     .addOption(specFileOption())
     .addOption(yesOption())
     .option('--continue', 'Finish an interrupted rollout with its own spec')
-    .addOption(poolOption())
+  addJobOptions(command)
     .addOption(byOption())
     .addHelpText('after', ABOUT)
-    .action(async (_, command: Command) => {
-      const options = command.optsWithGlobals<RunOptions & { file: string; pool?: string[] }>()
-      process.exitCode = await run(await readRollout(options.file, options.pool), options)
+    .action(async () => {
+      const options = command.optsWithGlobals<RunOptions & JobOptions & { readonly file: string }>()
+      process.exitCode = await run(await readJob(options.file, options), options)
     })
 }
 

@@ -2,13 +2,14 @@ import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { Beginning, RolloutHandle } from '../client/rollout-handle.js'
 import { webUiPage } from '../client/web-ui.js'
-import { connectedToWorkers } from './connected.js'
+import { connectedToWorkers, isLocal } from './connected.js'
 import { EXIT, type ExitCode } from './exit-codes.js'
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './follow-rollout.js'
 import { addJobOptions, addSelectionOptions, type JobOptions, readJob } from './job-options.js'
 import { byOption, type RolloutOptions, recordedName, specFileOption, workflowIdOption } from './options.js'
 import type { Output } from './output.js'
 import { resultText } from './result-text.js'
+import { run, yesOption } from './run.js'
 import { sayError } from './say-error.js'
 
 const SPEC = `
@@ -32,7 +33,7 @@ export function addStart(program: Command): void {
   addJobOptions(startingCommand(program, 'start', {}))
     .description('Start a rollout and wait until its preflight checks have passed')
     .addHelpText('after', SPEC)
-  addSelectionOptions(startingCommand(program, 'undo', { undo: true })).description(
+  addSelectionOptions(startingCommand(program, 'undo', { undo: true }).addOption(yesOption())).description(
     'Roll the nodes back to the settings before the last change',
   )
 }
@@ -52,6 +53,10 @@ function startingCommand(program: Command, name: string, job: JobOptions): Comma
 
 async function start(options: StartOptions): Promise<ExitCode> {
   const request = await readJob(options.file, options)
+  if (options.undo && (await isLocal(options))) {
+    if (options.wait && options.workflowId === undefined) return run(request, options)
+    throw new NoderollError('usage', '--no-wait and --workflow-id need a standing worker; remove them')
+  }
   if (options.local) throw new NoderollError('usage', 'the command start needs a standing worker; use: noderoll run')
   return connectedToWorkers(options, async ({ noderoll, settings, output }) => {
     const by = recordedName(options)

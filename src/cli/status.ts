@@ -7,7 +7,7 @@ import { counted, sayNames } from '../core/progress.js'
 import { connected } from './connected.js'
 import { paragraphs } from './layout.js'
 import { type GlobalOptions, specFileOption } from './options.js'
-import { poolLines } from './progress-text.js'
+import { lastErrorLine, poolLines } from './progress-text.js'
 import { scopeLines } from './scope-text.js'
 import { readTarget } from './spec-file.js'
 
@@ -52,7 +52,7 @@ function statusText(status: ClusterStatus): string {
     [
       `${styleText('bold', status.cluster)}: ${status.state ?? 'state unknown until the first rollout'}`,
       holder !== null && `locked by ${holder} since ${status.holderSince ?? 'an unknown time'}`,
-      lastError !== null && styleText('red', `last error: ${lastError}`),
+      lastError !== null && lastErrorLine(lastError),
     ],
     poolLines(status.pools),
     [

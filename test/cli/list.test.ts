@@ -55,8 +55,8 @@ it('list shows rollouts and notices with their outcomes, and no plans', async ()
   expect(stdout.trimEnd().split('\n')).toEqual([
     expect.stringMatching(/^CLUSTER +STARTED +TOOK +OUTCOME +WHAT$/),
     expect.stringMatching(/Z +running +notice Reboot for w-1$/),
-    expect.stringMatching(/ min +cancelled +rollout of 0 nodes \(workflow by-hand\//),
-    expect.stringMatching(/ min +done +rollout of 2 nodes by ada$/),
+    expect.stringMatching(/\d[sm] +cancelled +rollout of 0 nodes \(workflow by-hand\//),
+    expect.stringMatching(/\d[sm] +done +rollout of 2 nodes by ada$/),
   ])
   expect(await noderoll.listRollouts({ cluster, limit: 1 })).toHaveLength(1)
   expect(spec).toMatchObject(await noderoll.lastTarget(cluster))

@@ -22,7 +22,7 @@ const plan = (changes: Partial<PlanReport> = {}): PlanReport => ({
 describe('the printed plan', () => {
   it('shows the duration, the order of the nodes and the number of nodes without a name', () => {
     const order = [
-      { pool: 'worker', recovery: true, nodeCount: 1, atOnce: 1, nodes: ['w-9: stopped'] },
+      { pool: 'worker', recovery: true, nodeCount: 1, atOnce: 50, nodes: ['w-9: stopped'] },
       { pool: 'worker', recovery: false, nodeCount: 201, atOnce: 10, nodes: ['w-1: offering small → large'] },
     ]
 
@@ -35,6 +35,12 @@ describe('the printed plan', () => {
       '  w-1: offering small → large',
       '  and 200 more nodes',
     ])
+  })
+
+  it('shows in its first line that a spec changes no node', () => {
+    expect(planText(plan({ nodeCount: 7, onlyStores: true }))).toBe(
+      'prod: only stores the settings; with "rollout: true": 7 nodes',
+    )
   })
 
   it.each([

@@ -74,6 +74,11 @@ describe('the lines that noderoll watch prints', () => {
       { nodes: [node('w-1'), node('w-2')] },
       ['11:59:30Z w-2 drain'],
     ],
+    [
+      'the last node before the end',
+      { phase: 'ended', nodes: [node('w-1', { step: 'done' })] },
+      ['11:59:30Z w-1 done', expect.stringContaining('prod: ended')],
+    ],
     ['a restored node', { nodes: [node('w-1', { step: 'putBack' })] }, ['11:59:30Z w-1 restored']],
     ['the last error', { lastError: 'drain of w-1 failed' }, ['12:00:00Z last error: drain of w-1 failed']],
   ])('report only what is new: %s', (_, changes, expected) => {

@@ -63,6 +63,8 @@ describe('the printed result of a rollout', () => {
   it('shows who cancelled the rollout', () => {
     const text = resultText(result({ outcome: 'cancelled', state: 'Running', lastError: 'cancelled by ada' }))
 
-    expect(text).toBe('prod: cancelled, 1 node rolled (w-1); the cluster is Running\n\nlast error: cancelled by ada')
+    expect(text).toBe(
+      'prod: cancelled, 1 node rolled (w-1); the cluster is Running\n\nthe rollout was cancelled by ada',
+    )
   })
 })

@@ -19,7 +19,7 @@ import { rolloutFacts } from './rollout-facts.js'
 import { settingsVerdict } from './settings-verdict.js'
 
 const ONLY_STORED =
-  'the spec contains "rollout: false", so noderoll would only store the settings. This plan shows the changes for "rollout: true"'
+  'with "rollout: false", which is the default, noderoll would only store the settings. This plan shows the changes for "rollout: true"'
 
 /** Plans the whole rollout, assuming that every node succeeds. Changes nothing and needs no Lease. */
 export const readPlan = defineStep<'readPlan'>(
@@ -46,6 +46,7 @@ export const readPlan = defineStep<'readPlan'>(
       order: bounded(order),
       ...inBatches(order),
       nodeCount: works.length,
+      ...(spec.rollout ? {} : { onlyStores: true as const }),
       expectedSeconds: works.length === 0 ? null : Math.round(expectedSeconds(plan.groups, nodeSeconds)),
       notMeasured: pools.filter((pool) => nodeSeconds[pool] === undefined),
       startsStopped: bounded(

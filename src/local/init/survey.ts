@@ -14,7 +14,7 @@ import { loadKubeConfig } from '../../providers/kubernetes/kubeconfig.js'
 import { asSshHosts } from '../../providers/ssh/recognize.js'
 import { sayProblems } from '../../spec/say-problems.js'
 import { MACHINES } from '../../worker/providers.js'
-import { readCluster } from '../read-cluster.js'
+import { readCluster } from './read-cluster.js'
 
 const MOST_WARNINGS = 5
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }

@@ -78,7 +78,7 @@ describe('noderoll run, interrupted while a machine is off', () => {
     await expectNothingLeft()
   })
 
-  it('asks first, survives the end of its server, and starts the machine after Ctrl-C', async () => {
+  it('asks first, survives the end of its server, starts the machine after Ctrl-C, and can be undone', async () => {
     const screen = commands.screen(RUN)
     await screen.shows('Roll 2 nodes of prod? [y/N]')
     expect(bed.acts()).toEqual([])
@@ -97,5 +97,8 @@ describe('noderoll run, interrupted while a machine is off', () => {
     expect(await screen.ended, screen.everything().join('\n')).toBe(5)
     expect(machines()).toEqual(['running large', 'running small'])
     await expectNothingLeft()
+
+    expect(await commands.run(['undo', '--local', '--file', 'rollout.json', '--yes'])).toMatchObject({ code: 0 })
+    expect(machines()).toEqual(['running small', 'running small'])
   })
 })

@@ -1,0 +1,30 @@
+import { NoderollError } from '../../client/noderoll-error.js'
+import type { KubernetesAccess } from '../../core/spec.js'
+import type { Connections } from '../../ports/connections.js'
+import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
+import { PortError, portErrorKind } from '../../ports/errors.js'
+import { KubernetesApi } from '../../providers/kubernetes/api.js'
+import { kubernetesCluster } from '../../providers/kubernetes/cluster.js'
+import { kubernetesRecords } from '../../providers/kubernetes/records.js'
+
+const READ_MS = 120_000
+
+export type Kubernetes = Pick<Connections, 'cluster' | 'records'>
+
+/** Reads a cluster with the user's own rights, without Temporal. */
+export async function readCluster<T>(
+  access: KubernetesAccess,
+  read: (kubernetes: Kubernetes, signal: Deadline) => Promise<T>,
+): Promise<T> {
+  const api = new KubernetesApi(access)
+  const kubernetes = { cluster: kubernetesCluster(api), records: kubernetesRecords(api, access.namespace) }
+  try {
+    return await withDeadline(READ_MS, new AbortController().signal, (signal) => read(kubernetes, signal))
+  } catch (cause) {
+    if (!(cause instanceof PortError || cause instanceof DeadlineError)) throw cause
+    throw new NoderollError(portErrorKind(cause) === 'refused' ? 'refused' : 'unreachable', cause.message, { cause })
+  } finally {
+    kubernetes.cluster.close()
+    await api.close()
+  }
+}
