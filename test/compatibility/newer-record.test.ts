@@ -1,0 +1,26 @@
+import { pathToFileURL } from 'node:url'
+import { expect, it } from 'vitest'
+import { NO_SETTINGS } from '../../src/core/model.js'
+import * as current from '../../src/providers/kubernetes/record-data.js'
+import { aRecord, LARGE } from '../support/builders.js'
+import { installRelease, isInHistory, RELEASES } from './releases.js'
+
+const RECORD = aRecord({
+  pools: { worker: { type: 'worker', select: { kind: 'rest' }, settings: LARGE } },
+  poolOrder: ['worker'],
+  lastChange: { rollout: 'a', at: '2026-01-02', pools: { worker: { from: NO_SETTINGS, to: LARGE } }, models: {} },
+  reboot: { endsWith: null, bootIds: { 'w-1': 'b1' }, others: [] },
+})
+
+it.for(RELEASES)('the release %s reads the current record, and keeps its newer keys', async (release, { skip }) => {
+  if (!(await isInHistory(release))) skip(`the git history does not contain ${release}; run git fetch --unshallow`)
+  const { command } = await installRelease(release)
+  const old: typeof current = await import(
+    new URL('../providers/kubernetes/record-data.js', pathToFileURL(command)).href
+  )
+  const data = current.dataOf(RECORD, {})
+
+  const written = old.dataOf({ ...old.recordOf(data, 'the record'), state: 'Alert' }, data)
+
+  expect(current.recordOf(written, 'the record')).toEqual({ ...RECORD, state: 'Alert' })
+})
