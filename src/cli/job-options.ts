@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { NoderollError } from '../client/noderoll-error.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { poolOption } from './options.js'
 import { readRollout } from './spec-file.js'
@@ -31,7 +32,7 @@ function kindOptions(): Option[] {
     new Option('--reboot-if-required', 'Reboot only the SSH hosts that ask for it'),
     new Option('--replace', 'Replace scale set instances, and keep their model'),
     new Option('--undo', 'Go back to the settings before the last change'),
-  ].map((option, index, all) => option.conflicts(all.slice(index + 1).map((other) => other.attributeName())))
+  ]
 }
 
 export function addSelectionOptions(command: Command): Command {
@@ -51,7 +52,10 @@ export function firstJobOption(options: JobOptions): string | undefined {
 }
 
 /** Reads a spec, applies the options, and checks the result. */
-export function readJob(path: string, options: JobOptions): Promise<RolloutRequest> {
+export async function readJob(path: string, options: JobOptions): Promise<RolloutRequest> {
+  const [one, other] = kindOptions().filter((option) => option.attributeName() in options)
+  if (one && other)
+    throw new NoderollError('usage', `${one.long} cannot be used with ${other.long}; remove one of them`)
   return readRollout(path, options.pool, (written) => withOptions(written, options))
 }
 

@@ -7,6 +7,9 @@ import type { Parsed } from '../../spec/read.js'
 import { sayProblems } from '../../spec/say-problems.js'
 import { attempting } from '../run/attempt.js'
 
+const OLDER_WORKER =
+  'An older worker has begun this rollout, and does not know all fields of the spec. Nothing was changed. Upgrade all workers'
+
 /**
  * Checks a spec and adds defaults. Temporal records the result, so a new noderoll version cannot reject the spec of a
  * running rollout.
@@ -17,7 +20,13 @@ export function checkSpec(world: World) {
     limit?: WorkLimit,
   ): Promise<{ spec: RolloutSpec; searchAttributes: boolean }> => {
     const { searchAttributes } = world.executions
-    return attempting('', async () => ({ spec: valid(world, spec, parseRollout(spec)), searchAttributes }), limit)
+    const check = async () => {
+      const checked = valid(world, spec, parseRollout(spec))
+      // Only the workflow of a released version sends no `limit`. It would ignore the job, and roll all nodes.
+      if (limit === undefined && checked.job !== undefined) throw failure('InvalidSpec', OLDER_WORKER)
+      return { spec: checked, searchAttributes }
+    }
+    return attempting('', check, limit)
   }
 }
 
