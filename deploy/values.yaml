@@ -101,3 +101,16 @@ alerts:
 dashboard:
   enabled: false
   labels: { grafana_dashboard: '1' }
+
+# Run an agent on each node, so that the workers can drain it before Azure takes its machine (docs/notices.md).
+agent:
+  enabled: false
+  metadataUrl: http://169.254.169.254
+  hostNetwork: false
+  nodeSelector: { kubernetes.io/os: linux }
+  tolerations: [{ operator: Exists }]
+  resources:
+    requests: { cpu: 10m, memory: 64Mi }
+    limits: { memory: 128Mi }
+# How the workers treat the agents' reports. The agent needs at least `cluster: NAME`.
+notices: {}

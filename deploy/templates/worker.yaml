@@ -156,6 +156,10 @@ spec:
             - name: NODEROLL_ACCESS_FILE
               value: /etc/noderoll-access/access.yaml
             {{- end }}
+            {{- with .Values.notices }}
+            - name: NODEROLL_NOTICES
+              value: {{ set (deepCopy .) "kubernetes" (.kubernetes | default (dict "inCluster" true)) | toJson | quote }}
+            {{- end }}
             {{- range $name, $value := .Values.env }}
             - name: {{ $name }}
               value: {{ include "noderoll.text" $value | quote }}
