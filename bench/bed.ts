@@ -6,6 +6,7 @@ import type { RolloutRequest } from '../src/spec/schema.js'
 import { createWorker } from '../src/worker/create-worker.js'
 import { type ControlPlaneClient, startControlPlane } from '../test/support/kubernetes/control-plane.js'
 import { embeddedControlPlane } from '../test/support/kubernetes/embedded-control-plane.js'
+import { noticeSettings } from '../test/support/notices/agents.js'
 import { TEST_ACCESS } from '../test/support/rollout/access.js'
 import { makeBundle } from '../test/support/temporal/make-bundle.js'
 import { startTemporal, type TemporalServer } from '../test/support/temporal/temporal.js'
@@ -43,9 +44,10 @@ export class BenchBed {
   }
 
   /** Use `embedded`, the simulated control plane, for clusters with thousands of nodes. */
-  static async open(controlPlane: 'real' | 'embedded' = 'real'): Promise<BenchBed> {
+  static async open(controlPlane: 'real' | 'embedded' = 'real', { watchesNotices = false } = {}): Promise<BenchBed> {
     const [[kube, stopKube], temporal] = await Promise.all([START[controlPlane](), startTemporal(SERVER_DEFAULTS)])
     const native = await NativeConnection.connect({ address: temporal.address })
+    const target = { cluster: 'bench', kubernetes: { kubeconfig: await kube.kubeconfigFile() } }
     const worker = await createWorker({
       connection: native,
       namespace: 'default',
@@ -53,6 +55,7 @@ export class BenchBed {
       taskQueue: TASK_QUEUE,
       access: TEST_ACCESS,
       workflowBundle: await makeBundle(),
+      notices: watchesNotices ? noticeSettings({ ...target, verify: { settle: 0 } }) : [],
       shutdownGraceSeconds: 1,
     })
     const running = worker.run()

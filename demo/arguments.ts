@@ -13,6 +13,8 @@ export interface DemoArguments {
   readonly fail: Failure | null
   readonly kubernetes: 'embedded' | 'real'
   readonly provider: DemoProvider
+  /** Show the drain of an instance that another client deletes, instead of a rollout. */
+  readonly notice: boolean
   readonly help: boolean
 }
 
@@ -27,6 +29,7 @@ export const USAGE = `npm run demo -- [OPTION ...]
              azure-vmss     the same, but replaces the instances of a scale set
              cloudstack     noderoll's CloudStack client, against a stand-in for CloudStack
              ssh            services on hosts with a real systemd; needs root on Linux
+  --notice                  with azure-vmss: drain an instance that another client deletes
   --kubernetes embedded     a small Kubernetes API in this process (unless told)
                real         etcd, API server, controllers: built from source the
                             first time, some five minutes on two cores
@@ -43,6 +46,7 @@ export function demoArguments(args: readonly string[]): DemoArguments {
       fail: { type: 'string' },
       kubernetes: { type: 'string', default: 'embedded' },
       provider: { type: 'string', default: 'simulated' },
+      notice: { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
   })
@@ -59,5 +63,8 @@ export function demoArguments(args: readonly string[]): DemoArguments {
   if (provider !== 'simulated' && (fail === 'start' || fail === 'capacity')) {
     throw new Error(`--fail ${fail} goes with --provider simulated`)
   }
-  return { keep: values.keep, fail: fail ?? null, kubernetes, provider, help: values.help }
+  if (values.notice && (provider !== 'azure-vmss' || fail !== undefined)) {
+    throw new Error('--notice goes with --provider azure-vmss, and without --fail')
+  }
+  return { keep: values.keep, notice: values.notice, fail: fail ?? null, kubernetes, provider, help: values.help }
 }

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type ArmCluster, startArmCluster } from '../simulation/arm/arm-cluster.js'
+import { TERMINATE_NOTIFICATION } from '../simulation/arm/scheduled-events.js'
 import { SimulatedCloudStack } from '../simulation/cloudstack/cloudstack.js'
 import { startSimulatedCluster } from '../simulation/cluster.js'
 import type { KubeApiAccess } from '../simulation/kube-api.js'
@@ -13,6 +14,7 @@ export interface DemoMachinesOptions {
   readonly control: number
   readonly workers: number
   readonly fail: Failure | null
+  readonly notice?: boolean
   /** Folder for a temporary CA certificate. The folder is deleted at the end of the demo. */
   readonly folder: string
 }
@@ -24,6 +26,7 @@ export interface DemoMachines {
   readonly url: string
   /** Folders that the worker must be allowed to read. */
   readonly files?: readonly string[]
+  readonly arm?: ArmCluster['arm']
   close(): Promise<unknown>
 }
 
@@ -83,10 +86,11 @@ export async function scaleSetMachines(options: DemoMachinesOptions): Promise<De
   const machines = await startArmCluster({
     ...options,
     workers: 0,
-    delays: DELAYS,
+    delays: { ...DELAYS, terminateMs: 900_000 },
     prepare: (arm, resourceGroup) => {
       const size = arm.nodes.state.offerings[0]?.name ?? ''
-      arm.addScaleSet({ name: 'w', resourceGroup, size, capacity: workers, node: { cluster } })
+      const properties = options.notice ? TERMINATE_NOTIFICATION : {}
+      arm.addScaleSet({ name: 'w', resourceGroup, size, capacity: workers, node: { cluster }, properties })
     },
   })
   await connectTo(machines, options.folder)
@@ -98,6 +102,7 @@ export async function scaleSetMachines(options: DemoMachinesOptions): Promise<De
       machines: { provider: 'azure-vmss', ...machines.access },
       pools: { worker: { offering: large, maxSurge: 2 } },
     },
+    arm,
     close: () => machines.close(),
   }
 }

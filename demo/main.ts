@@ -10,8 +10,10 @@ import { exitCodeOf, sayError } from '../src/cli/say-error.js'
 import { NoderollClient } from '../src/client/noderoll-client.js'
 import { workflowPage } from '../src/client/web-ui.js'
 import { createWorker } from '../src/worker/create-worker.js'
+import { noticeSettings } from '../test/support/notices/agents.js'
 import { startTemporal } from '../test/support/temporal/temporal.js'
 import { type DemoArguments, demoArguments, USAGE } from './arguments.js'
+import { showNotice } from './notice.js'
 import { CLUSTER, type DemoWorld, startDemoWorld } from './world.js'
 
 const TASK_QUEUE = 'noderoll'
@@ -51,6 +53,7 @@ async function main({ keep, ...size }: DemoArguments): Promise<number> {
       taskQueue: TASK_QUEUE,
       address: temporal.address,
       access: world.access,
+      notices: size.notice ? noticeSettings({ cluster: CLUSTER, kubernetes: world.spec.kubernetes }) : [],
       shutdownGraceSeconds: 2,
     })
     const running = worker.run()
@@ -60,6 +63,12 @@ async function main({ keep, ...size }: DemoArguments): Promise<number> {
       await connection.close()
       await native.close()
     })
+    if (size.notice) {
+      const uiUrl = `${temporal.uiUrl}`
+      const code = await showNotice({ world, client: new Client({ connection }), uiUrl, ends, say })
+      if (keep) await keepRunning(temporal.address, world, uiUrl)
+      return code
+    }
     say(`The worker is ready. The rollout brings ${CHANGES[size.provider] ?? CHANGES.simulated}`)
 
     const noderoll = new NoderollClient({ client: new Client({ connection }), taskQueue: TASK_QUEUE })

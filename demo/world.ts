@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { KubeApi, type KubeObject } from '../simulation/kube-api.js'
+import type { ArmCloud } from '../simulation/arm/arm-cloud.js'
+import { KubeApi, type KubeApiAccess, type KubeObject } from '../simulation/kube-api.js'
 import { createWorkloads } from '../simulation/workloads.js'
 import type { Access } from '../src/core/access.js'
 import type { RolloutRequest } from '../src/spec/schema.js'
@@ -23,6 +24,9 @@ const MACHINES = {
 /** A cluster with running workloads, ready for a rollout. */
 export interface DemoWorld {
   readonly kubeconfigFile: string
+  readonly kubernetes: KubeApiAccess
+  /** The simulated Azure of a scale set. */
+  readonly arm: ArmCloud | undefined
   /** The files and URLs that the worker must be allowed to use. */
   readonly access: Access
   readonly spec: RolloutRequest
@@ -30,6 +34,7 @@ export interface DemoWorld {
 }
 
 export interface DemoSize extends Pick<DemoArguments, 'fail' | 'kubernetes' | 'provider'> {
+  readonly notice?: boolean
   readonly control: number
   readonly workers: number
 }
@@ -49,6 +54,8 @@ export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
   }
   return {
     kubeconfigFile: api.kubeconfigFile,
+    kubernetes: api.access,
+    arm: machines.arm,
     access: { kubeconfigs: [api.kubeconfigFile], urls: [machines.url], files: machines.files },
     spec: {
       cluster: CLUSTER,

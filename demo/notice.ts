@@ -1,0 +1,58 @@
+import type { Client } from '@temporalio/client'
+import { SimulatedScheduledEvents } from '../simulation/arm/scheduled-events.js'
+import { KubeApi, type KubeObject } from '../simulation/kube-api.js'
+import type { NoticeResult } from '../src/api/notices.js'
+import { EXIT } from '../src/cli/exit-codes.js'
+import { workflowPage } from '../src/client/web-ui.js'
+import { Agents } from '../test/support/notices/agents.js'
+import { waitUntil } from '../test/support/wait.js'
+import type { DemoWorld } from './world.js'
+
+export interface NoticeDemo {
+  readonly world: DemoWorld
+  readonly client: Client
+  readonly uiUrl: string
+  /** The demo runs these functions at its end, the last one first. */
+  readonly ends: (() => Promise<unknown>)[]
+  say(...lines: string[]): void
+}
+
+/** Deletes an instance as an autoscaler would, and shows that noderoll drains its node first. Returns the exit code. */
+export async function showNotice({ world, client, uiUrl, ends, say }: NoticeDemo): Promise<number> {
+  const { arm, kubernetes } = world
+  if (arm === undefined) throw new Error('--notice goes with --provider azure-vmss')
+  const events = await SimulatedScheduledEvents.start(arm)
+  const agents = new Agents(events, kubernetes)
+  const api = new KubeApi(kubernetes)
+  ends.push(async () => {
+    await agents.stop()
+    await events.close()
+    api.close()
+  })
+  for (const { name } of arm.scaleSets.instances('w')) await agents.start(name)
+  const node = events.nodeOf('w_1')
+  const sayPods = async (): Promise<string> => {
+    const pods = await api.list(`/api/v1/pods?fieldSelector=spec.nodeName%3D${node}`)
+    return [`Pods on ${node}:`, ...pods.map(sayPod)].join('\n  ')
+  }
+  events.beforeApproval = async () =>
+    say('The node is drained, so its agent approves the deletion', await sayPods(), '')
+  say('An agent runs on each instance', await sayPods(), '')
+
+  arm.scaleSets.deleteInstances('w', [1])
+  say(`Another client deletes the instance of ${node}. Azure waits up to 15 minutes`)
+  const workflowId = await waitUntil(() => noticeWorkflow(client), { for: 'the workflow of the notice' })
+  say("noderoll drains the node. Follow it in Temporal's Web UI:", workflowPage(uiUrl, 'default', workflowId), '')
+  const result: NoticeResult = await client.workflow.getHandle(workflowId).result()
+  say(`Azure has deleted the instance. The result of the workflow: ${JSON.stringify(result)}`)
+  return result.drain === 'drained' ? EXIT.done : EXIT.failed
+}
+
+function sayPod({ metadata: { namespace, name, labels } }: KubeObject): string {
+  return `${namespace}/${name}${labels?.app === 'log-agent' ? ' (DaemonSet)' : ''}`
+}
+
+async function noticeWorkflow(client: Client): Promise<string | null> {
+  for await (const { workflowId } of client.workflow.list({ query: 'WorkflowType = "nodeNotice"' })) return workflowId
+  return null
+}
