@@ -1,5 +1,6 @@
 import type { Returning } from '../core/drain/returning.js'
 import type { Subscription } from '../core/monitoring/notification.js'
+import type { Notice } from '../core/notices/notice.js'
 import type { NoticeWork } from '../core/notices/notice-state.js'
 import type { DrainPolicy, Limits, Target } from '../core/spec.js'
 
@@ -41,12 +42,15 @@ export type NoticeApproval =
   | { readonly kind: 'approved' }
   | { readonly kind: 'withheld' | 'notDrained'; readonly why: string }
 
+/** A `Notice` means that the platform had withdrawn the event, and has announced it again. */
+export type NoticeEnd = 'over' | 'deleted' | Notice
+
 export interface NoticeActivities {
   reportNotice(job: NoticeJob): Promise<void>
   cordonAnnouncedNode(job: NoticeJob): Promise<'cordoned' | 'byRollout' | 'withdrawn' | 'tooLate'>
   drainAnnouncedNode(job: TimedJob): Promise<{ readonly kind: 'drained' | 'withdrawn'; readonly returning?: Returning }>
   approveNotice(job: TimedJob & { readonly returning?: Returning }): Promise<NoticeApproval>
-  awaitNoticeEnd(job: NoticeJob): Promise<'over' | 'deleted'>
+  awaitNoticeEnd(job: NoticeJob & { readonly wasWithdrawn: boolean }): Promise<NoticeEnd>
   verifyAnnouncedNode(job: NoticeJob): Promise<void>
   /** Returns `changed` if the node needs another verification. */
   uncordonAnnouncedNode(job: NoticeJob): Promise<NoticeResult['node'] | 'changed'>

@@ -1,5 +1,5 @@
 import { TemporalFailure } from '@temporalio/common'
-import { isCancellation, setCurrentDetails, setHandler } from '@temporalio/workflow'
+import { continueAsNew, isCancellation, setCurrentDetails, setHandler } from '@temporalio/workflow'
 import { type Failed, failedOf, failure } from '../api/failures.js'
 import { waitingSignal } from '../api/messages.js'
 import { LONGEST_EVENT_SECONDS, type NoticeJob, type NoticeResult } from '../api/notices.js'
@@ -21,14 +21,15 @@ type Prepared = Omit<NoticeResult, 'node'>
  */
 export const nodeNotice = withActivityErrors(async (job: NoticeJob): Promise<NoticeResult> => {
   setHandler(waitingSignal, ({ why }) => setCurrentDetails(`Last wait: ${inMarkdown(why.join('; '))}`))
-  if (job.isCleanup) return notifyOfEnd(job, { drain: 'notNeeded', node: await returnToService(job) })
+  if (job.isCleanup) return notifyOfEnd(job, { drain: 'notNeeded', node: await returnToService(job, false) })
   if (!needsDrain(job.notice)) {
     await step('reportNotice', { summary: job.nodeName }, job)
     return { drain: 'notNeeded', node: 'unchanged' }
   }
   // The event also happens after a failed drain, so the node must return to service in both cases.
   const prepared = await prepare(job).catch((error) => reportFailure(job, error))
-  const node = await returnToService(job).catch((error) => reportFailure(job, error))
+  const wasWithdrawn = 'drain' in prepared && prepared.drain === 'withdrawn'
+  const node = await returnToService(job, wasWithdrawn).catch((error) => reportFailure(job, error))
   if (typeof node !== 'string') {
     const advice = 'Check the machine. The node stays cordoned until the event is over and the node is healthy'
     throw failure(node.type, `${node.message}. ${advice}`, prepared)
@@ -53,12 +54,14 @@ async function prepare(job: NoticeJob): Promise<Prepared> {
   }
 }
 
-async function returnToService(job: NoticeJob): Promise<NoticeResult['node']> {
+async function returnToService(job: NoticeJob, wasWithdrawn: boolean): Promise<NoticeResult['node']> {
   const { nodeName: summary, limits } = job
+  const waiting = { summary, budgetSeconds: LONGEST_EVENT_SECONDS + SLACK_SECONDS }
   const budgetSeconds = limits.verifySeconds + limits.settleSeconds + SLACK_SECONDS
   for (let round = 1; round <= MOST_ROUNDS; round++) {
-    const end = await step('awaitNoticeEnd', { summary, budgetSeconds: LONGEST_EVENT_SECONDS + SLACK_SECONDS }, job)
+    const end = await step('awaitNoticeEnd', waiting, { ...job, wasWithdrawn })
     if (end === 'deleted') return end
+    if (end !== 'over') await continueAsNew({ ...job, notice: end })
     await step('verifyAnnouncedNode', { summary, budgetSeconds }, job)
     const node = await step('uncordonAnnouncedNode', { summary }, job)
     if (node !== 'changed') return node

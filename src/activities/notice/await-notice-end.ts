@@ -1,4 +1,4 @@
-import { LONGEST_EVENT_SECONDS } from '../../api/notices.js'
+import { LONGEST_EVENT_SECONDS, type NoticeEnd } from '../../api/notices.js'
 import { whyNotOver } from '../../core/notices/notice-state.js'
 import { defineStep } from '../run/define-step.js'
 import { timeLimit, waitFor } from '../run/wait.js'
@@ -8,12 +8,14 @@ import { announcedNode } from './announced-node.js'
 export const awaitNoticeEnd = defineStep<'awaitNoticeEnd'>(
   { does: 'wait for an announced node of', refusedAs: 'NotAllowed' },
   (job, step) =>
-    waitFor<'over' | 'deleted'>(step.attempt, {
+    waitFor<NoticeEnd>(step.attempt, {
       watch: (wake) => [step.connections.cluster.watchNode(job.nodeName, wake)],
       limit: timeLimit(LONGEST_EVENT_SECONDS, 'fixed', 'VerifyFailed', `the agent on ${job.nodeName} reported no end`),
       look: async () => {
         const node = await announcedNode(step, job)
         if (node === null) return { done: 'deleted' }
+        const again = node.notices?.find(({ id, phase }) => id === job.notice.id && phase === 'due')
+        if (job.wasWithdrawn && again !== undefined) return { done: again }
         const why = whyNotOver(node)
         return why.length === 0 ? { done: 'over' } : { why }
       },

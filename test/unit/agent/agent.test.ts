@@ -1,8 +1,9 @@
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
+import { LocalServer, sendJson } from '../../../simulation/local-server.js'
 import { agentSettings } from '../../../src/agent/agent-settings.js'
-import { noticesIn } from '../../../src/agent/scheduled-events.js'
+import { noticesIn, scheduledEvents } from '../../../src/agent/scheduled-events.js'
 import type { Problem } from '../../../src/core/model.js'
 import { readNoticeSettings } from '../../../src/worker/notice-settings.js'
 
@@ -29,6 +30,24 @@ describe('the response of Scheduled Events', () => {
     'does not mean "no event" if it is %j',
     (text) => expect(() => read(text)).toThrow('could not read the scheduled events'),
   )
+})
+
+it('the agent waits two minutes for the first response, but not for later ones', async () => {
+  const server = new LocalServer(async ({ url }, response) => {
+    if (url?.includes('/name')) return sendJson(response, 200, 'pool_1')
+    vi.advanceTimersByTime(120_000)
+    sendJson(response, 200, { Events: [] })
+  })
+  const source = scheduledEvents(await server.start())
+  const { signal } = new AbortController()
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  try {
+    expect(await source.read(signal)).toEqual([])
+    await expect(source.read(signal)).rejects.toThrow('no answer within 10 s')
+  } finally {
+    vi.useRealTimers()
+    await server.close()
+  }
 })
 
 it('the agent reports all mistakes in its settings', () => {
