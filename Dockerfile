@@ -8,7 +8,7 @@ WORKDIR /app
 COPY package.json package-lock.json ./
 # Keep the image small. Temporal's SDK contains native libraries for five platforms, and the worker needs only one. It
 # needs no source maps and no types.
-RUN npm ci --omit=dev \
+RUN npm ci --omit=dev --ignore-scripts \
   && find node_modules/@temporalio/core-bridge/releases -mindepth 1 -maxdepth 1 \
     ! -name "$(uname -m)-unknown-linux-gnu" -exec rm -r {} + \
   && find node_modules -name '*.map' -delete -o -name '*.d.*ts' -delete -o -name '*.d.ts' -delete
@@ -16,7 +16,7 @@ RUN npm ci --omit=dev \
 FROM ${BUILD} AS build
 WORKDIR /app
 COPY package.json package-lock.json ./
-RUN npm ci
+RUN npm ci --ignore-scripts
 COPY . .
 RUN npm run build && mkdir bin && ln -s /app/dist/cli/main.js bin/noderoll && chmod +x dist/cli/main.js
 

@@ -11,20 +11,29 @@ const VERSION = '26.10.0'
  * @param {{ log?: (line: string) => void }} [options]
  * @returns {Promise<string>} the path of the program
  */
-export async function ensureCurrentNode({ log = console.error } = {}) {
+export function ensureCurrentNode({ log = console.error } = {}) {
+  return ensureNode(VERSION, log)
+}
+
+/**
+ * @param {string} wanted
+ * @param {(line: string) => void} log
+ * @returns {Promise<string>} the path of the program
+ */
+export async function ensureNode(wanted, log) {
   const name = `node-${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`
   const folder = await fillOnce(
-    join(cacheFolder(), `${name}-${VERSION}`),
+    join(cacheFolder(), `${name}-${wanted}`),
     async (unfinished) => {
-      if (await condaInstall('nodejs', VERSION, unfinished, log)) return
-      log(`installing ${name} ${VERSION} from npm`)
+      if (await condaInstall('nodejs', wanted, unfinished, log)) return
+      log(`installing ${name} ${wanted} from npm`)
       const flags = ['--no-save', '--no-package-lock', '--no-audit', '--no-fund', '--ignore-scripts']
       try {
-        await run('npm', ['install', '--prefix', unfinished, ...flags, `${name}@${VERSION}`])
+        await run('npm', ['install', '--prefix', unfinished, ...flags, `${name}@${wanted}`])
         await rename(join(unfinished, 'node_modules', name, 'bin'), join(unfinished, 'bin'))
       } catch (error) {
         const why = error instanceof Error ? error.message : error
-        throw new Error(`could not install Node ${VERSION} from npm's package ${name}: ${why}`)
+        throw new Error(`could not install Node ${wanted} from npm's package ${name}: ${why}`)
       }
     },
     log,
@@ -32,7 +41,7 @@ export async function ensureCurrentNode({ log = console.error } = {}) {
   const program = process.platform === 'win32' ? 'node.exe' : 'node'
   const path = join(folder, 'bin', program)
   const version = await run(path, ['--version'])
-  if (version !== `v${VERSION}`) throw new Error(`${path} is Node ${version}, not v${VERSION}`)
+  if (version !== `v${wanted}`) throw new Error(`${path} is Node ${version}, not v${wanted}`)
   return path
 }
 

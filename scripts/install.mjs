@@ -21,7 +21,9 @@ export function ensureInstalled() {
   if (stale === null) return
   console.log(`Installing packages with npm ci: ${stale}`)
   const args = ['ci', '--include=dev', '--no-audit', '--no-fund', '--loglevel=error']
-  const npm = spawnSync('npm', args, { cwd: ROOT, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
+  // During `npm pack`, this variable would make prepare.mjs start a second build.
+  const env = { ...process.env, npm_package_resolved: '' }
+  const npm = spawnSync('npm', args, { cwd: ROOT, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
   if (npm.status === 0) return
   // Print only the first lines, because npm prints a help text after the error.
   console.error(npm.error?.message ?? npm.stderr.split('\n').slice(0, 12).join('\n'))

@@ -1,12 +1,17 @@
 import { spawn } from 'node:child_process'
-import { cp, mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import packageJson from '../../../package.json' with { type: 'json' }
 import { run } from '../../../scripts/cache.mjs'
-import { CommandProcess } from '../../support/rollout/command.js'
+import { ensureNode } from '../../../scripts/current-node.mjs'
+import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
+import { CommandBed, CommandProcess } from '../../support/rollout/command.js'
+import { stopLocalServer, temporalCli } from '../../support/rollout/local-commands.js'
+import { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { realTemporal } from '../../support/run/parts.js'
 import { freePort } from '../../support/run/ports.js'
 import { waitUntil } from '../../support/wait.js'
@@ -19,11 +24,15 @@ const { version } = packageJson
 let folder: string
 /** A folder that contains only the installed package. */
 let app: string
+/** A git repository with the files of the checkout. */
+let clone: string
 
 beforeAll(async () => {
+  const oldestNode = await ensureNode(`${packageJson.engines.node.replace('>=', '')}.0`, console.error)
+  env.PATH = `${dirname(oldestNode)}:${env.PATH}`
   folder = await mkdtemp(join(tmpdir(), 'noderoll-package-'))
   app = join(folder, 'app')
-  const clone = join(folder, 'clone')
+  clone = join(folder, 'clone')
   const tracked = await run('git', ['ls-files', '--cached', '--others', '--exclude-standard', '-z'], {
     cwd: ROOT,
   })
@@ -31,6 +40,11 @@ beforeAll(async () => {
     await mkdir(dirname(join(clone, path)), { recursive: true })
     await cp(join(ROOT, path), join(clone, path))
   }
+  const git = (...args: string[]) =>
+    run('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], { cwd: clone })
+  await git('init')
+  await git('add', '.')
+  await git('commit', '--no-gpg-sign', '--message', 'The checkout')
   await symlink(join(ROOT, 'node_modules'), join(clone, 'node_modules'))
   await run('npm', ['pack', '--pack-destination', folder], { cwd: clone, env })
   await mkdir(app)
@@ -39,7 +53,7 @@ beforeAll(async () => {
     cwd: app,
     env,
   })
-}, 300_000)
+})
 afterAll(async () => {
   await rm(folder, { recursive: true, force: true })
 })
@@ -47,6 +61,54 @@ afterAll(async () => {
 it('the installed npm package provides the noderoll command', async () => {
   expect(await run('npx', ['noderoll', '--version'], { cwd: app, env })).toBe(version)
 })
+
+/** Keeps the installed dependencies, because unpacking them takes most of the time. */
+async function reinstallFromGit(): Promise<void> {
+  await rm(join(app, 'node_modules/noderoll'), { recursive: true })
+  await run('npm', ['install', '--prefer-offline', `noderoll@git+file://${clone}`], { cwd: app, env })
+  expect(await readFile(join(app, 'package-lock.json'), 'utf8')).toContain('"resolved": "git+file:')
+}
+
+it.each([
+  ['the packed file', async () => undefined],
+  ['a git URL', reinstallFromGit],
+])('installed from %s, noderoll completes init and run on a new cluster', { timeout: 900_000 }, async (_, install) => {
+  await install()
+  const program = join(app, 'node_modules/.bin/noderoll')
+  const bed = await RolloutBed.open()
+  const cloud = new CloudStackBed(bed)
+  await cloud.startCluster({ workers: 1 })
+  await bed.kube.api.ok('DELETE', '/api/v1/namespaces/kube-system/configmaps/noderoll')
+  await bed.kube.api.ok('DELETE', '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/noderoll')
+  const home = await CommandBed.open({
+    ...cloud.cloudStack.environment,
+    PATH: `${env.PATH}:${dirname(await temporalCli())}`,
+    KUBECONFIG: await bed.kube.kubeconfigFile('admin'),
+  })
+  try {
+    expect(await home.runProgram(program, ['init'])).toMatchObject({ code: 0 })
+    const written = await readFile(join(home.folder, 'rollout.yaml'), 'utf8')
+    await home.file('rollout.yaml', written.replace('offering: small', 'offering: large'))
+
+    const ended = await home.runProgram(program, ['run', '--file', 'rollout.yaml', '--yes'])
+
+    expect(ended).toMatchObject({ code: 0, stderr: expect.stringContaining('create the ConfigMap') })
+    expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'large', power: 'running' })
+    expect(await bed.record()).toMatchObject({ state: 'Running' })
+  } finally {
+    await stopLocalServer(home.folder)
+    await home.close()
+    await bed.clean()
+    await bed.close()
+  }
+})
+
+it.each(['examples/ktrw/README.md', 'docs/images/web-ui.png', 'SCOPE.md'])(
+  'the installed npm package contains %s, because its pages link to it',
+  (path) => {
+    expect(existsSync(join(app, 'node_modules/noderoll', path))).toBe(true)
+  },
+)
 
 it('the worker of the installed npm package becomes ready, and stops on SIGTERM', async () => {
   const temporal = await realTemporal()

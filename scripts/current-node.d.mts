@@ -1,0 +1,1 @@
+export function ensureNode(wanted: string, log: (line: string) => void): Promise<string>
