@@ -25,6 +25,7 @@ import { startMachineOfAnyVersion } from './released/change-and-start.js'
 import { restoreServices } from './released/restore-services.js'
 import { updateServices } from './released/update-services.js'
 import { verifyNode } from './released/verify-node.js'
+import { steeringActivities } from './steering/steering-activities.js'
 import { checkRebootSignal } from './strategies/reboot/check-reboot-signal.js'
 import { rebootHost } from './strategies/reboot/reboot-host.js'
 import { recordReboot } from './strategies/reboot/record-reboot.js'
@@ -85,6 +86,7 @@ export function createActivities(world: World): RolloutActivities {
     lookForRelease: lookForRelease(world),
     readPlan: readPlan(world),
     readStatus: readStatus(world),
+    ...steeringActivities(world),
     // Only rollouts of released versions use these names.
     nextBatch: chooseNodes(world),
     verifyNode: verifyNode(world),

@@ -12,6 +12,7 @@ import type { Disturbance } from '../core/workloads/ledger.js'
 import type { JobActivities, Stored } from './job-activities.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { ServiceActivities } from './service-activities.js'
+import type { SteeringActivities } from './steering.js'
 import type { VerifyActivities, VerifyJob } from './verify-activities.js'
 import type { Choice, WorkloadActivities } from './workloads.js'
 
@@ -181,6 +182,7 @@ type ChangeJob = NodeJob & {
 export interface RolloutActivities
   extends WorkloadActivities,
     VerifyActivities,
+    SteeringActivities,
     JobActivities<ChangeJob, Stopped>,
     ServiceActivities<NodeJob, ChangeJob, Stopped> {
   checkSpec(input: {

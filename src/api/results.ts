@@ -1,5 +1,6 @@
 import type { Skip } from '../core/batch.js'
 import type { Capacity, ClusterState } from '../core/record.js'
+import type { Approval } from '../core/steering/state.js'
 import type { PoolReport } from './activities.js'
 
 /**
@@ -16,6 +17,8 @@ export interface RolloutResult {
   readonly outcome: 'done' | 'stored' | 'cancelled' | 'failed'
   readonly state: ClusterState | null
   readonly done: { readonly count: number; readonly names: readonly string[] }
+  /** The nodes that noderoll rolled back after a failed soak. Missing if it began no undo. */
+  readonly undone?: RolloutResult['done']
   readonly skipped: readonly Skip[]
   readonly failed: readonly FailedNode[]
   /** Nodes that stay cordoned until an operator has checked them. */
@@ -25,6 +28,8 @@ export interface RolloutResult {
   readonly warnings: readonly string[]
   readonly capacity: Capacity | null
   readonly lastError: string | null
+  /** Missing if no stage was approved. */
+  readonly approvals?: readonly Approval[]
 }
 
 export interface FailedNode {

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { RolloutHandle } from '../client/rollout-handle.js'
+import { addApprove } from './approve.js'
 import { connected } from './connected.js'
 import { followRollout } from './follow-rollout.js'
 import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './options.js'
@@ -36,6 +37,8 @@ export function addControls(program: Command): void {
     await rollout.resume()
     sent(rollout, output, { signal: 'resume' }, 'continues')
   })
+
+  addApprove(program)
 
   const stop = 'Stop a rollout when the nodes in progress are done'
   const cancel = add('cancel', stop, async (rollout, output, command) => {

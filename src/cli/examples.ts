@@ -26,6 +26,8 @@ noderoll report prod-eu > ticket.md
 noderoll report prod-eu --html > report.html
 noderoll pause prod-eu
 noderoll resume prod-eu
+noderoll approve prod-eu
+noderoll approve prod-eu worker/2/5f3a9c1e --by CHG-1042
 noderoll cancel prod-eu
 noderoll cancel prod-eu --now
 noderoll set-max-unavailable prod-eu 25%

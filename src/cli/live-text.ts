@@ -3,7 +3,7 @@ import ms from 'ms'
 import type { PoolCounts } from '../core/batch.js'
 import { headline, isEnded, type NodeProgress, type Progress } from '../core/progress.js'
 import { foldLines, paragraphs, table } from './layout.js'
-import { lastErrorLine, sayStep, shortTime } from './progress-text.js'
+import { lastErrorLine, sayEnd, sayStep, shortTime } from './progress-text.js'
 
 export interface Frame {
   readonly columns: number
@@ -89,7 +89,7 @@ function timeLine({ expectedEnd, phase, startedAt }: Progress, now: string): str
   if (phase === 'ended') return started
   if (expectedEnd === null) return `${started}, no estimate of the end yet`
   const left = elapsed(now, expectedEnd)
-  return `${started}, expected end ${shortTime(expectedEnd)}${left === '0s' ? '' : ` (in ${left})`}`
+  return `${started}, expected end ${sayEnd(expectedEnd, startedAt)}${left === '0s' ? '' : ` (in ${left})`}`
 }
 
 /**

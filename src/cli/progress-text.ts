@@ -1,4 +1,5 @@
 import { styleText } from 'node:util'
+import { sayMoment } from '../core/admission/hold.js'
 import type { PoolCounts } from '../core/batch.js'
 import { type Progress, STEP_WORDS, type Step, headline as sayProgress } from '../core/progress.js'
 import { paragraphs, table, terminalWidth } from './layout.js'
@@ -28,8 +29,8 @@ export function progressText(progress: Progress): string {
 
 /** Returns, for example, `rolling worker, 10 nodes in progress, 30 done, 260 out of date, expected end 12:30:00Z`. */
 export function headline(progress: Progress): string {
-  const { expectedEnd, phase } = progress
-  const end = expectedEnd === null || phase === 'ended' ? '' : `, expected end ${shortTime(expectedEnd)}`
+  const { expectedEnd, phase, startedAt } = progress
+  const end = expectedEnd === null || phase === 'ended' ? '' : `, expected end ${sayEnd(expectedEnd, startedAt)}`
   return sayProgress(progress) + end
 }
 
@@ -54,4 +55,9 @@ export function poolLines(pools: readonly PoolCounts[]): string[] {
 /** Formats a time as `11:02:03Z`. Always UTC, as in Temporal and in the logs of the nodes. */
 export function shortTime(iso: string): string {
   return `${iso.slice(11, 19)}Z`
+}
+
+/** Adds the date if the rollout does not end on the day of its start. */
+export function sayEnd(end: string, start: string): string {
+  return end.slice(0, 10) === start.slice(0, 10) ? shortTime(end) : sayMoment(Date.parse(end))
 }

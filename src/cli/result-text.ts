@@ -43,9 +43,11 @@ export function failureText({ cluster, failed, state }: RolloutResult): string {
   ].join('\n')
 }
 
-function headline({ cluster, outcome, state, done }: RolloutResult): string {
+function headline({ cluster, outcome, state, done, undone }: RolloutResult): string {
   const names = done.count === 0 ? '' : ` (${sayNames(done.names)})`
-  const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${counted(done.count, 'node')} rolled${names}`
+  const back = undone === undefined ? '' : `, ${undone.count} rolled back`
+  const what =
+    outcome === 'stored' ? 'settings stored' : `${outcome}, ${counted(done.count, 'node')} rolled${names}${back}`
   const color = outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' ? 'yellow' : 'green'
   return styleText(color, `${cluster}: ${what}${state === null ? '' : `; the cluster is ${state}`}`)
 }

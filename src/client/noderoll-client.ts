@@ -4,6 +4,7 @@ import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { checkRollout, checkTarget, type TargetRequest } from './check-request.js'
 import { completePlan } from './complete-plan.js'
+import { lastRolloutId } from './last-rollout.js'
 import { type ListedRollout, type ListOptions, listRollouts, runsOf } from './list-rollouts.js'
 import { NoderollError } from './noderoll-error.js'
 import { RolloutHandle } from './rollout-handle.js'
@@ -68,12 +69,14 @@ export class NoderollClient {
     return this.rollout(cluster, workflowId, started.firstExecutionRunId)
   }
 
-  /** Finds the running rollout of a cluster, or else the last rollout with the default workflow id. */
+  /** Finds the running rollout of a cluster, or else the last one with the default or a scheduled workflow id. */
   async findRollout(cluster: string, workflowId?: string): Promise<RolloutHandle> {
     if (workflowId !== undefined) return this.rollout(cluster, workflowId)
     const asked = { what: `rollout of ${cluster}`, workflowId: rolloutWorkflowId(cluster) }
     const running = await this.#ask(asked, () => runningRollouts(this.#client, cluster))
-    if (running.length < 2) return this.rollout(cluster, running[0])
+    if (running.length === 0)
+      return this.rollout(cluster, await this.#ask(asked, () => lastRolloutId(this.#client, cluster)))
+    if (running.length === 1) return this.rollout(cluster, running[0])
     const message = `${running.length} rollouts of ${cluster} are running (workflows ${running.join(', ')}); choose a rollout with --workflow-id`
     throw new NoderollError('usage', message)
   }

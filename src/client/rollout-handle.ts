@@ -11,8 +11,10 @@ import {
   setMaxUnavailableUpdate,
 } from '../api/messages.js'
 import type { RolloutResult } from '../api/results.js'
+import { type ApproveRequest, approveUpdate } from '../api/steering.js'
 import type { Progress } from '../core/progress.js'
 import type { RolloutReport } from '../core/report/report.js'
+import type { Approval } from '../core/steering/state.js'
 import { completePlan } from './complete-plan.js'
 import { newestRun } from './newest-run.js'
 import { NoderollError } from './noderoll-error.js'
@@ -30,6 +32,7 @@ const PROBE_MS = 2_000
 const BEGINNING: readonly (keyof RolloutActivities)[] = [
   'checkSpec',
   'checkSettings',
+  'planSteering',
   'takeLease',
   'beginRollout',
   'storeSettings',
@@ -125,6 +128,11 @@ export class RolloutHandle {
 
   resume(): Promise<void> {
     return this.#ofServer((workflow) => workflow.signal(resumeSignal))
+  }
+
+  /** Lets the waiting stage begin. `hold.stage` of the progress contains its id. */
+  approve(request: ApproveRequest): Promise<Approval> {
+    return this.#ofWorker((workflow) => workflow.executeUpdate(approveUpdate, { args: [request] }))
   }
 
   /** Changes how many worker nodes may be unavailable at the same time. Returns the new limit as text. */

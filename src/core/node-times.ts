@@ -1,3 +1,6 @@
+/** Assumed time for one node if no earlier rollout has measured it for the pool. */
+export const USUAL_NODE_SECONDS = 300
+
 /** The number of finished nodes and their total time, by pool. */
 export type NodeTimes = Readonly<Record<string, { readonly nodes: number; readonly seconds: number }>>
 

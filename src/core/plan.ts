@@ -2,6 +2,7 @@ import type { PoolCounts, Position } from './batch.js'
 import { LARGEST_BATCH } from './budget.js'
 import { NO_SETTINGS } from './model.js'
 import { clampNotes } from './next-batch.js'
+import { USUAL_NODE_SECONDS } from './node-times.js'
 import { counted, sayNames } from './progress.js'
 import { differences, rulesOf, rulesOfPool } from './strategies/rules.js'
 import { openWork, type RolloutFacts, type Work } from './work.js'
@@ -42,9 +43,6 @@ export function planRollout(facts: RolloutFacts, position: Position) {
   for (const one of work.outOfDate) add(one, false)
   return { groups, skipped: work.skipped, notes: [...notes], waitsFor: found.waiting }
 }
-
-/** Assumed time for one node if no earlier rollout has measured it for the pool. */
-export const USUAL_NODE_SECONDS = 300
 
 export function expectedSeconds(groups: readonly PlanGroup[], nodeSeconds: Readonly<Record<string, number>>): number {
   return groups.reduce((sum, { pool, atOnce, works }) => {

@@ -6,6 +6,7 @@ export type Step =
   | 'waiting'
   | 'addMachine'
   | 'cordon'
+  | 'hook'
   | 'drain'
   | 'drained'
   | 'stop'

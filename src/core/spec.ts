@@ -1,5 +1,6 @@
 import type { MaxUnavailable, Member, PoolSpec } from './model.js'
 import type { LabelSelector } from './pods.js'
+import type { SteeringPolicy } from './steering/policy.js'
 
 /** How a worker connects to the cluster and the provider. Contains no secrets, because Temporal stores it. */
 export interface Target {
@@ -133,6 +134,8 @@ export interface RolloutSpec {
   readonly drain: DrainPolicy
   /** Missing means the defaults. */
   readonly workloads?: WorkloadPolicy
+  /** Missing if the spec has no stages, windows, gates or hooks. */
+  readonly steering?: SteeringPolicy
   readonly limits: Limits
 }
 

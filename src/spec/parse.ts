@@ -7,6 +7,7 @@ import { jobProblems, toJob } from './job.js'
 import { sizeProblems } from './limits.js'
 import { didYouMean, type Parsed, read } from './read.js'
 import { type CheckedRequest, poolSchema, rolloutSchema, targetInSchema, targetSchema } from './schema.js'
+import { steeringProblems, toSteering } from './steering.js'
 
 /** Checks a request and fills in the defaults. Reports all mistakes, not only the first one. */
 export function parseRollout(written: unknown): Parsed<RolloutSpec> {
@@ -14,7 +15,7 @@ export function parseRollout(written: unknown): Parsed<RolloutSpec> {
   if (tooLarge.length > 0) return { ok: false, problems: tooLarge }
   const request = withBatchTimeout(written)
   const parsed = read(rolloutSchema, request)
-  const found = parsed.ok ? [] : parsed.problems
+  const found = parsed.ok ? steeringProblems(parsed.value) : parsed.problems
   const named = new Set(found.map(({ where }) => where))
   const others = crossChecks(parsed.ok ? parsed.value : validParts(request, found))
   const problems = [...found, ...others.filter(({ where }) => !named.has(where))]
@@ -182,6 +183,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     acceptDataLoss: request.acceptDataLoss,
     drain: toDrainPolicy(request.drain),
     ...(request.workloads && { workloads: request.workloads }),
+    ...toSteering(request),
     limits: {
       batchSeconds: request.batchTimeout,
       changeReserveSeconds: request.changeReserve,

@@ -4,6 +4,7 @@ import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
 import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.js'
 import { jobShape } from './job.js'
+import { poolStages, steeringShape } from './steering.js'
 import { workloads } from './workloads.js'
 
 const names = z.array(z.string().min(1))
@@ -80,6 +81,7 @@ export const poolSchema = z.strictObject({
       'how many nodes of the pool must stay available: a number such as 8, or a percentage such as "75%", rounded up. ' +
         'The other way to write maxUnavailable',
     ),
+  stages: poolStages,
 })
 
 /** These fields define how noderoll reaches a cluster. All workflows accept them. */
@@ -136,6 +138,7 @@ export const rolloutSchema = z.strictObject({
     .describe('data that noderoll may erase when it replaces or reimages machines. See docs/data.md'),
   drain: drain.prefault({}).describe('how noderoll drains nodes. See docs/drain.md'),
   workloads: workloads.optional().describe('how noderoll checks that workloads recover. See docs/workloads.md'),
+  ...steeringShape,
   preflight: z
     .strictObject({
       timeout: duration(1)

@@ -5,6 +5,7 @@ import { failedOf, failure, RELEASE_COMMAND } from '../api/failures.js'
 import { TAKEOVER_SECONDS } from '../api/timing.js'
 import type { RolloutSpec } from '../core/spec.js'
 import type { Control } from './control.js'
+import { checkSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
 
 export function thisRollout(): RolloutId {
@@ -24,6 +25,7 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
   const { target } = spec
   const summary = target.cluster
   await step('checkSettings', { summary: `${summary}, before taking the Lease` }, { spec, rollout })
+  if (spec.rollout && spec.steering) await checkSteering(spec, control)
   try {
     const { tookOver } = await step('takeLease', { summary }, { target, rollout, takeOver: null })
     if (spec.rollout) await step('beginRollout', { summary: `${summary} → Updating` }, { spec, rollout })

@@ -20,7 +20,7 @@ import { type NextRun, readNextRun } from './next-run.js'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from './outcome.js'
 import { rollBatches } from './released/roll-batches.js'
 import { handleRequests } from './requests.js'
-import { rollNodes } from './scheduler.js'
+import { rollOrUndo } from './steering/undo.js'
 import { step } from './steps.js'
 
 /**
@@ -30,7 +30,7 @@ import { step } from './steps.js'
 export const clusterRollout = withActivityErrors(
   async (request: unknown, next: NextRun | null = null): Promise<RolloutResult> => {
     // A run that a released version has begun keeps its old loop until its nodes in progress are done.
-    const loop = patched('runbook') ? rollNodes : rollBatches
+    const loop = patched('runbook') ? rollOrUndo : rollBatches
     const { spec, state } = next === null ? { spec: null, state: {} } : readNextRun(next)
     const control = new Control(spec?.target.cluster ?? clusterIn(request), state)
     handleRequests(control)
@@ -54,7 +54,7 @@ async function roll(
   spec: RolloutSpec,
   rollout: RolloutId,
   control: Control,
-  loop: typeof rollNodes,
+  loop: typeof rollOrUndo,
 ): Promise<RolloutResult> {
   if (!spec.rollout) {
     await releaseLease({ target: spec.target, rollout, putBack: false }, spec.limits.releaseSeconds)

@@ -1,6 +1,8 @@
 import { setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
 import type { NodeJob, PlanReport } from '../api/activities.js'
 import { SEARCH_ATTRIBUTES } from '../api/messages.js'
+import type { SteeringPlan } from '../api/steering.js'
+import { type Hold, sayHold } from '../core/admission/hold.js'
 import {
   type Batch,
   type BatchNode,
@@ -24,6 +26,9 @@ import {
   type Step,
   skippedIn,
 } from '../core/progress.js'
+import { expectedSteeredEnd } from '../core/steering/expected-end.js'
+import type { SteeringPolicy } from '../core/steering/policy.js'
+import { START_STATE, type SteeringState } from '../core/steering/state.js'
 import { EMPTY_LEDGER, type Ledger } from '../core/workloads/ledger.js'
 import { NodeSteps } from './node-steps.js'
 
@@ -49,6 +54,10 @@ export class Control {
   nodeTimes: NodeTimes = {}
   turns: Turns = NO_TURNS
   ledger: Ledger = EMPTY_LEDGER
+  steering: SteeringState = START_STATE
+  hold: Hold | null = null
+  /** Set while the rollout undoes its change: the failure of the soak, and the nodes that were done until then. */
+  undoing: { readonly why: string; readonly done: Progress['done'] } | null = null
   /** For each group whose machines noderoll replaces: its old nodes, and the ids of its verified new machines. */
   groups: Record<string, { readonly peers: Peers; verified: string[] }> = {}
   private startedAtMs = Date.now()
@@ -59,6 +68,8 @@ export class Control {
   cluster: string
   phase: Phase = 'starting'
   lastError: string | null = null
+  policy: SteeringPolicy | undefined
+  steeringPlan: SteeringPlan | null = null
   readonly nodes = new NodeSteps()
   private batch: Batch | null = null
   private readonly batchNotes = new Set<string>()
@@ -84,6 +95,9 @@ export class Control {
       nodeTimes: this.nodeTimes,
       turns: this.turns,
       ledger: this.ledger,
+      steering: this.steering,
+      hold: this.hold,
+      undoing: this.undoing,
       groups: this.groups,
       startedAtMs: this.startedAtMs,
       pausedMs: this.pausedMs,
@@ -91,14 +105,34 @@ export class Control {
     }
   }
 
-  /** Shows that the rollout rests until `wait` ends. The estimated end leaves this time out. */
-  async showHold(why: string, wait: () => Promise<unknown>): Promise<void> {
-    this.enter(this.paused ? 'paused' : 'waiting')
-    this.nodes.waitsFor = [why]
-    this.show()
+  /** Shows the hold until `endHold`. The estimated end leaves out the time in which the rollout rests. */
+  async showHold(hold: Hold, wait: () => Promise<unknown>): Promise<void> {
+    const rests = this.running.length === 0
+    this.hold = hold
+    if (rests) this.enter(this.paused ? 'paused' : 'waiting')
+    else this.show()
     const since = Date.now()
     await wait()
-    this.pausedMs += Date.now() - since
+    if (rests) this.pausedMs += Date.now() - since
+  }
+
+  endHold(): void {
+    if (this.hold === null) return
+    this.hold = null
+    this.show()
+  }
+
+  /** Forgets the work so far, because the undo changes the same nodes again. */
+  turnBack(why: string): void {
+    this.undoing = { why, done: this.done }
+    this.done = { count: 0, names: [] }
+    this.plan = null
+    this.steeringPlan = null
+    this.turns = NO_TURNS
+    this.ledger = EMPTY_LEDGER
+    this.position = { ...this.position, retried: [], recovered: [] }
+    const { approvals, recordedSeconds, measuredSeconds } = this.steering
+    this.steering = { ...START_STATE, approvals, recordedSeconds, measuredSeconds }
   }
 
   countTurn(kind: TurnKind, node: BatchNode): void {
@@ -117,6 +151,7 @@ export class Control {
       this.shownPhase = shown
     }
     this.phase = phase
+    if (phase === 'releasing') this.hold = null
     this.nodes.waitsFor = []
     this.show()
   }
@@ -179,7 +214,7 @@ export class Control {
   }
 
   progress(): Progress {
-    const { batch, view, done } = this
+    const { batch, view, done, hold } = this
     const { counts, quarantined = [] } = view
     const left = Math.max(0, leftToRoll(counts) - skippedIn(view) - quarantined.length)
     return {
@@ -193,21 +228,28 @@ export class Control {
       done,
       skipped: bounded(view.skipped),
       notes: bounded([
+        ...(this.undoing === null ? [] : [`noderoll undoes the change, because ${this.undoing.why}`]),
         ...quarantined.map(({ name, why }) => `${name}: ${why}`),
         ...view.notes,
         ...this.batchNotes,
         ...this.warnings,
       ]),
-      waitsFor: this.nodes.waitsFor,
+      waitsFor: [...(hold === null ? [] : [sayHold(hold)]), ...this.nodes.waitsFor],
+      ...(hold && { hold }),
       startedAt: new Date(this.startedAtMs).toISOString(),
       // During a pause there is no estimate, because the length of the pause is unknown.
-      expectedEnd: this.paused ? null : expectedEnd(this.startedAtMs + this.pausedMs, Date.now(), done.count, left),
+      expectedEnd: this.paused ? null : this.expectedEnd(left),
       lastError: this.lastError,
     }
   }
 
   show(): void {
     setCurrentDetails(progressMarkdown(this.progress()))
+  }
+
+  private expectedEnd(leftNodes: number): string | null {
+    if (this.policy !== undefined) return expectedSteeredEnd(this.policy, this, Date.now())
+    return expectedEnd(this.startedAtMs + this.pausedMs, Date.now(), this.done.count, leftNodes)
   }
 
   private quarantinedExcept(node: BatchNode): NonNullable<FleetView['quarantined']> {

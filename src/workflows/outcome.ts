@@ -12,6 +12,8 @@ import type { Control } from './control.js'
 const OUTCOMES = {
   untouched: 'no node was changed',
   stopped: 'noderoll changed no more nodes',
+  undone: 'noderoll restored the old settings, and the changed nodes run with them again',
+  notUndone: 'the undo is not complete. To finish it, run noderoll undo --file SPEC',
   putBack: 'noderoll returned the nodes to their previous state',
   left: 'noderoll could not restore every node. Check the nodes that are still cordoned',
   asBefore: 'noderoll restored the old settings, and the node is back in service',
@@ -80,7 +82,8 @@ export function resultOf(
     cluster: target.cluster,
     outcome: ending.kind,
     state: released?.state ?? null,
-    done: control.done,
+    done: control.undoing?.done ?? control.done,
+    ...(control.undoing && { undone: control.done }),
     skipped: bounded(control.view.skipped),
     failed: ending.kind === 'failed' ? bounded(ending.failures.map(failedNode)) : [],
     leftCordoned: released?.leftCordoned ?? [],
@@ -88,6 +91,7 @@ export function resultOf(
     warnings: bounded([...pools.flatMap(leftOut), ...(released?.surplus ?? []), ...warnings]),
     capacity: released?.capacity ?? null,
     lastError: released?.lastError ?? control.lastError,
+    ...(control.steering.approvals.length > 0 && { approvals: control.steering.approvals }),
   }
 }
 

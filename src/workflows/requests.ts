@@ -14,6 +14,7 @@ import type { PoolCounts } from '../core/batch.js'
 import { unavailableClamp } from '../core/budget.js'
 import type { MaxUnavailable } from '../core/model.js'
 import type { Control } from './control.js'
+import { handleApprovals } from './steering/approve.js'
 
 /**
  * Handles signals, queries and updates. Call it at the start of the workflow, so that early requests do not fail.
@@ -58,6 +59,7 @@ export function handleRequests(control: Control): void {
   setHandler(planQuery, () => control.plan, {
     description: 'Show the plan that noderoll made at the start of the rollout',
   })
+  handleApprovals(control)
   setHandler(setMaxUnavailableUpdate, (request) => setMaxUnavailable(request, control), {
     description:
       'Change how many workers may be unavailable at the same time, for example {"pool": "worker", "maxUnavailable": 2}',

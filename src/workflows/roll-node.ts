@@ -1,6 +1,7 @@
 import { compensate } from './node/compensate.js'
 import { cordon, preflight } from './node/cordon.js'
 import { drain } from './node/drain.js'
+import { hookAfter, hookBeforeDrain } from './node/hooks.js'
 import { restore } from './node/restore.js'
 import type { NodeEnd, RollingNode } from './node/rolling-node.js'
 import { uncordon, verify } from './node/verify.js'
@@ -20,12 +21,13 @@ export async function rollNode(node: RollingNode): Promise<NodeEnd> {
     await strategy.prepare?.(node) // replace: add a spare, and verify it
     await preflight(node)
     await cordon(node)
+    await hookBeforeDrain(node)
     await noteWorkloads(node)
     await drain(node)
     await awaitEvictedPods(node) // only until a new pod has started on a changed node
     await strategy.takeDown(node) // restart: stop. replace: delete. services: install and restart
   } catch (error) {
-    return restore(node, strategy, error) // K1: as before, unless the machine may have changed
+    return hookAfter(node, await restore(node, strategy, error)) // K1: as before, unless the machine may have changed
   }
 
   try {
@@ -34,9 +36,10 @@ export async function rollNode(node: RollingNode): Promise<NodeEnd> {
     await strategy.confirm?.(node) // services: keep the new files
     await uncordon(node) // K3: back in service
   } catch (error) {
-    return compensate(node, strategy, error) // K2: the safest possible state
+    return hookAfter(node, await compensate(node, strategy, error)) // K2: the safest possible state
   }
 
+  await hookAfter(node, 'done')
   node.enter('done')
   return 'done'
 }

@@ -2,8 +2,10 @@ import { TemporalFailure } from '@temporalio/common'
 import { CancellationScope, condition, isCancellation } from '@temporalio/workflow'
 import type { InFleet, RolloutId } from '../api/activities.js'
 import { admit } from '../core/admission/admit.js'
-import type { Admission, Intent } from '../core/admission/rule.js'
+import type { Admission, Intent, SteeringFacts } from '../core/admission/rule.js'
 import type { RolloutSpec } from '../core/spec.js'
+import { NO_STEERING, type SteeringPolicy } from '../core/steering/policy.js'
+import type { GateReading } from '../core/steering/state.js'
 import type { Control } from './control.js'
 import type { BatchFailure, Ending } from './outcome.js'
 import { Spares } from './spares.js'
@@ -19,6 +21,9 @@ export class Rollout {
   readonly control: Control
   readonly spares: Spares
   readonly workloads: WorkloadTracker
+  readonly policy: SteeringPolicy
+  /** The reading of the gates that is in progress. */
+  gateReading: Promise<readonly GateReading[]> | null = null
   /** The failures by node, in the order in which they happened. */
   private readonly failures = new Map<string, BatchFailure>()
   private isCancelledByTemporal = false
@@ -27,6 +32,7 @@ export class Rollout {
     this.spec = spec
     this.id = id
     this.control = control
+    this.policy = spec.steering ?? NO_STEERING
     this.spares = new Spares(control)
     this.workloads = new WorkloadTracker(spec, control)
   }
@@ -42,7 +48,14 @@ export class Rollout {
   admission(intent: Intent): Admission {
     const { cluster, paused } = this.control
     const cancel = this.isCancelledByTemporal ? 'now' : this.control.cancel.kind
-    return admit({ cluster, paused, cancel, failed: [...this.failures.keys()] }, intent)
+    const steering = this.steeringFacts(intent)
+    return admit({ cluster, paused, cancel, failed: [...this.failures.keys()], steering }, intent)
+  }
+
+  steeringFacts(intent: Intent): SteeringFacts {
+    const state = this.control.steering
+    const pool = intent === 'cordon' ? state.rollingPool : state.nextPool
+    return { policy: this.policy, state, pool, nowMs: Date.now() }
   }
 
   admits(intent: Intent): boolean {

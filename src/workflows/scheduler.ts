@@ -4,6 +4,7 @@ import type { RolloutId } from '../api/activities.js'
 import { failedOf } from '../api/failures.js'
 import { admissionQuery } from '../api/messages.js'
 import type { Choice } from '../api/workloads.js'
+import type { Held } from '../core/admission/rule.js'
 import { type Batch, batchNodeName, type Skip } from '../core/batch.js'
 import { turnKindOf, whyNoProgress } from '../core/loop-guard.js'
 import type { RolloutSpec } from '../core/spec.js'
@@ -14,6 +15,10 @@ import { RollingNode } from './node/rolling-node.js'
 import type { Ending } from './outcome.js'
 import { rollNode } from './roll-node.js'
 import { Rollout, Withdrawn } from './rollout.js'
+import { askAdmission } from './steering/ask.js'
+import { countInStage, isAdmitted, withinStage } from './steering/choice.js'
+import { waitOnHold } from './steering/hold.js'
+import { withSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
 import { awaitRecovery, confirmSuccess } from './workloads/recovery.js'
 import { takeBackUnfitNodes } from './workloads/take-back.js'
@@ -21,6 +26,7 @@ import { takeBackUnfitNodes } from './workloads/take-back.js'
 /** Rolls nodes until none is left or the admission says stop. Always waits for the nodes in progress. */
 export async function rollNodes(spec: RolloutSpec, id: RolloutId, control: Control): Promise<Ending> {
   const rollout = new Rollout(spec, id, control)
+  control.policy = spec.steering
   setHandler(admissionQuery, () => rollout.admission('takeDown'), {
     description: 'Only for noderoll itself: its activities ask whether they may still take a node out of service',
   })
@@ -53,12 +59,13 @@ class Scheduler {
     const { rollout } = this
     await this.readPlan().catch((error: unknown) => this.failPlanning(error))
     for (;;) {
-      const admission = rollout.admission('begin')
+      const admission = await askAdmission(rollout, 'takeSlot')
+      if (admission.kind !== 'hold') rollout.control.endHold()
       if (admission.kind === 'stop') return
       if (isHistoryLong(this.inProgress)) {
         await this.untilIdle()
         if (rollout.admission('begin').kind !== 'stop') await continueInNewRun(rollout.spec, rollout.control)
-      } else if (admission.kind === 'hold') await this.hold(admission.why, admission.untilMs)
+      } else if (admission.kind === 'hold') await this.hold(admission)
       else if ((await this.fillSlots()) === 'noneLeft') return
     }
   }
@@ -72,8 +79,9 @@ class Scheduler {
       !rollout.admits('begin') ||
       control.position.maxUnavailable !== maxUnavailable ||
       control.position.maxSurge !== maxSurge
-    const next = await this.choose()
-    if (next === null || isOutdated()) return 'chooseAgain'
+    const choice = await this.choose()
+    if (choice === null || !(await isAdmitted(rollout, choice)) || isOutdated()) return 'chooseAgain'
+    const next = withinStage(rollout, choice, this.inProgress)
     rollout.workloads.hear(next.workloads)
     switch (next.kind) {
       case 'done':
@@ -97,7 +105,8 @@ class Scheduler {
   private async readPlan(): Promise<void> {
     const { spec, control } = this.rollout
     const options = { summary: 'plan the whole rollout', budgetSeconds: spec.limits.preflightSeconds + SLACK_SECONDS }
-    control.plan ??= await this.rollout.whileAdmitted('takeDown', () => step('readPlan', options, { spec }))
+    const read = () => step('readPlan', options, { spec })
+    control.plan ??= withSteering(await this.rollout.whileAdmitted('takeDown', read), control.steeringPlan)
     // Plans from older versions of noderoll have no `warnings`.
     control.warn(control.plan.warnings ?? [])
   }
@@ -148,24 +157,18 @@ class Scheduler {
     this.inProgress++
     const end = await rollNode(node)
     if (end === 'done') this.rollout.workloads.changed(node.job, node.chosenAtMs)
+    if (end === 'done') countInStage(node)
     this.rollout.workloads.ended(node.job)
     this.inProgress--
     this.ended++
     // A node that the admission held back has not had its turn.
-    if (end === 'unchanged' && !this.rollout.admits('begin')) return
+    if (end === 'unchanged' && !this.rollout.admits(node.cohort.intent)) return
     control.countTurn(end === 'done' ? turnKindOf(node.job.node) : 'none', node.job.node)
   }
 
-  private async hold(why: string, untilMs: number | null): Promise<void> {
-    const { rollout } = this
-    const isOver = (): boolean => {
-      const now = rollout.admission('begin')
-      return now.kind !== 'hold' || now.why !== why || isHistoryLong(this.inProgress)
-    }
-    const until = (isMet: () => boolean): Promise<unknown> =>
-      untilMs === null ? condition(isMet) : condition(isMet, Math.max(1, untilMs - Date.now()), { summary: why })
-    if (this.inProgress > 0) await until(() => this.inProgress === 0 || isOver())
-    else await rollout.control.showHold(why, () => until(isOver))
+  private hold(held: Held): Promise<void> {
+    const { ended } = this
+    return waitOnHold(this.rollout, held, () => this.ended > ended || isHistoryLong(this.inProgress))
   }
 
   /** `endedBefore` is the count that the last choice knew. Nodes that ended during that choice free their slots too. */

@@ -22,8 +22,8 @@ export function checkSpec(world: World) {
     const { searchAttributes } = world.executions
     const check = async () => {
       const checked = valid(world, spec, parseRollout(spec))
-      // Only the workflow of a released version sends no `limit`. It would ignore the job, and roll all nodes.
-      if (limit === undefined && checked.job !== undefined) throw failure('InvalidSpec', OLDER_WORKER)
+      // Only the workflow of a released version sends no `limit`. It would ignore jobs and gates, and roll all nodes.
+      if (limit === undefined && (checked.job || checked.steering)) throw failure('InvalidSpec', OLDER_WORKER)
       return { spec: checked, searchAttributes }
     }
     return attempting('', check, limit)

@@ -32,6 +32,7 @@ const NEED_NO_SLOT: readonly string[] = [
   'undoNodes',
   'quarantineNode',
   'failNode',
+  'callHook',
   'letGo',
   'release',
 ] satisfies (keyof RolloutActivities)[]

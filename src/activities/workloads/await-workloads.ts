@@ -1,8 +1,7 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
-import { whyNotReady } from '../../core/health.js'
-import { isBeingDeleted, nameOf } from '../../core/model.js'
+import { nameOf } from '../../core/model.js'
 import { bounded, sayReasons } from '../../core/progress.js'
-import { type ChangedNode, changedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
+import { brokenNodes, type ChangedNode, changedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { type Circumstances, judgeWorkload, provesNode, type Verdict } from '../../core/workloads/verdict.js'
 import { isDaemonSet, lostPods, sayReplicas, workloadPolicy } from '../../core/workloads/workload.js'
@@ -94,12 +93,6 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
     const pods = await Promise.all(latest.map(({ member }) => reader.podsOn(nameOf(member))))
     return pods.flat().some((pod) => provesNode(pod, around))
   }
-}
-
-/** A node that another tool takes down, such as an autoscaler, is not broken. */
-function brokenNodes(changed: readonly ChangedNode[]): string[] {
-  const kept = changed.filter(({ member }) => !isBeingDeleted(member.machine) && !member.node?.busyWith)
-  return kept.flatMap(({ member }) => whyNotReady(member) ?? [])
 }
 
 function sayBroken(

@@ -1,18 +1,30 @@
 import { sayNames } from '../progress.js'
+import { untilApproved } from './approval.js'
+import { untilGatesPass } from './gate.js'
 import { type Admission, type AdmissionFacts, type AdmissionRule, type Intent, YES } from './rule.js'
+import { whileSoaking } from './soak.js'
+import { outsideWindows } from './window.js'
 
 const afterFailure: AdmissionRule = ({ failed }) =>
   failed.length === 0 ? YES : { kind: 'stop', why: `${sayNames(failed)} failed` }
 
 const afterCancel: AdmissionRule = ({ cancel }, intent) =>
-  cancel === 'now' || (cancel !== 'no' && intent === 'begin') ? { kind: 'stop', why: 'the rollout was cancelled' } : YES
-
-const whilePaused: AdmissionRule = ({ paused, cluster }, intent) =>
-  paused && intent === 'begin'
-    ? { kind: 'hold', why: `the rollout is paused; continue it with: noderoll resume ${cluster}`, untilMs: null }
+  cancel === 'now' || (cancel !== 'no' && intent !== 'takeDown')
+    ? { kind: 'stop', why: 'the rollout was cancelled' }
     : YES
 
-const RULES: readonly AdmissionRule[] = [afterFailure, afterCancel, whilePaused]
+const whilePaused: AdmissionRule = ({ paused }, intent) =>
+  paused && intent !== 'takeDown' ? { kind: 'hold', by: 'pause', why: 'the rollout is paused', untilMs: null } : YES
+
+/** The first objection counts. So noderoll asks for an approval by day, and reads the gates only in a window. */
+const STEERING_RULES = [whileSoaking, untilApproved, outsideWindows, untilGatesPass]
+
+const asSteered: AdmissionRule = ({ steering }, intent) => {
+  if (steering === undefined || intent === 'begin' || intent === 'takeDown') return YES
+  return STEERING_RULES.map((rule) => rule(steering, intent)).find(({ kind }) => kind !== 'yes') ?? YES
+}
+
+const RULES: readonly AdmissionRule[] = [afterFailure, afterCancel, whilePaused, asSteered]
 
 /** Decides whether a node may go on now (CKS-20). A stop takes precedence over a hold. */
 export function admit(facts: AdmissionFacts, intent: Intent): Admission {

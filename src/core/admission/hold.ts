@@ -9,6 +9,19 @@ export interface Hold {
   readonly until: string | null
   /** The command that ends the wait. */
   readonly command: string | null
-  /** Only for an approval: the value of `stage` for the update `approve`. */
+  /** Set while a stage waits for its approval: the value of `stage` for the update `approve`. */
   readonly stage?: string
+}
+
+const VERBS: Readonly<Partial<Record<HoldKind, string>>> = { pause: 'continue it', approval: 'approve it' }
+
+/** Says what holds the rollout, until when, and which command ends the wait. */
+export function sayHold({ kind, reason, until, command }: Hold): string {
+  const when = until === null ? '' : ` until ${sayMoment(Date.parse(until))}`
+  return `${reason}${when}${command === null ? '' : `; ${VERBS[kind] ?? 'end the rollout'} with: ${command}`}`
+}
+
+/** Formats a time as `2027-03-27 21:00:00Z`. */
+export function sayMoment(ms: number): string {
+  return `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')}Z`
 }

@@ -1,17 +1,38 @@
 import type { Progress } from '../progress.js'
+import type { SteeringPolicy } from '../steering/policy.js'
+import type { SteeringState } from '../steering/state.js'
+import type { HoldKind } from './hold.js'
 
 /**
  * What a node wants to do. A node that returns to service never asks.
- * - `begin`: be chosen, checked and cordoned.
+ * - `begin`: be chosen and checked.
+ * - `takeSlot`: start its runbook, which takes it out of service.
+ * - `cordon`: be cordoned. Its preflight may have taken long.
  * - `takeDown`: be drained, and then stopped, deleted or restarted.
  */
-export type Intent = 'begin' | 'takeDown'
+export type Intent = 'begin' | 'takeSlot' | 'cordon' | 'takeDown'
+
+export interface Held {
+  readonly kind: 'hold'
+  readonly by: HoldKind
+  readonly why: string
+  /** Null if the end of the hold is unknown. */
+  readonly untilMs: number | null
+}
 
 export type Admission =
   | { readonly kind: 'yes' }
-  /** If `untilMs` is null, the hold ends with a command of an operator. */
-  | { readonly kind: 'hold'; readonly why: string; readonly untilMs: number | null }
-  | { readonly kind: 'stop'; readonly why: string }
+  | Held
+  /** `by` is set if the rule itself makes the rollout fail. */
+  | { readonly kind: 'stop'; readonly by?: Exclude<HoldKind, 'pause'>; readonly why: string }
+
+export interface SteeringFacts {
+  readonly policy: SteeringPolicy
+  readonly state: SteeringState
+  /** The pool of the node that asks. Null if noderoll has not chosen a node yet. */
+  readonly pool: string | null
+  readonly nowMs: number
+}
 
 export interface AdmissionFacts {
   readonly cluster: string
@@ -19,8 +40,9 @@ export interface AdmissionFacts {
   readonly cancel: Progress['cancelRequested']
   /** Names of the nodes that have failed in this rollout. */
   readonly failed: readonly string[]
+  readonly steering?: SteeringFacts
 }
 
-export type AdmissionRule = (facts: AdmissionFacts, intent: Intent) => Admission
+export type AdmissionRule<Facts = AdmissionFacts> = (facts: Facts, intent: Intent) => Admission
 
 export const YES: Admission = { kind: 'yes' }

@@ -1,4 +1,5 @@
-import { type Member, NO_SETTINGS, nameOf } from '../model.js'
+import { whyNotReady } from '../health.js'
+import { isBeingDeleted, type Member, NO_SETTINGS, nameOf } from '../model.js'
 import { differences } from '../strategies/rules.js'
 import type { RolloutFacts } from '../work.js'
 import type { Changes } from './ledger.js'
@@ -30,4 +31,10 @@ export function changedNodes(facts: Pick<RolloutFacts, 'members' | 'pools'>, cha
 
 export function sinceByName(changed: readonly ChangedNode[]): Map<string, number> {
   return new Map(changed.map(({ member, sinceMs }) => [nameOf(member), sinceMs]))
+}
+
+/** A node that another tool takes down, such as an autoscaler, is not broken. */
+export function brokenNodes(changed: readonly ChangedNode[]): string[] {
+  const kept = changed.filter(({ member }) => !isBeingDeleted(member.machine) && !member.node?.busyWith)
+  return kept.flatMap(({ member }) => whyNotReady(member) ?? [])
 }

@@ -1,8 +1,10 @@
 import { uuid4 } from '@temporalio/workflow'
 import type { Cordoned } from '../../api/activities.js'
-import type { Batch } from '../../core/batch.js'
+import type { Intent } from '../../core/admission/rule.js'
+import { type Batch, takesDown } from '../../core/batch.js'
 import { sayBatch } from '../../core/progress.js'
 import type { Rollout } from '../rollout.js'
+import { askAdmission } from '../steering/ask.js'
 import { SLACK_SECONDS, step, timedStep } from '../steps.js'
 import { asStepOf } from './step-failed.js'
 
@@ -10,12 +12,15 @@ import { asStepOf } from './step-failed.js'
 export class Cohort {
   readonly batch: Batch
   readonly token = uuid4()
+  /** Windows and gates do not apply to nodes that only return to service. */
+  readonly intent: Intent
   private readonly rollout: Rollout
   private checked: Promise<number> | null = null
   private cordoned: Promise<readonly Cordoned[]> | null = null
 
   constructor(batch: Batch, rollout: Rollout) {
     this.batch = batch
+    this.intent = batch.nodes.some(takesDown) ? 'cordon' : 'begin'
     this.rollout = rollout
   }
 
@@ -28,6 +33,7 @@ export class Cohort {
       const { workedSeconds } = await asStepOf(summary, 'preflight', timedStep('preflightBatch', options, this.input()))
       // Remove from `progress` what the preflight was waiting for.
       rollout.control.enter('rolling')
+      if (this.intent === 'cordon') await askAdmission(rollout, 'cordon')
       return workedSeconds
     })
     return this.checked
@@ -38,7 +44,7 @@ export class Cohort {
     const { rollout, token, batch } = this
     const summary = sayBatch(batch)
     this.cordoned ??= rollout.control.inTurn(() => {
-      rollout.mustAdmit('begin')
+      rollout.mustAdmit(this.intent)
       if (batch.again) rollout.control.tryAgain(batch)
       const input = { ...this.input(), target: rollout.spec.target, token }
       return rollout.whileAdmitted('takeDown', () =>

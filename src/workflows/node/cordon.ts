@@ -12,7 +12,7 @@ export async function preflight(node: RollingNode): Promise<void> {
 
 /** Marks and cordons the node, and records its baseline (CKS-15). */
 export async function cordon(node: RollingNode): Promise<void> {
-  node.rollout.mustAdmit('begin')
+  node.rollout.mustAdmit(node.cohort.intent)
   node.enter('cordon')
   node.reached = 'cordon'
   const found = (await node.cohort.cordon()).find(({ machineId }) => machineId === node.job.node.machineId)

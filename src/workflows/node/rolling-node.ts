@@ -30,6 +30,8 @@ export class RollingNode {
   spare: VerifyJob | undefined
   /** The last verification that the Node has passed. Null until then, and for a machine without a Node. */
   passed: { readonly check: VerifyJob; readonly node: VerifiedNode } | null = null
+  /** Identifies this turn of the node for its hooks. Null until its cordon, and without hooks. */
+  hookId: string | null = null
 
   constructor(node: BatchNode, cohort: Cohort, rollout: Rollout) {
     this.name = batchNodeName(node)

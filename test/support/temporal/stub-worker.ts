@@ -4,6 +4,7 @@ import { ApplicationFailure } from '@temporalio/common'
 import { NativeConnection, Worker } from '@temporalio/worker'
 import type { PlanReport, Released, RolloutActivities } from '../../../src/api/activities.js'
 import { failure } from '../../../src/api/failures.js'
+import type { SteeringActivities } from '../../../src/api/steering.js'
 import { type BatchNode, batchNodeName, type PoolCounts, type Position } from '../../../src/core/batch.js'
 import type { NextBatch } from '../../../src/core/next-batch.js'
 import { parseRollout, parseTarget } from '../../../src/spec/parse.js'
@@ -96,7 +97,7 @@ export class StubWorker {
     return Object.fromEntries(entries) as RolloutActivities
   }
 
-  private steps(): RolloutActivities {
+  private steps(): Omit<RolloutActivities, keyof SteeringActivities> {
     const nothing = async () => undefined
     return {
       checkSpec: async ({ spec }) => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { START_POSITION } from '../../../src/core/batch.js'
 import { nameOf } from '../../../src/core/model.js'
-import { expectedSeconds, type Plan, planRollout, USUAL_NODE_SECONDS } from '../../../src/core/plan.js'
+import { USUAL_NODE_SECONDS } from '../../../src/core/node-times.js'
+import { expectedSeconds, type Plan, planRollout } from '../../../src/core/plan.js'
 import { aControl, anEtcd, aPool, aWorker, LARGE, several, someFacts } from '../../support/builders.js'
 
 const stopped = { machine: { power: 'stopped' as const } }

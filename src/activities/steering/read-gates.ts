@@ -1,0 +1,23 @@
+import { judgeGate, unknownGate } from '../../core/admission/gate.js'
+import type { Gate } from '../../core/steering/policy.js'
+import type { GateReading } from '../../core/steering/state.js'
+import type { Deadline } from '../../ports/deadline.js'
+import type { Endpoints } from '../../ports/endpoints.js'
+import { PortError } from '../../ports/errors.js'
+
+export interface TriedGate extends GateReading {
+  /** True if a retry cannot help, for example because the query is not valid. */
+  readonly isRefused?: boolean
+}
+
+export function readGates(endpoints: Endpoints, gates: readonly Gate[], signal: Deadline): Promise<TriedGate[]> {
+  const read = async (gate: Gate): Promise<TriedGate> => {
+    try {
+      return judgeGate(gate, await endpoints.query(gate.endpoint, gate.query, signal))
+    } catch (error) {
+      if (!(error instanceof PortError)) throw error
+      return { ...unknownGate(gate, error.message), isRefused: error.kind === 'refused' }
+    }
+  }
+  return Promise.all(gates.map(read))
+}

@@ -1,0 +1,48 @@
+import { defineUpdate } from '@temporalio/workflow'
+import type { SoakReport } from '../core/admission/soak.js'
+import type { RolloutSpec } from '../core/spec.js'
+import type { Gate, Window } from '../core/steering/policy.js'
+import type { Approval, Calendar, GateReading, SteeringState } from '../core/steering/state.js'
+import type { RecoveryJob } from './workloads.js'
+
+export interface ApproveRequest {
+  /** The id of the stage, from `hold.stage` of the progress. It is valid for only one rollout. */
+  readonly stage: string
+  readonly by: string
+}
+
+/** Lets the stage begin that waits for an approval. */
+export const approveUpdate = defineUpdate<Approval, [ApproveRequest]>('approve')
+
+/** What stages, windows, gates and hooks add to the plan. */
+export interface SteeringPlan {
+  readonly expectedSeconds: number | null
+  readonly notes: readonly string[]
+  readonly warnings: readonly string[]
+  readonly refusals: readonly string[]
+}
+
+export interface HookCall {
+  readonly hook: 'beforeDrain' | 'afterVerify'
+  readonly endpoint: string
+  /** The same for all repetitions of one call. */
+  readonly id: string
+  readonly data: { readonly node: string } & Readonly<Record<string, string | null>>
+  readonly limitSeconds: number
+}
+
+/** `nowMs` is always the time of the workflow. */
+export interface SteeringActivities {
+  /** Tries each gate once, and checks the windows and endpoints. Changes nothing. */
+  planSteering(input: {
+    readonly spec: RolloutSpec
+    readonly nowMs: number
+  }): Promise<{ readonly plan: SteeringPlan; readonly state: SteeringState }>
+  readWindows(input: { readonly windows: readonly Window[]; readonly nowMs: number }): Promise<Calendar>
+  /** A gate that cannot be read is unknown. */
+  readGates(input: { readonly gates: readonly Gate[] }): Promise<readonly GateReading[]>
+  /** Checks the changed nodes and their workloads once. Does not wait. */
+  checkSoak(input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'> & { readonly pool: string }): Promise<SoakReport>
+  /** Repeats the call while the hook answers "not yet". */
+  callHook(input: HookCall): Promise<void>
+}

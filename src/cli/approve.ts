@@ -1,0 +1,34 @@
+import type { Command } from 'commander'
+import { NoderollError } from '../client/noderoll-error.js'
+import type { RolloutHandle } from '../client/rollout-handle.js'
+import { connected } from './connected.js'
+import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './options.js'
+
+export function addApprove(program: Command): void {
+  const command = program
+    .command('approve')
+    .description('Approve the stage that a rollout waits for')
+    .argument('<cluster>', 'Name of the cluster')
+    .argument('[stage]', 'Approve only the stage with this id')
+    .addOption(workflowIdOption())
+    .addOption(byOption())
+  command.action((cluster: string, stage: string | undefined) => {
+    const options = command.optsWithGlobals<RolloutOptions & { readonly by?: string }>()
+    const by = recordedName(options)
+    if (by === null) throw new NoderollError('usage', 'an approval needs a name, and your user has none; add --by NAME')
+    return connected(options, async ({ noderoll, output }) => {
+      const rollout = await noderoll.findRollout(cluster, options.workflowId)
+      const approval = await rollout.approve({ stage: stage ?? (await waitingStage(rollout)), by })
+      output.answer(approval, (given) => `${given.by} approved stage ${given.stage} of ${cluster}`)
+    })
+  })
+}
+
+async function waitingStage(rollout: RolloutHandle): Promise<string> {
+  const { hold, phase } = await rollout.progress()
+  if (hold?.stage !== undefined) return hold.stage
+  const what = `the rollout of ${rollout.cluster}`
+  if (phase === 'ended') throw new NoderollError('notFound', `${what} has ended; start a new rollout`)
+  const advice = `see what it does with: noderoll progress ${rollout.cluster}`
+  throw new NoderollError('refused', `${what} waits for no approval now; ${advice}`)
+}

@@ -1,0 +1,51 @@
+import { sayReasons } from '../progress.js'
+import type { Gate } from '../steering/policy.js'
+import type { GateReading } from '../steering/state.js'
+import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
+
+interface Series {
+  readonly labels: Readonly<Record<string, string>>
+  readonly value: number
+}
+
+const LONGEST_LABELS = 200
+
+export const untilGatesPass: AdmissionRule<SteeringFacts> = ({ policy, state, pool }) => {
+  const open = state.gates.filter(({ verdict }) => verdict !== 'pass')
+  if (pool === null || open.length === 0) return YES
+  // Before its first node, the rollout cannot be the cause.
+  const hasChangedNodes = Object.keys(state.measuredSeconds).length > 0
+  const stops = ({ name, verdict }: GateReading): boolean =>
+    verdict === 'fail' && policy.gates.some((gate) => gate.name === name && gate.onFail === 'stop')
+  const why = sayReasons(open.map((gate) => gate.why))
+  return hasChangedNodes && open.some(stops)
+    ? { kind: 'stop', by: 'gate', why }
+    : { kind: 'hold', by: 'gate', why, untilMs: null }
+}
+
+/** A gate passes only if its query returns a series, and all series are numbers within its limits. */
+export function judgeGate(gate: Gate, series: readonly Series[]): GateReading {
+  const { name, min, max } = gate
+  for (const one of series) {
+    const isHigh = max !== null && one.value > max
+    if (!isHigh && !(min !== null && one.value < min)) continue
+    const limit = isHigh ? `above its max of ${max}` : `below its min of ${min}`
+    return { name, verdict: 'fail', why: `gate ${name} fails: ${saySeries(one)} is ${limit}` }
+  }
+  const [first] = series
+  if (first === undefined) return unknownGate(gate, 'its query returns no series; check the metric and its labels')
+  const odd = series.find(({ value }) => !Number.isFinite(value))
+  if (odd !== undefined) return unknownGate(gate, `its query returns ${saySeries(odd)}`)
+  const found = series.length === 1 ? saySeries(first) : `${series.length} series`
+  return { name, verdict: 'pass', why: `gate ${name} passes with ${found}` }
+}
+
+export function unknownGate({ name }: Gate, why: string): GateReading {
+  return { name, verdict: 'unknown', why: `gate ${name} is unknown: ${why}` }
+}
+
+function saySeries({ labels, value }: Series): string {
+  const pairs = Object.entries(labels).flatMap(([key, text]) => (key === '__name__' ? [] : `${key}="${text}"`))
+  const rounded = Number(value.toPrecision(6))
+  return pairs.length === 0 ? `${rounded}` : `${rounded} for {${pairs.join(', ').slice(0, LONGEST_LABELS)}}`
+}

@@ -1,0 +1,75 @@
+import { sayReasons } from '../progress.js'
+import { sayStage } from '../steering/stages.js'
+import type { GateReading, Soak } from '../steering/state.js'
+import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
+
+/** One check of the changed nodes and their workloads. */
+export interface SoakReport {
+  readonly brokenNodes: readonly string[]
+  readonly harmed: readonly { readonly id: string; readonly why: string }[]
+  readonly hasPods: boolean
+}
+
+export interface SoakCheck {
+  readonly report: SoakReport | { readonly unknown: string }
+  readonly gates: readonly GateReading[]
+  readonly nowMs: number
+}
+
+export interface SoakLimits {
+  readonly checkSeconds: number
+  /** How long a workload may lack pods. */
+  readonly recoverySeconds: number
+}
+
+/** A check that is later than this follows a worker outage, in which noderoll observed nothing. */
+const LATE_MS = 120_000
+
+export const whileSoaking: AdmissionRule<SteeringFacts> = ({ state, nowMs }) => {
+  const { soak } = state
+  if (soak === null) return YES
+  const stage = sayStage(state, soak.pool)
+  if (soak.failure !== null) return { kind: 'stop', by: 'soak', why: `${stage} failed in its soak: ${soak.failure}` }
+  const open = [...soak.unknown, ...(soak.leftMs > 0 ? [] : soak.harmed.map(({ why }) => why))]
+  if (open.length > 0)
+    return { kind: 'hold', by: 'soak', why: `the soak of ${stage} is extended: ${sayReasons(open, 3)}`, untilMs: null }
+  return { kind: 'hold', by: 'soak', why: `${stage} soaks`, untilMs: (soak.checkedAtMs ?? nowMs) + soak.leftMs }
+}
+
+/** Only the time between two checks with a clear result counts. So a soak never passes unobserved. */
+export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limits: SoakLimits): Soak {
+  const gatesWith = (verdict: GateReading['verdict']): string[] =>
+    gates.filter((gate) => gate.verdict === verdict).map(({ why }) => why)
+  const seen = 'unknown' in report ? null : report
+  const unknown = [...('unknown' in report ? [report.unknown] : []), ...gatesWith('unknown')]
+  const sinceCheckMs = nowMs - (soak.checkedAtMs ?? nowMs)
+  const isObserved = unknown.length + soak.unknown.length === 0 && sinceCheckMs <= limits.checkSeconds * 1000 + LATE_MS
+  const earlier = new Map(soak.harmed.map(({ id, sinceMs }) => [id, sinceMs]))
+  // In a busy cluster, some workload always lacks a pod. So after the end of the time, no further workload counts.
+  const harmed = (seen?.harmed ?? soak.harmed)
+    .filter(({ id }) => soak.leftMs > 0 || earlier.has(id))
+    .map((one) => ({ ...one, sinceMs: earlier.get(one.id) ?? nowMs }))
+  const overdue = harmed
+    .filter(({ sinceMs }) => seen !== null && nowMs - sinceMs >= limits.recoverySeconds * 1000)
+    .map(({ why }) => `${why}, for more than ${limits.recoverySeconds} s (workloads.timeout)`)
+  const failures = [...(seen?.brokenNodes ?? []), ...overdue, ...gatesWith('fail')]
+  return {
+    pool: soak.pool,
+    leftMs: Math.max(0, soak.leftMs - (isObserved ? sinceCheckMs : 0)),
+    checkedAtMs: nowMs,
+    unknown,
+    harmed,
+    sawPods: soak.sawPods || seen?.hasPods === true,
+    failure: failures.length === 0 ? null : sayReasons(failures),
+  }
+}
+
+export function hasPassed({ leftMs, unknown, harmed, failure }: Soak): boolean {
+  return leftMs === 0 && unknown.length + harmed.length === 0 && failure === null
+}
+
+export function nextCheckMs({ checkedAtMs, leftMs, unknown }: Soak, checkSeconds: number): number {
+  if (checkedAtMs === null) return 0
+  const isCounting = leftMs > 0 && unknown.length === 0
+  return checkedAtMs + Math.min(checkSeconds * 1000, isCounting ? leftMs : Number.POSITIVE_INFINITY)
+}

@@ -1,0 +1,31 @@
+import type { Hold } from '../admission/hold.js'
+import type { FleetView, Position } from '../batch.js'
+import { unavailableClamp } from '../budget.js'
+import { estimateEndMs, type PoolWork } from './estimate.js'
+import type { SteeringPolicy } from './policy.js'
+import type { SteeringState } from './state.js'
+
+interface Running {
+  readonly plan: { readonly order: readonly Pick<PoolWork, 'pool' | 'atOnce'>[] } | null
+  readonly view: FleetView
+  readonly position: Position
+  readonly hold: Hold | null
+  readonly steering: SteeringState
+}
+
+/** Estimates the end of a running rollout. Returns null during a hold of unknown length. */
+export function expectedSteeredEnd(policy: SteeringPolicy, rollout: Running, nowMs: number): string | null {
+  const { plan, view, position, hold, steering } = rollout
+  if (plan === null || view.counts.length === 0 || hold?.kind === 'approval' || hold?.until === null) return null
+  const atOnce = new Map(plan.order.map((group) => [group.pool, group.atOnce]))
+  const leftOut = [...view.skipped, ...(view.quarantined ?? [])]
+  const works = [...atOnce].flatMap(([pool, planned]): PoolWork[] => {
+    const { machines = 0, outOfDate = 0, rolled } = view.counts.find((one) => one.pool === pool) ?? {}
+    const limit = position.maxUnavailable[pool]
+    const nodes = Math.max(0, outOfDate - leftOut.filter((one) => one.pool === pool).length)
+    const work = { pool, machines, nodes, atOnce: limit ? unavailableClamp(limit, machines).count : planned }
+    return rolled === false ? [] : [work]
+  })
+  const endMs = estimateEndMs(policy, steering, works, nowMs)
+  return endMs === null ? null : new Date(endMs).toISOString()
+}

@@ -1,0 +1,69 @@
+import { type Batch, batchNodeName } from '../batch.js'
+import type { Stage, SteeringPolicy } from './policy.js'
+import type { PoolPosition, SteeringState } from './state.js'
+
+/** Follows the last stage of the spec. */
+const REST: Stage = { nodes: null, soakSeconds: 0, approval: null, ignoresWindows: false }
+const REMEMBERED_DURATIONS = 9
+
+export function stageAt(policy: SteeringPolicy, pool: string, index: number): Stage {
+  return (policy.stagesOfPools[pool] ?? policy.stages)[index] ?? REST
+}
+
+export function positionIn(state: SteeringState, pool: string, machines = 0): PoolPosition {
+  return state.pools[pool] ?? { index: 0, done: 0, machines, isApproved: false }
+}
+
+export function currentStage(policy: SteeringPolicy, state: SteeringState, pool: string): Stage {
+  return stageAt(policy, pool, positionIn(state, pool).index)
+}
+
+export function sizeOf({ nodes }: Stage, machines: number): number {
+  if (nodes === null) return Number.POSITIVE_INFINITY
+  return 'count' in nodes ? nodes.count : Math.max(1, Math.ceil((machines * nodes.percent) / 100))
+}
+
+/** Returns how many nodes of the current stage are not done yet. */
+export function leftInStage(policy: SteeringPolicy, state: SteeringState, pool: string): number {
+  const { done, machines } = positionIn(state, pool)
+  return sizeOf(currentStage(policy, state, pool), machines) - done
+}
+
+export function sayStage(state: SteeringState, pool: string): string {
+  return `stage ${positionIn(state, pool).index + 1} of pool ${pool}`
+}
+
+export function withPosition(state: SteeringState, pool: string, changes: Partial<PoolPosition>): SteeringState {
+  return { ...state, pools: { ...state.pools, [pool]: { ...positionIn(state, pool), ...changes } } }
+}
+
+export function withNodeDone(state: SteeringState, pool: string, seconds: number): SteeringState {
+  const latest = [...(state.measuredSeconds[pool] ?? []), Math.ceil(seconds)].slice(-REMEMBERED_DURATIONS)
+  const counted = withPosition(state, pool, { done: positionIn(state, pool).done + 1 })
+  return { ...counted, unsoaked: pool, gatesDueMs: 0, measuredSeconds: { ...state.measuredSeconds, [pool]: latest } }
+}
+
+/** Begins the soak of the changed nodes, because their stage is full, or because their pool has no next node. */
+export function withStageEnded(policy: SteeringPolicy, state: SteeringState): SteeringState {
+  const { unsoaked: pool } = state
+  if (pool === null || state.soak !== null) return state
+  const leftMs = currentStage(policy, state, pool).soakSeconds * 1000
+  if (leftMs === 0) return withSoakPassed(policy, state, pool)
+  return { ...state, soak: { pool, leftMs, checkedAtMs: null, unknown: [], harmed: [], sawPods: false, failure: null } }
+}
+
+/** A stage that is not full stays the current one, because noderoll may come back to its pool. */
+export function withSoakPassed(policy: SteeringPolicy, state: SteeringState, pool: string): SteeringState {
+  const soaked = { ...state, soak: null, unsoaked: null }
+  if (leftInStage(policy, state, pool) > 0) return soaked
+  return withPosition(soaked, pool, { index: positionIn(state, pool).index + 1, done: 0, isApproved: false })
+}
+
+export function firstNodesOf(batch: Batch, count: number): Batch {
+  const kept = batch.nodes.slice(0, count)
+  const names = kept.map(batchNodeName)
+  const nodes = kept.map((node) =>
+    node.besides === undefined ? node : { ...node, besides: node.besides.filter((name) => names.includes(name)) },
+  )
+  return { ...batch, nodes }
+}

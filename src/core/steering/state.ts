@@ -1,0 +1,82 @@
+export interface Approval {
+  readonly stage: string
+  /** The name that the operator gave. noderoll does not authenticate it. */
+  readonly by: string
+  readonly at: string
+}
+
+export interface PoolPosition {
+  /** Index of the current stage. */
+  readonly index: number
+  /** How many nodes of this stage are done. */
+  readonly done: number
+  /** The size of the pool when its first node was chosen. */
+  readonly machines: number
+  readonly isApproved: boolean
+}
+
+export interface Soak {
+  readonly pool: string
+  /** How long the soak must still be observed after its last check. */
+  readonly leftMs: number
+  /** Null before the first check. */
+  readonly checkedAtMs: number | null
+  /** What the last check could not find out. */
+  readonly unknown: readonly string[]
+  /** The workloads that lack pods because of the rollout. */
+  readonly harmed: readonly { readonly id: string; readonly why: string; readonly sinceMs: number }[]
+  /** True if a check has seen the pod of a workload on a changed node. */
+  readonly sawPods: boolean
+  readonly failure: string | null
+}
+
+export type Span = readonly [opensMs: number, closesMs: number]
+
+/** The times at which a window is open, in order and without overlaps. */
+export interface Calendar {
+  readonly spans: readonly Span[]
+  readonly readAtMs: number
+}
+
+export interface GateReading {
+  readonly name: string
+  readonly verdict: 'pass' | 'fail' | 'unknown'
+  readonly why: string
+}
+
+/** What the rules of the admission remember. It survives a continue-as-new. */
+export interface SteeringState {
+  /** The pool whose next node wants to begin. Null if noderoll must choose first. */
+  readonly nextPool: string | null
+  /** The pool of the latest nodes that got a slot. */
+  readonly rollingPool: string | null
+  readonly pools: Readonly<Record<string, PoolPosition>>
+  /** The pool that has changed nodes since its last soak. */
+  readonly unsoaked: string | null
+  readonly soak: Soak | null
+  readonly question: { readonly pool: string; readonly stage: string; readonly untilMs: number | null } | null
+  readonly approvals: readonly Approval[]
+  readonly calendar: Calendar | null
+  /** The duration of a node in earlier rollouts, by pool. */
+  readonly recordedSeconds: Readonly<Record<string, number>>
+  /** The durations of the latest nodes of this rollout, by pool. */
+  readonly measuredSeconds: Readonly<Record<string, readonly number[]>>
+  readonly gates: readonly GateReading[]
+  /** From this time on, the next node needs a new reading of the gates. */
+  readonly gatesDueMs: number
+}
+
+export const START_STATE: SteeringState = {
+  nextPool: null,
+  rollingPool: null,
+  pools: {},
+  unsoaked: null,
+  soak: null,
+  question: null,
+  approvals: [],
+  calendar: null,
+  recordedSeconds: {},
+  measuredSeconds: {},
+  gates: [],
+  gatesDueMs: 0,
+}

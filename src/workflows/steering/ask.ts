@@ -1,0 +1,57 @@
+import { ActivityFailure } from '@temporalio/common'
+import { type FailureType, failedOf } from '../../api/failures.js'
+import { withQuestion } from '../../core/admission/approval.js'
+import type { Admission } from '../../core/admission/rule.js'
+import { nextCheckMs } from '../../core/admission/soak.js'
+import { isOutdated } from '../../core/admission/window.js'
+import { leftInStage, withStageEnded } from '../../core/steering/stages.js'
+import type { Rollout } from '../rollout.js'
+import { step } from '../steps.js'
+import { readGates } from './gates.js'
+import { checkSoak } from './soak.js'
+
+const FAILS_AS = {
+  soak: 'SoakFailed',
+  approval: 'ApprovalTimedOut',
+  window: 'WindowTooShort',
+  gate: 'GateFailed',
+} as const satisfies Record<string, FailureType>
+
+/** Reads the facts that are due, then asks the admission. If a rule of the spec says stop, the rollout fails. */
+export async function askAdmission(rollout: Rollout, intent: 'takeSlot' | 'cordon'): Promise<Admission> {
+  const { spec, control } = rollout
+  if (spec.steering === undefined || rollout.admission('begin').kind === 'stop') return rollout.admission(intent)
+  if (intent === 'takeSlot') await advance(rollout)
+  const first = rollout.admission(intent)
+  const dependsOnGates = rollout.steeringFacts(intent).pool !== null && (first.kind === 'yes' || first.by === 'gate')
+  if (dependsOnGates && Date.now() >= control.steering.gatesDueMs) await readGates(rollout)
+  const admission = rollout.admission(intent)
+  if (admission.kind === 'stop' && admission.by !== undefined) {
+    const { by, why } = admission
+    rollout.fail({ node: control.cluster, step: by, type: FAILS_AS[by], message: why, outcome: 'stopped' })
+  }
+  return admission
+}
+
+/** Moves from a full stage to its soak, and from there to the approval of the next stage. */
+async function advance(rollout: Rollout): Promise<void> {
+  const { control, policy } = rollout
+  const { unsoaked } = control.steering
+  if (unsoaked !== null && leftInStage(policy, control.steering, unsoaked) <= 0)
+    control.steering = withStageEnded(policy, control.steering)
+  const { soak } = control.steering
+  if (soak !== null && Date.now() >= nextCheckMs(soak, policy.checkSeconds)) await checkSoak(rollout, soak)
+  control.steering = withQuestion(rollout.steeringFacts('takeSlot'), rollout.id.firstRunId)
+  if (policy.windows.length > 0 && isOutdated(control.steering.calendar, Date.now())) await readWindows(rollout)
+}
+
+async function readWindows({ control, policy: { windows } }: Rollout): Promise<void> {
+  try {
+    const calendar = await step('readWindows', { summary: 'the next windows' }, { windows, nowMs: Date.now() })
+    control.steering = { ...control.steering, calendar }
+  } catch (error) {
+    if (!(error instanceof ActivityFailure)) throw error
+    // The earlier calendar stays valid for months.
+    control.warn([failedOf(error, 'reading the maintenance windows').message])
+  }
+}

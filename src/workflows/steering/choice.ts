@@ -1,0 +1,46 @@
+import type { Choice } from '../../api/workloads.js'
+import { takesDown } from '../../core/batch.js'
+import {
+  firstNodesOf,
+  leftInStage,
+  positionIn,
+  withNodeDone,
+  withPosition,
+  withStageEnded,
+} from '../../core/steering/stages.js'
+import type { RollingNode } from '../node/rolling-node.js'
+import type { Rollout } from '../rollout.js'
+import { askAdmission } from './ask.js'
+
+/** Asks the admission about a choice. Nodes that only return to service always pass. */
+export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<boolean> {
+  const { spec, control, policy } = rollout
+  if (spec.steering === undefined) return true
+  const pool = choice.kind === 'batch' && choice.batch.nodes.some(takesDown) ? choice.batch.pool : null
+  control.steering = { ...control.steering, nextPool: pool }
+  if (pool === null && choice.kind !== 'done') return true
+  if (pool !== control.steering.unsoaked) control.steering = withStageEnded(policy, control.steering)
+  if (pool !== null) {
+    const machines = choice.view.counts.find((one) => one.pool === pool)?.machines
+    control.steering = withPosition(control.steering, pool, positionIn(control.steering, pool, machines))
+  }
+  return (await askAdmission(rollout, 'takeSlot')).kind === 'yes'
+}
+
+/** Keeps as many of the admitted nodes as their stage has room for. */
+export function withinStage({ control, policy }: Rollout, choice: Choice, inProgress: number): Choice {
+  const pool = control.steering.nextPool
+  if (choice.kind !== 'batch' || pool === null) return choice
+  control.steering = { ...control.steering, nextPool: null, rollingPool: pool }
+  const room = leftInStage(policy, control.steering, pool) - inProgress
+  if (room <= 0) return { kind: 'full', until: 'oneEnds', view: choice.view }
+  const batch = firstNodesOf(choice.batch, room)
+  if (choice.workloads === undefined) return { ...choice, batch }
+  const kept = Object.entries(choice.workloads.byNode).filter(([name]) => batch.nodes.some(({ node }) => node === name))
+  return { ...choice, batch, workloads: { ...choice.workloads, byNode: Object.fromEntries(kept) } }
+}
+
+export function countInStage({ rollout: { spec, control }, job, chosenAtMs }: RollingNode): void {
+  if (spec.steering === undefined || !takesDown(job.node)) return
+  control.steering = withNodeDone(control.steering, job.node.pool, (Date.now() - chosenAtMs) / 1000)
+}

@@ -1,0 +1,39 @@
+import { condition } from '@temporalio/workflow'
+import type { Hold, HoldKind } from '../../core/admission/hold.js'
+import type { Held } from '../../core/admission/rule.js'
+import { nextCheckMs } from '../../core/admission/soak.js'
+import type { Control } from '../control.js'
+import type { Rollout } from '../rollout.js'
+
+/** Shows a hold. Returns when the admission may answer differently, or when `mustWake` is true. */
+export async function waitOnHold(rollout: Rollout, held: Held, mustWake: () => boolean): Promise<void> {
+  const isOver = (): boolean => {
+    const now = rollout.admission('takeSlot')
+    return now.kind !== 'hold' || now.why !== held.why || mustWake()
+  }
+  const wakeAtMs = askAgainAtMs(rollout, held)
+  // Temporal limits a summary to 400 bytes, and the reason can contain the labels of a metric.
+  const summary = held.why.slice(0, 100)
+  await rollout.control.showHold(shown(held, rollout.control), () =>
+    wakeAtMs === null ? condition(isOver) : condition(isOver, Math.max(1, wakeAtMs - Date.now()), { summary }),
+  )
+}
+
+/** Soaks and the time limits of approvals go on during a pause. */
+function askAgainAtMs({ control, policy }: Rollout, { by, untilMs }: Held): number | null {
+  const { soak, question } = control.steering
+  if (soak !== null) return nextCheckMs(soak, policy.checkSeconds)
+  if (question !== null) return question.untilMs
+  return by === 'gate' ? Date.now() + policy.checkSeconds * 1000 : untilMs
+}
+
+function shown({ by: kind, why: reason, untilMs }: Held, { cluster, hold, steering }: Control): Hold {
+  const since = hold?.kind === kind ? hold.since : new Date().toISOString()
+  const common = { kind, reason, since, until: untilMs === null ? null : new Date(untilMs).toISOString() }
+  const stage = steering.question?.stage
+  const commands: Partial<Record<HoldKind, string>> = {
+    pause: `resume ${cluster}`,
+    approval: `approve ${cluster} ${stage}`,
+  }
+  return { ...common, command: `noderoll ${commands[kind] ?? `cancel ${cluster}`}`, ...(stage && { stage }) }
+}

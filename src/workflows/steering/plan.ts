@@ -1,0 +1,32 @@
+import type { PlanReport } from '../../api/activities.js'
+import { failure } from '../../api/failures.js'
+import type { SteeringActivities, SteeringPlan } from '../../api/steering.js'
+import { bounded } from '../../core/progress.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import type { Control } from '../control.js'
+import { step } from '../steps.js'
+
+export function planSteering(spec: RolloutSpec): ReturnType<SteeringActivities['planSteering']> {
+  return step('planSteering', { summary: 'stages, windows, gates and hooks' }, { spec, nowMs: Date.now() })
+}
+
+/** Throws `SettingsRefused` if a gate, a hook or the windows cannot work. */
+export async function checkSteering(spec: RolloutSpec, control: Control): Promise<void> {
+  const { plan, state } = await planSteering(spec)
+  if (plan.refusals.length > 0)
+    throw failure('SettingsRefused', `${plan.refusals.join('. ')}. Nothing was changed`, plan.refusals)
+  control.steering = state
+  // A running rollout shows its gates in the progress. The warnings of the plan would outlive their cause.
+  control.steeringPlan = { ...plan, warnings: [] }
+}
+
+export function withSteering(plan: PlanReport, added: SteeringPlan | null): PlanReport {
+  if (added === null) return plan
+  return {
+    ...plan,
+    expectedSeconds: added.expectedSeconds,
+    notes: bounded([...added.notes, ...plan.notes]),
+    warnings: bounded([...added.warnings, ...plan.warnings]),
+    refusals: bounded([...added.refusals, ...plan.refusals]),
+  }
+}

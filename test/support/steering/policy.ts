@@ -1,0 +1,11 @@
+import { NO_STEERING, type SteeringPolicy } from '../../../src/core/steering/policy.js'
+import { parseRollout } from '../../../src/spec/parse.js'
+import { sayProblems } from '../../../src/spec/say-problems.js'
+
+/** Parses these fields of a spec. Throws the problems. */
+export function policyOf(fields: object): SteeringPolicy {
+  const target = { cluster: 'prod', kubernetes: { context: 'prod' }, machines: { provider: 'simulated' } }
+  const parsed = parseRollout({ ...target, rollout: true, ...fields })
+  if (!parsed.ok) throw new Error(sayProblems(parsed.problems))
+  return parsed.value.steering ?? NO_STEERING
+}
