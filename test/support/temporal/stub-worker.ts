@@ -86,7 +86,7 @@ export class StubWorker {
     this.rolled.delete(cluster)
   }
 
-  private written(steps: RolloutActivities): RolloutActivities {
+  private written(steps: Partial<RolloutActivities>): RolloutActivities {
     const entries = Object.entries(steps).map(([name, step]) => [
       name,
       async (input: { node?: BatchNode }) => {
