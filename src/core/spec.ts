@@ -1,4 +1,5 @@
 import type { MaxUnavailable, Member, PoolSpec } from './model.js'
+import type { Subscription } from './monitoring/notification.js'
 import type { LabelSelector } from './pods.js'
 import type { SteeringPolicy } from './steering/policy.js'
 
@@ -134,6 +135,7 @@ export interface RolloutSpec {
   readonly drain: DrainPolicy
   /** Missing means the defaults. */
   readonly workloads?: WorkloadPolicy
+  readonly notify?: readonly Subscription[]
   /** Missing if the spec has no stages, windows, gates or hooks. */
   readonly steering?: SteeringPolicy
   readonly limits: Limits

@@ -184,6 +184,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     drain: toDrainPolicy(request.drain),
     ...(request.workloads && { workloads: request.workloads }),
     ...toSteering(request),
+    ...(request.notify && { notify: request.notify }),
     limits: {
       batchSeconds: request.batchTimeout,
       changeReserveSeconds: request.changeReserve,

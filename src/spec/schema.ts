@@ -4,6 +4,7 @@ import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
 import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.js'
 import { jobShape } from './job.js'
+import { notifyField } from './notify.js'
 import { poolStages, steeringShape } from './steering.js'
 import { workloads } from './workloads.js'
 
@@ -139,6 +140,7 @@ export const rolloutSchema = z.strictObject({
   drain: drain.prefault({}).describe('how noderoll drains nodes. See docs/drain.md'),
   workloads: workloads.optional().describe('how noderoll checks that workloads recover. See docs/workloads.md'),
   ...steeringShape,
+  notify: notifyField.optional(),
   preflight: z
     .strictObject({
       timeout: duration(1)

@@ -21,6 +21,7 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
   const { spec, searchAttributes } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
   control.cluster = spec.target.cluster
   control.searchAttributes = searchAttributes
+  control.monitor.subscribe(spec)
   control.enter('starting')
   const { target } = spec
   const summary = target.cluster

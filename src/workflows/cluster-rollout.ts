@@ -34,17 +34,18 @@ export const clusterRollout = withActivityErrors(
     const { spec, state } = next === null ? { spec: null, state: {} } : readNextRun(next)
     const control = new Control(spec?.target.cluster ?? clusterIn(request), state)
     handleRequests(control)
+    control.monitor.start(spec)
     control.enter('starting')
     const rollout = thisRollout()
     try {
       const result = await roll(spec ?? (await begin(request, rollout, control)), rollout, control, loop)
-      await end(control)
+      await end(control, result)
       return result
     } catch (error) {
       // Rethrow continue-as-new and bugs. They do not end the rollout.
       if (!(error instanceof TemporalFailure)) throw error
       if (control.phase === 'starting') control.lastError = failedOf(error, 'the start of the rollout').message
-      await end(control)
+      await end(control, error)
       throw error
     }
   },
@@ -71,10 +72,11 @@ async function roll(
   return result
 }
 
-/** Shows the phase `ended`, and answers all pending updates. */
-async function end(control: Control): Promise<void> {
+/** Shows the phase `ended`, starts the last notification, and answers all pending updates. */
+async function end(control: Control, how: RolloutResult | TemporalFailure): Promise<void> {
   control.enter('ended')
-  await CancellationScope.nonCancellable(() => condition(allHandlersFinished))
+  control.monitor.ended(how)
+  await CancellationScope.nonCancellable(() => condition(() => allHandlersFinished() && control.monitor.isIdle))
 }
 
 /** The final cleanup: uncordons the healthy nodes and releases the Lease. A cancellation does not interrupt it. */

@@ -30,6 +30,7 @@ import { expectedSteeredEnd } from '../core/steering/expected-end.js'
 import type { SteeringPolicy } from '../core/steering/policy.js'
 import { START_STATE, type SteeringState } from '../core/steering/state.js'
 import { EMPTY_LEDGER, type Ledger } from '../core/workloads/ledger.js'
+import { Monitor, type Monitored, startMonitored } from './monitoring/monitor.js'
 import { NodeSteps } from './node-steps.js'
 
 /** The state from the previous run. Older noderoll versions do not set all fields. */
@@ -54,6 +55,7 @@ export class Control {
   nodeTimes: NodeTimes = {}
   turns: Turns = NO_TURNS
   ledger: Ledger = EMPTY_LEDGER
+  monitored: Monitored = startMonitored()
   steering: SteeringState = START_STATE
   hold: Hold | null = null
   /** Set while the rollout undoes its change: the failure of the soak, and the nodes that were done until then. */
@@ -71,6 +73,7 @@ export class Control {
   policy: SteeringPolicy | undefined
   steeringPlan: SteeringPlan | null = null
   readonly nodes = new NodeSteps()
+  readonly monitor: Monitor = new Monitor(this)
   private batch: Batch | null = null
   private readonly batchNotes = new Set<string>()
   private shownPhase: Phase | null = null
@@ -95,6 +98,7 @@ export class Control {
       nodeTimes: this.nodeTimes,
       turns: this.turns,
       ledger: this.ledger,
+      monitored: this.monitored,
       steering: this.steering,
       hold: this.hold,
       undoing: this.undoing,
@@ -244,7 +248,9 @@ export class Control {
   }
 
   show(): void {
-    setCurrentDetails(progressMarkdown(this.progress()))
+    const progress = this.progress()
+    setCurrentDetails(progressMarkdown(progress))
+    this.monitor.see(progress)
   }
 
   private expectedEnd(leftNodes: number): string | null {

@@ -16,7 +16,7 @@ export type NextRun =
 
 /** Continues the rollout in a new run with an empty history. No node may be in progress. */
 export async function continueInNewRun(spec: RolloutSpec, control: Control): Promise<never> {
-  await condition(allHandlersFinished)
+  await condition(() => allHandlersFinished() && control.monitor.isIdle)
   // Released workers ignore `version`, and would roll without the newer checks. They cannot read a text as `spec`, so
   // they fail the workflow task before any activity, and Temporal gives the task to another worker.
   const next = { version: VERSION, spec: 'needs a newer noderoll worker', rollout: { spec, state: control.carried() } }

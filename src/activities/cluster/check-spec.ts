@@ -1,6 +1,7 @@
 import { failure } from '../../api/failures.js'
 import type { WorkLimit } from '../../api/timing.js'
-import type { RolloutSpec, Target } from '../../core/spec.js'
+import { endpointsOfNotify } from '../../core/monitoring/notification.js'
+import type { RolloutSpec } from '../../core/spec.js'
 import type { World } from '../../ports/connections.js'
 import { parseRollout, parseTarget, targetIn } from '../../spec/parse.js'
 import type { Parsed } from '../../spec/read.js'
@@ -23,7 +24,8 @@ export function checkSpec(world: World) {
     const check = async () => {
       const checked = valid(world, spec, parseRollout(spec))
       // Only the workflow of a released version sends no `limit`. It would ignore jobs and gates, and roll all nodes.
-      if (limit === undefined && (checked.job || checked.steering)) throw failure('InvalidSpec', OLDER_WORKER)
+      if (limit === undefined && (checked.job || checked.steering || checked.notify))
+        throw failure('InvalidSpec', OLDER_WORKER)
       return { spec: checked, searchAttributes }
     }
     return attempting('', check, limit)
@@ -37,9 +39,10 @@ export function checkTarget(world: World) {
 }
 
 /** Returns the parsed spec. Throws `InvalidSpec` with all mistakes and how to correct them. */
-function valid<T extends { readonly target: Target }>(world: World, request: unknown, parsed: Parsed<T>): T {
+function valid<T extends Pick<RolloutSpec, 'target' | 'notify'>>(world: World, request: unknown, parsed: Parsed<T>): T {
   const target = parsed.ok ? parsed.value.target : targetIn(request)
   const ofTarget = target === null ? [] : world.checkTarget(target)
+  if (parsed.ok && parsed.value.notify) ofTarget.push(...world.endpoints.check(endpointsOfNotify(parsed.value.notify)))
   if (parsed.ok && ofTarget.length === 0) return parsed.value
   const problems = parsed.ok ? ofTarget : [...parsed.problems, ...ofTarget]
   const count = problems.length === 1 ? '1 mistake' : `${problems.length} mistakes`

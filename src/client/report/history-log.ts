@@ -5,6 +5,7 @@ import { type BatchNode, batchNodeName } from '../../core/batch.js'
 import { sayReasons } from '../../core/progress.js'
 import { nodeStories, reportedStep } from '../../core/report/node-stories.js'
 import type { RecordedStep, ReportedCommand, ReportedHold, RolloutReport } from '../../core/report/report.js'
+import type { RolloutSpec } from '../../core/spec.js'
 import { asResult } from '../temporal-error.js'
 
 export type HistoryEvent = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>[number]
@@ -18,6 +19,7 @@ interface StepInput {
   readonly batch?: { readonly nodes: readonly BatchNode[] }
   readonly jobs?: readonly { readonly node: BatchNode }[]
   readonly peers?: unknown
+  readonly spec?: Pick<RolloutSpec, 'job'> | null
   readonly nodeName?: string
   readonly data?: { readonly node?: string }
 }
@@ -31,6 +33,7 @@ export class HistoryLog {
   readonly #commands: ReportedCommand[] = []
   readonly #updates = new Map<string, ReportedCommand>()
   readonly #nodesByName = new Map<string | undefined, BatchNode>()
+  #isUndo = false
   #start = ''
   /** The time of the newest event. */
   #at = ''
@@ -80,10 +83,12 @@ export class HistoryLog {
     const scheduled = event.activityTaskScheduledEventAttributes
     if (scheduled) {
       const input = (await this.#first<StepInput>(scheduled.input)) ?? {}
+      this.#isUndo ||= input.spec?.job?.undo === 'own'
       const step: Open<RecordedStep> = {
         activity: scheduled.activityType?.name ?? '',
         nodes: this.#nodesIn(input),
         isSpare: input.peers !== undefined,
+        isUndo: this.#isUndo,
         start: this.#at,
         end: '',
         outcome: 'running',

@@ -63,7 +63,7 @@ function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: b
   let isRestored = false
   for (const step of steps) {
     const kind = step.outcome === 'done' ? answerFor(node, step.answer) : null
-    const back = isRestored ? 'restored' : 'done'
+    const back = isRestored || step.isUndo ? 'restored' : 'done'
     switch (reportedStep(step).step) {
       case 'cordon':
         before = outcome

@@ -21,6 +21,8 @@ export interface RecordedStep extends Omit<ReportedStep, 'step'> {
   readonly nodes: readonly BatchNode[]
   /** True if the node is a new one that replaces an old one. */
   readonly isSpare: boolean
+  /** True if the rollout has begun to undo its own change. */
+  readonly isUndo: boolean
   readonly answer: unknown
 }
 

@@ -1,0 +1,144 @@
+import type { TemporalFailure } from '@temporalio/common'
+import { CancellationScope, condition, isCancellation, setHandler, sleep, upsertMemo } from '@temporalio/workflow'
+import { failedOf } from '../../api/failures.js'
+import { metricsQuery } from '../../api/monitoring.js'
+import type { RolloutResult } from '../../api/results.js'
+import type { Hold } from '../../core/admission/hold.js'
+import { type FleetView, leftToRoll } from '../../core/batch.js'
+import { blockedAtMs, whyBlocked } from '../../core/monitoring/blocked.js'
+import type { Notification, Subscription } from '../../core/monitoring/notification.js'
+import { startTiming, type Timing, withProgress } from '../../core/monitoring/timing.js'
+import { counted, type Progress, skippedIn } from '../../core/progress.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { sayTimeSpan } from '../../core/time-span.js'
+import { notify } from './notify.js'
+
+const TITLES: Readonly<Record<Notification['event'], string>> = {
+  started: 'has started',
+  blocked: 'is blocked',
+  needsApproval: 'needs approval',
+  failed: 'has failed',
+  cancelled: 'was cancelled',
+  done: 'is done',
+}
+
+/** Temporal logs a warning if a memo has more than 2 KiB. */
+const LONGEST_REASON = 400
+
+/** The part of the monitor that continue-as-new carries. */
+export interface Monitored {
+  timing: Timing
+  hasStarted: boolean
+  /** Kind and start of the current hold. */
+  holdId: string | null
+  /** For each entry of `notify`, the time of its last notification `blocked`. */
+  readonly blockedAtMs: (number | null)[]
+}
+
+interface Watched {
+  readonly monitored: Monitored
+  readonly view: FleetView
+  progress(): Progress
+}
+
+export function startMonitored(): Monitored {
+  return { timing: startTiming(Date.now()), hasStarted: false, holdId: null, blockedAtMs: [] }
+}
+
+/** Turns the progress of a rollout into metrics and notifications. Never influences the rollout. */
+export class Monitor {
+  private readonly rollout: Watched
+  private subscriptions: readonly Subscription[] = []
+  private starting = 0
+
+  constructor(rollout: Watched) {
+    this.rollout = rollout
+  }
+
+  /** False while Temporal starts a notification. The end of the run could lose it. */
+  get isIdle(): boolean {
+    return this.starting === 0
+  }
+
+  /** `spec` is null until the rollout has checked it. */
+  start(spec: RolloutSpec | null): void {
+    setHandler(
+      metricsQuery,
+      () => {
+        const { view, monitored } = this.rollout
+        const quarantined = view.quarantined?.length ?? 0
+        return { progress: this.rollout.progress(), timing: monitored.timing, skipped: skippedIn(view), quarantined }
+      },
+      { description: 'Only for noderoll itself: its workers read the metrics of the rollout' },
+    )
+    if (spec !== null) this.subscribe(spec)
+  }
+
+  subscribe(spec: RolloutSpec): void {
+    if (spec.notify === undefined || !spec.rollout) return
+    this.subscriptions = spec.notify
+    for (const [index, one] of spec.notify.entries())
+      if (one.events.includes('blocked')) void CancellationScope.nonCancellable(() => this.reportBlocks(one, index))
+  }
+
+  see(progress: Progress): void {
+    const { monitored } = this.rollout
+    const { cluster, phase, hold = null } = progress
+    monitored.timing = withProgress(monitored.timing, progress, Date.now())
+    if (phase === 'starting') return
+    if (!monitored.hasStarted && phase !== 'ended') {
+      monitored.hasStarted = true
+      this.send('started', [`To follow it, run: noderoll watch ${cluster}`])
+    }
+    // The history already shows each pause, as signals.
+    this.recordHold(hold?.kind === 'pause' ? null : hold)
+  }
+
+  ended(end: RolloutResult | TemporalFailure): void {
+    const { done, startedAt, lastError } = this.rollout.progress()
+    const total = `${counted(done.count, 'node')} done in ${sayTimeSpan((Date.now() - Date.parse(startedAt)) / 1000)}`
+    const remarks = lastError === null ? [] : [lastError]
+    if ('outcome' in end) {
+      const state = `${total}, ${leftToRoll(end.pools)} out of date. The cluster state is ${end.state ?? 'unknown'}`
+      this.send(end.outcome === 'cancelled' ? 'cancelled' : 'done', [state, ...remarks, ...end.warnings.slice(0, 5)])
+    } else if (isCancellation(end)) this.send('cancelled', [total, ...remarks])
+    else this.send('failed', [failedOf(end, 'the rollout').message])
+    this.subscriptions = []
+  }
+
+  /** Writes each hold into the history, where `noderoll report` finds it. */
+  private recordHold(hold: Hold | null): void {
+    const { monitored } = this.rollout
+    const holdId = hold && `${hold.kind} ${hold.since}`
+    if (holdId === monitored.holdId) return
+    monitored.holdId = holdId
+    upsertMemo({ hold: hold && { kind: hold.kind, reason: hold.reason.slice(0, LONGEST_REASON) } })
+    if (hold?.kind !== 'approval') return
+    const limit = hold.until === null ? [] : [`Without an approval, the rollout stops at ${hold.until}`]
+    this.send('needsApproval', [hold.reason, `To approve, run: ${hold.command}`, ...limit])
+  }
+
+  private async reportBlocks(subscription: Subscription, index: number): Promise<never> {
+    const { monitored } = this.rollout
+    const dueMs = (): number | null =>
+      blockedAtMs(monitored.timing, subscription.blockedAfterSeconds * 1000, monitored.blockedAtMs[index] ?? undefined)
+    for (;;) {
+      const atMs = this.subscriptions.length === 0 ? null : dueMs()
+      if (atMs === null) await condition(() => this.subscriptions.length > 0 && dueMs() !== null)
+      else if (atMs > Date.now())
+        await sleep(Math.ceil(atMs - Date.now()), { summary: 'check whether the rollout is blocked' })
+      else {
+        monitored.blockedAtMs[index] = Date.now()
+        this.send('blocked', whyBlocked(monitored.timing, this.rollout.progress(), Date.now()), [subscription])
+      }
+    }
+  }
+
+  private send(event: Notification['event'], lines: readonly string[], to = this.subscriptions): void {
+    if (to.length === 0) return
+    const { cluster } = this.rollout.progress()
+    const title = `Rollout of ${cluster} ${TITLES[event]}`
+    this.starting++
+    void notify(to, { kind: 'rollout', event, cluster, title, lines }).then(() => this.starting--)
+  }
+}
