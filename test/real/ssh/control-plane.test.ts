@@ -74,6 +74,22 @@ describe('a rollout of a whole cluster over SSH', () => {
     for (const node of await bed.nodes()) expect([marksOf(node), isCordoned(node)]).toEqual([[], false])
   })
 
+  it('KTRW-08 reboots a host with etcd and the control plane once', async () => {
+    await start()
+    const { hosts } = kube.hosts
+    const both = hosts.find(({ address }) =>
+      [kube.addressesOf('etcd'), kube.addressesOf('masters')].every((all) => all.includes(address)),
+    )
+    const boots = hosts.map((host) => host.boots + Number(host === both))
+    const machines = { provider: 'ssh', inventory: `${kube.folder}/hosts.ini` }
+    const limits = { machineTimeout: '180s', verify: { timeout: '120s', settle: 0 } }
+
+    const end = await bed.roll({ ...(await spec('')), ...limits, machines, reboot: true, nodes: [both?.name ?? ''] })
+
+    expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 1 }, state: 'Running' } })
+    expect(hosts.map((host) => host.boots)).toEqual(boots)
+  })
+
   it('K3, KTRW-08 finishes the update of an etcd host that loses its power, and keeps the quorum', async () => {
     await start()
     const members = new LowestCount(kube.addressesOf('etcd'), 2379)
