@@ -1,6 +1,9 @@
-import http from 'node:http'
-import https from 'node:https'
+import type { IncomingMessage } from 'node:http'
 import { withDeadline } from '../ports/deadline.js'
+
+// An `import` would also load the WebSocket client that `node:http` exports, which needs much memory.
+const http = process.getBuiltinModule('node:http')
+const https = process.getBuiltinModule('node:https')
 
 /** More than the largest object that Kubernetes stores. */
 const LONGEST_RESPONSE = 4_000_000
@@ -24,7 +27,7 @@ export interface Request {
 export function send({ doing, url, body, limitMs, ...options }: Request, stopped: AbortSignal): Promise<string> {
   return withDeadline(limitMs, stopped, async (signal) => {
     try {
-      const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
         const [client, agent] = url.startsWith('https:') ? [https, SECURE] : [http, PLAIN]
         const request = client.request(url, { ...options, agent, signal }, resolve)
         request.on('error', reject).end(JSON.stringify(body))

@@ -4,6 +4,9 @@ import type { AgentLog } from '../agent/run-agent.js'
 import { printableJson } from '../core/printable.js'
 import { invalidSettings } from './connected.js'
 
+/** Keeps the heap small and the compilers off. Without this, some thousand polls double the agent's memory. */
+const SMALL_MEMORY = '--optimize-for-size --semi-space-growth-factor=1 --no-opt --no-maglev --no-sparkplug'
+
 export function addAgent(program: Command): void {
   program
     .command('agent')
@@ -14,6 +17,8 @@ export function addAgent(program: Command): void {
     .action(async (options: AgentOptions) => {
       const { access, problems } = agentSettings(options, process.env)
       if (problems.length > 0) throw invalidSettings(problems)
+      const { setFlagsFromString } = await import('node:v8')
+      setFlagsFromString(SMALL_MEMORY)
       const { runAgent } = await import('../agent/run-agent.js')
       const { scheduledEvents } = await import('../agent/scheduled-events.js')
       const stopped = new AbortController()
