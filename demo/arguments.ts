@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util'
 
-export const FAILURES = ['drain', 'start', 'capacity'] as const
+export const FAILURES = ['drain', 'start', 'capacity', 'canary'] as const
 export type Failure = (typeof FAILURES)[number]
 
 export const PROVIDERS = ['simulated', 'azure-vm', 'azure-vmss', 'cloudstack', 'ssh'] as const
@@ -24,6 +24,7 @@ export const USAGE = `npm run demo -- [OPTION ...]
   --fail drain              a disruption budget never allows an eviction
          start              a machine does not start any more
          capacity           the cloud has no room for the new size
+         canary             the first node fails in its soak, and is rolled back
   --provider simulated      machines in this process (unless told otherwise)
              azure-vm       the unmodified Azure SDK, against a stand-in for Azure
              azure-vmss     the same, but replaces the instances of a scale set
@@ -60,7 +61,7 @@ export function demoArguments(args: readonly string[]): DemoArguments {
   }
   const provider = PROVIDERS.find((one) => one === values.provider)
   if (provider === undefined) throw new Error(`--provider takes ${PROVIDERS.join(', ')}; not ${values.provider}`)
-  if (provider !== 'simulated' && (fail === 'start' || fail === 'capacity')) {
+  if (provider !== 'simulated' && fail !== undefined && fail !== 'drain') {
     throw new Error(`--fail ${fail} goes with --provider simulated`)
   }
   if (values.notice && (provider !== 'azure-vmss' || fail !== undefined)) {

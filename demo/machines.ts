@@ -7,6 +7,7 @@ import { startSimulatedCluster } from '../simulation/cluster.js'
 import type { KubeApiAccess } from '../simulation/kube-api.js'
 import type { RolloutRequest } from '../src/spec/schema.js'
 import type { Failure } from './arguments.js'
+import { CANARY_SPEC, failInSoak } from './bad-canary.js'
 
 export interface DemoMachinesOptions {
   readonly kubernetes: KubeApiAccess
@@ -47,6 +48,7 @@ export async function simulatedMachines(options: DemoMachinesOptions): Promise<D
   if (options.fail === 'capacity') {
     cloud.faults.add({ call: 'start', offering: 'large', count: null, effect: { kind: 'capacity' } })
   }
+  const stopCanary = options.fail === 'canary' ? failInSoak(machines, options.kubernetes) : null
   return {
     url: machines.access.url,
     spec: {
@@ -56,8 +58,12 @@ export async function simulatedMachines(options: DemoMachinesOptions): Promise<D
         control: { offering: 'medium' },
         worker: { offering: 'large', rootDiskGiB: 80, maxUnavailable: 2 },
       },
+      ...(stopCanary && CANARY_SPEC),
     },
-    close: () => machines.close(),
+    close: () => {
+      stopCanary?.()
+      return machines.close()
+    },
   }
 }
 

@@ -69,7 +69,8 @@ async function main({ keep, ...size }: DemoArguments): Promise<number> {
       if (keep) await keepRunning(temporal.address, world, uiUrl)
       return code
     }
-    say(`The worker is ready. The rollout brings ${CHANGES[size.provider] ?? CHANGES.simulated}`)
+    const change = size.fail === 'canary' ? 'a bad size for the workers, one node first' : CHANGES[size.provider]
+    say(`The worker is ready. The rollout brings ${change ?? CHANGES.simulated}`)
 
     const noderoll = new NoderollClient({ client: new Client({ connection }), taskQueue: TASK_QUEUE })
     const rollout = await noderoll.startRollout(world.spec, { by: 'npm run demo' })
