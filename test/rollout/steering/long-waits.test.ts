@@ -1,9 +1,10 @@
 import type { WorkflowHandle } from '@temporalio/client'
+import { Temporal } from 'temporal-polyfill'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { Progress } from '../../../src/core/progress.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { startReceiver } from '../../support/endpoints/receiver.js'
-import { isReady } from '../../support/rollout/batch-nodes.js'
+import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
 import { CommandBed } from '../../support/rollout/command.js'
 import { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
@@ -13,11 +14,14 @@ import { waitUntil } from '../../support/wait.js'
 
 const pools = { worker: { offering: 'large' } }
 const UNDO = { stages: [{ nodes: 1, soak: '1h' }], onSoakFailure: 'undo' as const, checkInterval: '1s' }
+const timeZone = 'America/New_York'
 let temporal: TemporalServer
 let bed: RolloutBed
 
 beforeAll(async () => {
-  temporal = await startTemporal({ suggestContinueAsNew: 60 })
+  // If the dev server delays a new run after a very short one, it skips all skipped time once more.
+  const dynamicConfig = { 'history.workflowIdReuseMinimalInterval': '0s' }
+  temporal = await startTemporal({ suggestContinueAsNew: 60, dynamicConfig })
   bed = await RolloutBed.open({ temporal })
 })
 afterEach(() => bed.clean())
@@ -35,6 +39,51 @@ async function untilNextRun(handle: WorkflowHandle): Promise<void> {
   }
   await waitUntil(isNew, { for: 'continue-as-new', everyMs: 100 })
 }
+
+it('rolls in three weeks of windows, across midnight and a change of the clocks, with a bounded history', async () => {
+  await bed.startCluster({ workers: 5 })
+  await bed.startWorker()
+  const now = Temporal.Now.zonedDateTimeISO(timeZone)
+  const change = now.add({ days: 14 }).getTimeZoneTransition('next') ?? now
+  const saturday = (weeks: number): string =>
+    change
+      .toPlainDate()
+      .add({ days: weeks * 7 - 1 })
+      .toString()
+  const sunday = change.toPlainDate().toString()
+  const windows = [{ days: ['Sat'], start: '23:00', duration: '4h', timeZone, except: [saturday(1)] }]
+  const stages = [
+    // This soak ends on the Wednesday before the first window of the test.
+    { nodes: 1, ignoreWindows: true, soak: `${Math.round(now.until(change).total('hours')) - 11 * 24}h` },
+    { nodes: 1, soak: '190m' },
+    { nodes: 1, soak: '90m' },
+    { nodes: 1, soak: '100m' },
+  ]
+  const spec = bed.spec({ pools, windows, stages, nodeDuration: '1h', checkInterval: '30d' })
+  const estimates: (string | null)[] = []
+  const cordoned = new Set<number>()
+  bed.beforeStep = async (name) => {
+    if (name === 'chooseNodes') cordoned.add((await bed.nodes()).filter(isCordoned).length)
+    if (name === 'stopMachine') estimates.push((await handle.query<Progress>('progress')).expectedEnd)
+  }
+
+  const handle = await bed.startType('clusterRollout', spec, undefined, bed.skipping)
+  const end = await bed.endOf(handle)
+
+  const { timesOf, eventsPerRun } = await timelineOf(bed.client, handle)
+  const localHour = (ms: number): string => new Date(ms).toLocaleString('sv', { timeZone }).slice(0, 13)
+  expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 5 } } })
+  expect(timesOf('cordonNodes').slice(1).map(localHour)).toEqual([
+    `${saturday(-1)} 23`,
+    `${saturday(0)} 23`,
+    `${sunday} 00`,
+    `${saturday(2)} 23`,
+  ])
+  expect(localHour(Date.parse(estimates[1] ?? '') - 3_600_000)).toBe(`${saturday(2)} 23`)
+  expect([...cordoned]).toEqual([0])
+  expect(eventsPerRun.reduce((sum, events) => sum + events)).toBeLessThan(1000)
+  expect(eventsPerRun.length).toBeGreaterThan(3)
+})
 
 it('keeps its history short during a soak with many checks', async () => {
   await bed.startCluster({ workers: 1 })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
+import { isCordoned, isReady, patchNode } from '../../support/rollout/batch-nodes.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
@@ -53,13 +53,19 @@ describeRollout('a rollout in stages', { keepsWorker: true }, (bed) => {
     expect(await handle.query('plan')).toMatchObject({ expectedSeconds: 4 * 3600 + 3 * 300 })
   })
 
-  it('stops at the canary if its node fails in the soak', async () => {
+  it('begins no further pool if a node fails in the last soak of its pool', async () => {
     await startCluster(2)
+    const poolOf = async (name: string) => {
+      const labels = { pool: name }
+      await patchNode(bed, name, { metadata: { labels } })
+      return { ...worker, type: 'worker' as const, select: { labels } }
+    }
+    const pools = { first: await poolOf('w-1'), second: await poolOf('w-2') }
     beforeNth(bed, 'checkSoak', 2, breakCanary)
 
-    const end = await bed.endOf(await start(CANARY))
+    const end = await bed.endOf(await start({ ...CANARY, pools, stages: [{ nodes: 5, soak: '1h' }] }))
 
-    expect(end).toMatchObject(failure('SoakFailed', /stage 1 of pool worker failed in its soak: node w-1 /))
+    expect(end).toMatchObject(failure('SoakFailed', /stage 1 of pool first failed in its soak: node w-1 /))
     expect([stops(), await bed.leaseHolder()]).toEqual([['stop w-1'], null])
   })
 

@@ -1,11 +1,13 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import fc from 'fast-check'
-import { expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import { failure, notYet } from '../../../src/api/failures.js'
 import type { Progress } from '../../../src/core/progress.js'
+import { type Receiver, startReceiver } from '../endpoints/receiver.js'
 import { found, isCordoned, isReady, patchNode } from '../rollout/batch-nodes.js'
 import { describeRollout } from '../rollout/describe-rollout.js'
 import { marksOf, type RolloutBed } from '../rollout/rollout-bed.js'
+import { RandomRules, sampleRules } from '../steering/random-rules.js'
 import { waitUntil } from '../wait.js'
 import { type OldPool, startOldPool, type Way } from './strategy-bed.js'
 
@@ -25,17 +27,30 @@ type Story = typeof STORY extends fc.Arbitrary<infer T> ? T : never
 const TAKE_DOWN = ['stopMachine', 'removeMachine', 'installServices']
 /** K1 and K2 hold only if the way back works, so these steps get only temporary errors. */
 const WAY_BACK = ['undoNodes', 'restoreMachine', 'revertServices', 'failNode', 'release']
+/** A failure of these steps does not have to stop the rollout. */
+const STEERING = ['readGates', 'checkSoak', 'callHook']
 const TAINT = { key: 'example.com/broken', effect: 'NoSchedule' }
 
 /** Runs the real workflow and activities through seeded random troubles, and checks what every end must leave. */
 export function describeRandomRollouts(way: Way): void {
   const seed = SEED * 10_000 + [...way].reduce((sum, letter) => sum + letter.charCodeAt(0), 0)
-  const stories = fc.sample(STORY, { seed, numRuns: CASES, unbiased: true })
+  const ruleSets = sampleRules(seed, CASES)
+  const stories = fc
+    .sample(STORY, { seed, numRuns: CASES, unbiased: true })
+    .map((story, at) => ({ ...story, rules: ruleSets[at] ?? [] }))
   describeRollout(`random rollouts with ${way}, seed ${SEED}`, { keepsWorker: true }, (bed) => {
+    let receiver: Receiver
+    beforeAll(async () => {
+      receiver = await startReceiver()
+    })
+    afterAll(() => receiver.close())
+
     it.each(stories)('K1, K2, K3 hold in case %#: %j', async (story) => {
+      bed.access = { ...bed.access, namedEndpoints: { hook: receiver.webhook, metrics: receiver.prometheus } }
+      const rules = new RandomRules(story.rules, receiver)
       const pool = await startOldPool(bed, way, story.size)
       const before = await found(bed)
-      const { end, handle, fewestInService, struck, bad } = await play(bed, pool, story)
+      const { end, handle, fewestInService, struck, bad } = await play(bed, pool, story, rules)
 
       const [takenDown, upToDate, after] = await Promise.all([pool.takenDown(), pool.upToDate(), found(bed)])
       const nodes = (await bed.nodes()).map((node) => ({ name: node.metadata.name, node }))
@@ -53,16 +68,17 @@ export function describeRandomRollouts(way: Way): void {
       expect([pool.off(), await bed.leaseHolder()]).toEqual([[], null])
       expect(fewestInService).toBeGreaterThanOrEqual(story.size - (way === 'replace' ? 0 : story.atOnce))
       expect(await takeDownsAfterStop(handle)).toEqual([])
+      expect(await rules.violations(handle)).toEqual([])
       const isDone = end.kind === 'completed' && end.result.outcome === 'done'
       const isTrue = upToDate.length === story.size && bad.length === 0
       expect(!isDone || isTrue, `done, with ${upToDate} up to date and ${bad} broken`).toBe(true)
-      const isHarmless = struck.every((what) => ['hiccup', 'pause', 'outage'].includes(what))
+      const isHarmless = !rules.hasCancelled && struck.every((what) => ['hiccup', 'pause', 'outage'].includes(what))
       expect(!isHarmless || isDone, JSON.stringify(end)).toBe(true)
     })
   })
 }
 
-async function play(bed: RolloutBed, pool: OldPool, { size, atOnce, troubles }: Story) {
+async function play(bed: RolloutBed, pool: OldPool, { size, atOnce, troubles }: Story, rules: RandomRules) {
   const handle = bed.client.workflow.getHandle('cluster-rollout/prod')
   const struck: string[] = []
   const bad: string[] = []
@@ -89,9 +105,11 @@ async function play(bed: RolloutBed, pool: OldPool, { size, atOnce, troubles }: 
     )
     // A spare that failed was never counted on, so look only when a node goes down.
     if (TAKE_DOWN.includes(step)) fewestInService = Math.min(fewestInService, inService.length)
+    if (TAKE_DOWN.includes(step)) rules.nodeGoesDown()
     for (const { what } of troubles.filter(({ at }) => at === now)) {
       struck.push(what)
-      if (what === 'refusal' && !WAY_BACK.includes(step)) throw failure('MachineFailed', `${step} was refused`)
+      if (what === 'refusal' && ![...WAY_BACK, ...STEERING].includes(step))
+        throw failure('MachineFailed', `${step} was refused`)
       if (what === 'hiccup') throw notYet('Unreachable', `${step} got no response`, 1)
       if (what === 'bad node') spoils = true
       if (what === 'cancel' || what === 'cancel now') await handle.signal('cancel', { now: what === 'cancel now' })
@@ -107,7 +125,11 @@ async function play(bed: RolloutBed, pool: OldPool, { size, atOnce, troubles }: 
   await bed.startWorker()
   const timeout = troubles.some(({ what }) => what === 'bad node') ? '8s' : '60s'
   const limits = { verify: { timeout, settle: 0 }, batchTimeout: '5m', machineTimeout: '2m' }
-  const end = await bed.endOf(await bed.start(pool.spec(atOnce, limits)))
+  const started = await bed.start(pool.spec(atOnce, { ...limits, ...rules.spec }))
+  let hasEnded = false
+  background.push(rules.operate(bed, handle, () => hasEnded))
+  const end = await bed.endOf(started)
+  hasEnded = true
   await Promise.all([outages, ...background])
   return { end, handle, fewestInService, struck, bad }
 }
