@@ -70,7 +70,6 @@ export const steeringShape = {
 }
 
 type Written = z.output<z.ZodObject<typeof steeringShape>> & {
-  readonly rollout: boolean
   readonly undo?: boolean | undefined
   readonly reboot?: unknown
   readonly pools: Readonly<Record<string, { readonly stages?: readonly Stage[] | undefined }>>

@@ -13,6 +13,9 @@ import { defineStep } from '../run/define-step.js'
 import { calendarOf } from './calendar.js'
 import { readGates } from './read-gates.js'
 
+const NO_UNDO_OF_HOSTS =
+  'onSoakFailure: noderoll cannot undo a release of hosts; write stop, and after a failure roll out the old release'
+
 export const planSteering = defineStep<'planSteering'>(
   { does: 'plan the stages of', refusedAs: 'SettingsRefused' },
   async ({ spec, nowMs }, step) => {
@@ -25,6 +28,7 @@ export const planSteering = defineStep<'planSteering'>(
     const unknownEndpoints = endpoints.check(endpointsIn(policy)).map(sayProblem)
     const gates = unknownEndpoints.length > 0 ? [] : await readGates(endpoints, policy.gates, step.attempt.signal)
     const endMs = works.length === 0 ? null : estimateEndMs(policy, state, works, nowMs)
+    const hasHosts = facts.members.some(({ machine }) => machine.host !== undefined)
     const plan = {
       expectedSeconds: endMs === null ? null : Math.round((endMs - nowMs) / 1000),
       notes: [
@@ -36,6 +40,7 @@ export const planSteering = defineStep<'planSteering'>(
       ),
       refusals: [
         ...unknownEndpoints,
+        ...(policy.onSoakFailure === 'undo' && hasHosts ? [NO_UNDO_OF_HOSTS] : []),
         ...gates.flatMap(({ why, isRefused }) => (isRefused ? `${why}. Correct this gate` : [])),
         ...windowRefusals(policy, state, works, nowMs),
       ],
