@@ -8,7 +8,8 @@ groups:
             min by (cluster) (noderoll_node_step_start_timestamp_seconds)
             or (
               max by (cluster) (noderoll_rollout_progress_timestamp_seconds)
-              unless on (cluster) noderoll_hold_start_timestamp_seconds{kind!="gate"}
+              unless on (cluster) noderoll_hold_start_timestamp_seconds{kind!~"gate|soak"}
+              unless on (cluster) noderoll_hold_end_timestamp_seconds{kind="soak"}
             )
           ) > 60 * 60
         labels: { severity: warning }

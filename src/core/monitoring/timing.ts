@@ -47,7 +47,8 @@ export function withProgress(
   const known = new Map(before.nodes.map((one) => [one.node, one]))
   const durations = { ...before.durations }
   const kind = holdKindOf(progress)
-  const isResting = kind !== null && kind !== 'gate'
+  // A soak without an end is extended, for example because Prometheus does not respond.
+  const isResting = kind === 'soak' ? progress.hold?.until !== null : kind !== null && kind !== 'gate'
   let hasAdvanced = isResting !== before.isResting
   const nodes = progress.nodes.map(({ node, pool, step }): TimedNode => {
     const last = known.get(node)

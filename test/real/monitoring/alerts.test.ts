@@ -36,6 +36,8 @@ it.each<[string, Record<string, number>, string[]]>([
   ['one slow node among others', { [PROGRESS]: minutesAgo(1), [STEP]: minutesAgo(21) }, ['RolloutStuck']],
   ['a wait for a window', { [PROGRESS]: 0, [hold('window')]: 0 }, []],
   ['a slow node during a pause', { [PROGRESS]: 0, [STEP]: 0, [hold('pause')]: 0 }, ['RolloutStuck']],
+  ['a soak', { [PROGRESS]: 0, [hold('soak')]: 0, 'hold_end_timestamp_seconds kind="soak"': 3_600 }, []],
+  ['an extended soak', { [PROGRESS]: 0, [hold('soak')]: 0 }, ['RolloutStuck']],
   ['a gate that stays closed', { [PROGRESS]: 0, [hold('gate')]: 0 }, ['RolloutStuck']],
   ['a machine that stays off', { [OFF]: minutesAgo(11) }, ['MachineOffTooLong']],
   ['a failure', { 'rollout_status status="failed"': 1 }, ['RolloutFailed']],

@@ -11,20 +11,20 @@ import { exposition, METRICS } from '../../../src/worker/metrics/exposition.js'
 
 const MINUTE = 60_000
 
-function progressOf(step: string, kind?: string) {
+function progressOf(step: string, kind?: string, until: string | null = null) {
   return {
     nodes: [{ node: 'w-1', pool: 'worker', step: step as Step, since: '', waitsFor: ['budget shop/api'] }],
-    hold: kind ? { kind: kind as Hold['kind'], reason: 'errors', since: '', until: null, command: null } : null,
+    hold: kind ? { kind: kind as Hold['kind'], reason: 'errors', since: '', until, command: null } : null,
     paused: false,
     waitsFor: [],
   }
 }
 
-/** Each part of the story has a minute, the step of the only node, and optionally a hold. */
+/** Each part of the story has a minute, the step of the only node, and optionally a hold and its end. */
 function after(story: string): Timing {
   return story.split(', ').reduce((timing, part) => {
-    const [minute, step = '', kind] = part.split(' ')
-    return withProgress(timing, progressOf(step, kind), Number(minute) * MINUTE)
+    const [minute, step = '', kind, until] = part.split(' ')
+    return withProgress(timing, progressOf(step, kind, until), Number(minute) * MINUTE)
   }, startTiming(0))
 }
 
@@ -50,6 +50,8 @@ it.each([
   ['1 drain, 12 verify', 11, 41],
   ['1 done, 2 done window', undefined, null],
   ['1 done window, 900 done', undefined, 910],
+  ['1 done soak 01:00', undefined, null],
+  ['1 done soak 01:00, 20 done soak', undefined, 30],
   ['1 done gate, 5 done, 6 done gate', undefined, 11],
 ])('after "%s" and a report in minute %s, the rollout is blocked in minute %s', (story, reported, minute) => {
   expect(blockedAtMs(after(story), 10 * MINUTE, reported && reported * MINUTE)).toBe(minute && minute * MINUTE)
