@@ -107,7 +107,7 @@ async function ask<T>(
   try {
     return await connection.withDeadline(Date.now() + START_MS, () => request(connection.workflowService))
   } catch (cause) {
-    const message = `the local Temporal server (process ${pid}) does not respond; read ${logIn(folder)}`
+    const message = `the local Temporal server (process ${pid}) does not respond; read ${logIn(folder)}. If this process is another program, delete ${recordIn(folder)}`
     throw new NoderollError('unreachable', message, { cause })
   } finally {
     await connection.close()

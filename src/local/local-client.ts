@@ -77,6 +77,7 @@ export class LocalClient extends NoderollClient {
       if (!isOwnQueue(run.taskQueue) || (isOpen && (await this.#isWorkedOn(run.taskQueue)))) return
       if (!(await wasPickedUp(client, run))) return
       if (isOpen) note(`the rollout of ${cluster} was interrupted. It waits until you repeat the command noderoll run`)
+      if (isOpen) await this.#forgetLastWorker(rollout.workflowId)
       await this.#startWorker(run.taskQueue, null)
     })
     return rollout
@@ -98,6 +99,7 @@ export class LocalClient extends NoderollClient {
           : 'wait until this rollout ends, or cancel it'
         throw new NoderollError('busy', `${what} is already running on task queue ${taskQueue}; ${fix}`)
       }
+      await this.#forgetLastWorker(workflowId)
       const firstRunId = raw.workflowExecutionInfo?.firstRunId || runId
       const rollout = this.rollout(cluster, workflowId, firstRunId)
       return { rollout, request: await firstRequest(client, workflowId) }
@@ -120,6 +122,12 @@ export class LocalClient extends NoderollClient {
   async #startWorker(taskQueue: string, target: Target | null): Promise<() => Promise<void>> {
     this.#workers ??= import('./own-workers.js').then(({ OwnWorkers }) => OwnWorkers.connect(this.#context))
     return (await this.#workers).start(taskQueue, target)
+  }
+
+  /** Temporal would first offer each query to the killed worker, which takes longer than the query may. */
+  async #forgetLastWorker(workflowId: string): Promise<void> {
+    const { workflowService, options } = this.#context.client
+    await workflowService.resetStickyTaskQueue({ namespace: options.namespace, execution: { workflowId } })
   }
 
   /** Temporal lists a killed worker for five more minutes, so check the processes of this computer. */

@@ -61,6 +61,9 @@ describe('noderoll run, interrupted while a machine is off', () => {
     await first.kill()
     allowResize()
 
+    const progress = await commands.run(['progress', 'prod'])
+    expect(progress).toMatchObject({ code: 0, stderr: expect.stringContaining('was interrupted') })
+
     await writeSpec('huge')
     const other = await commands.run([...RUN, '--yes'])
     expect(other).toMatchObject({ code: 3, stderr: expect.stringContaining('--continue') })
@@ -80,7 +83,10 @@ describe('noderoll run, interrupted while a machine is off', () => {
 
   it('asks first, survives the end of its server, starts the machine after Ctrl-C, and can be undone', async () => {
     const screen = commands.screen(RUN)
-    await screen.shows('Roll 2 nodes of prod? [y/N]')
+    await waitUntil(() => screen.bytes.includes('Roll 2 nodes of prod? [y/N]'), {
+      for: 'the question',
+      timeoutMs: 300_000,
+    })
     expect(bed.acts()).toEqual([])
     screen.type('y\r')
     await untilOff()

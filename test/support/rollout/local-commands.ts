@@ -10,7 +10,7 @@ export async function temporalCli(): Promise<string> {
   return path
 }
 
-export const stateIn = (home: string): string => join(home, '.local/state/noderoll')
+const stateIn = (home: string): string => join(home, '.local/state/noderoll')
 
 export async function localServerPid(home: string): Promise<number> {
   return JSON.parse(await readFile(join(stateIn(home), 'server.json'), 'utf8')).pid
