@@ -11,15 +11,18 @@ const LAYERS = {
   workflows: { layers: ['core', 'api'], packages: ['@temporalio/workflow', '@temporalio/common'] },
   ports: { layers: ['core'], packages: [] },
   spec: { layers: ['core'], packages: ['leven', 'ms', 'zod'] },
+  files: { layers: ['core', 'spec'], packages: null },
   activities: {
     layers: ['core', 'api', 'ports', 'spec'],
-    packages: ['@temporalio/activity', '@temporalio/common'],
+    packages: ['@temporalio/activity', '@temporalio/common', 'temporal-polyfill'],
   },
-  providers: { layers: ['core', 'ports'], packages: null },
-  client: { layers: ['core', 'api', 'spec'], packages: null },
-  cli: { layers: ['core', 'api', 'spec', 'client'], packages: null },
+  providers: { layers: ['core', 'ports', 'spec', 'files'], packages: null },
+  client: { layers: ['core', 'api', 'spec', 'files'], packages: null },
+  agent: { layers: ['core', 'ports'], packages: null },
+  local: { layers: ['core', 'api', 'spec', 'ports', 'providers', 'client', 'worker'], packages: null },
+  cli: { layers: ['core', 'api', 'spec', 'files', 'client', 'local', 'agent'], packages: null },
   worker: {
-    layers: ['core', 'api', 'spec', 'workflows', 'ports', 'activities', 'providers', 'client'],
+    layers: ['core', 'api', 'spec', 'files', 'workflows', 'ports', 'activities', 'providers', 'client'],
     packages: null,
   },
 }
@@ -42,6 +45,8 @@ const inPackage = (name) => `(^|/)node_modules/(@types/)?${quote(name)}${name.en
 // Matches packages, Node.js modules and imports that cannot be resolved.
 const OUTSIDE_SRC = '^(?!src/)'
 const CLI_WORKER = '^src/cli/worker\\.ts$'
+/** The client checks specs with the schemas of the providers. These files load no client of a cloud. */
+const PROVIDER_SCHEMAS = '^src/providers/[^/]+/(options|schema)\\.ts$'
 
 const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]) => {
   const folders = `^src/(${[layer, ...layers].join('|')})/`
@@ -51,7 +56,7 @@ const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]
     comment: `src/${layer} may import ${layers.length > 0 ? `only src/${layers.join(', src/')}` : 'no other folder of src'}.`,
     severity: 'error',
     from: layer === 'cli' ? { ...from, pathNot: CLI_WORKER } : from,
-    to: { path: '^src/', pathNot: folders },
+    to: { path: '^src/', pathNot: layer === 'client' ? [folders, PROVIDER_SCHEMAS] : folders },
   }
   if (packages === null) return [ours]
   const foreign = {
