@@ -53,7 +53,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: noderoll }
       containers:
         - name: worker
-          image: noderoll:0.1.0
+          image: noderoll:0.3.0
           imagePullPolicy: IfNotPresent
           args: [worker]
           env:
