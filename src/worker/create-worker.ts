@@ -61,7 +61,8 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     namespace,
     taskQueue,
     activities: {
-      ...{ ...withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS), ...noticeActivities(world) },
+      ...withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS),
+      ...noticeActivities(world),
       deliverNotification: deliverNotification(world.endpoints, (id) =>
         uiAddress ? workflowPage(uiAddress, namespace, id) : null,
       ),
