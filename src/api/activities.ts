@@ -8,7 +8,7 @@ import type { PlanInBatches } from '../core/plan-batches.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Ending } from '../core/release.js'
 import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
-import type { Disturbance } from '../core/workloads/ledger.js'
+import type { Disturbance, UntriedNode } from '../core/workloads/ledger.js'
 import type { JobActivities, Stored } from './job-activities.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { ServiceActivities } from './service-activities.js'
@@ -142,6 +142,8 @@ export interface PlanReport extends PlanInBatches {
   /** What the drains will do to workloads. Older noderoll versions do not set this field. */
   readonly impact?: readonly string[]
   readonly refusals: readonly string[]
+  /** Only in the plan of a running rollout. Missing if there are none. */
+  readonly untried?: readonly UntriedNode[]
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
   /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */

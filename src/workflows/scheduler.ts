@@ -109,6 +109,7 @@ class Scheduler {
     control.plan ??= withSteering(await this.rollout.whileAdmitted('takeDown', read), control.steeringPlan)
     // Plans from older versions of noderoll have no `warnings`.
     control.warn(control.plan.warnings ?? [])
+    this.rollout.workloads.inherit(control.plan.untried ?? [])
   }
 
   private failPlanning(error: unknown): null {

@@ -11,6 +11,7 @@ import { checkData } from '../data/data-loss.js'
 import { startFirstWarnings } from '../drain/check-start-first.js'
 import { defineStep } from '../run/define-step.js'
 import { readImpact } from '../workloads/read-impact.js'
+import { untriedNodes } from '../workloads/untried-nodes.js'
 import { allRefusals } from './check-settings.js'
 import { checkStart, HAS_STARTED } from './check-start.js'
 import { readFacts } from './facts.js'
@@ -40,6 +41,7 @@ export const readPlan = defineStep<'readPlan'>(
     const workloads = await readImpact(step, spec, facts, works)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
+    const untried = beforeStart || drained.length === 0 ? [] : await untriedNodes(step, spec, facts, pools)
     const order = named(plan.groups)
     return {
       cluster: spec.target.cluster,
@@ -72,6 +74,7 @@ export const readPlan = defineStep<'readPlan'>(
         ...budgets.warnings,
       ]),
       impact: workloads.impact,
+      ...(untried.length > 0 && { untried: bounded(untried) }),
       refusals: bounded([...start.refusals, ...(await allRefusals(step, spec, facts, verdict))]),
       ...(start.missingRecords.length > 0 && { missingRecords: start.missingRecords }),
       scope: poolScope(facts, spec.job?.undo ? [] : spec.pools),

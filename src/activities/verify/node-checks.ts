@@ -1,10 +1,12 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
 import { serverName } from '../../core/batch.js'
+import { isSameRollout } from '../../core/holder.js'
 import type { Machine, NodeRecord } from '../../core/model.js'
 import { missingDaemonSets, whyNoNewPods } from '../../core/new-node.js'
 import { criticalPodsNotReady, type PodRecord } from '../../core/pods.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import { whyNotBack } from '../../core/verify.js'
+import { whyStillStuck } from '../../core/workloads/verdict.js'
 import type { Step } from '../run/define-step.js'
 
 /** False for a machine without a Node. noderoll then checks only the machine, its etcd member and API server. */
@@ -53,4 +55,14 @@ export async function checkCriticalPods(
     why.push(`the critical DaemonSet ${namespace}/${name} runs on the old nodes, but not on this node; ${advice}`)
   }
   return why
+}
+
+/** A node that failed in an earlier rollout can be Ready, and still start no pod. */
+export async function checkEarlierFailure(
+  { connections: { cluster }, attempt: { signal }, holder }: Step,
+  { node: { how } }: VerifyJob,
+  { name, marks: { failure } }: NodeRecord,
+): Promise<string[]> {
+  if (how !== 'return' || failure === null || isSameRollout(failure.rollout, holder)) return []
+  return whyStillStuck(await cluster.podsOn(name, signal))
 }

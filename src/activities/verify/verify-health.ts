@@ -13,7 +13,7 @@ import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
 import { kubeletReport } from './kubelet-report.js'
-import { checkCriticalPods, checkNode, needsNode } from './node-checks.js'
+import { checkCriticalPods, checkEarlierFailure, checkNode, needsNode } from './node-checks.js'
 
 /**
  * The verification of every strategy. Waits until the machine and its node pass all checks, and keep passing them for
@@ -87,6 +87,7 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     const why = await checkNode(step, input, machine, node)
     if (why.length > 0) await mustNotBeRenamed(node)
     else if (node !== null && limits.waitsForCriticalPods) why.push(...(await checkPods(node)))
+    if (why.length === 0 && node !== null) why.push(...(await checkEarlierFailure(step, input, node)))
     if (report !== null && 'why' in report) return why.length === 0 ? report : { why: [...why, ...report.why] }
     return why.length === 0 ? { done: node } : { why }
   }

@@ -22,12 +22,20 @@ export interface Changes {
   readonly replacedPools: Readonly<Record<string, number>>
 }
 
+/** A node that was up to date before this rollout, for example after a trial, but runs no pod. */
+export interface UntriedNode {
+  readonly pool: string
+  readonly name: string
+}
+
 /** What a rollout remembers about workloads. It survives a continue-as-new. */
 export interface Ledger {
   readonly open: readonly OpenWorkload[]
   /** The end of the rollout checks these workloads once more. */
   readonly recovered: readonly Disturbed[]
   readonly changes: Changes
+  /** Nodes of earlier rollouts that must still show that they start pods. */
+  readonly untried?: Changes['nodes']
   /** The tokens of the latest changed nodes. A strategy needs the token to undo a change. */
   readonly tokens: readonly (readonly [name: string, token: string])[]
   /** `proven`: a new pod has started on a changed node of the pool. A pool without a changed node is missing. */
@@ -111,6 +119,12 @@ export function withOpenChanged(
   change: (one: OpenWorkload) => OpenWorkload,
 ): Ledger {
   return { ...ledger, open: ledger.open.map((one) => (ids.includes(one.id) ? change(one) : one)) }
+}
+
+export function withUntried(ledger: Ledger, nodes: readonly UntriedNode[], nowMs: number): Ledger {
+  const pools = Object.fromEntries(nodes.map(({ pool }) => [pool, 'changed' as const]))
+  const untried = ledger.untried ?? nodes.map(({ name }) => [name, nowMs] as const)
+  return { ...ledger, untried, pools: { ...pools, ...ledger.pools } }
 }
 
 interface Change {

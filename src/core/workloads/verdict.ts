@@ -1,7 +1,16 @@
 import type { PodRecord } from '../pods.js'
 import { sayReasons } from '../progress.js'
 import type { Disturbed } from './ledger.js'
-import { isDaemonSet, isServing, lostPods, sayReplicas, sayUnready, type Workload, workloadOf } from './workload.js'
+import {
+  isDaemonSet,
+  isFinished,
+  isServing,
+  lostPods,
+  sayReplicas,
+  sayUnready,
+  type Workload,
+  workloadOf,
+} from './workload.js'
 
 export interface Circumstances {
   readonly nowMs: number
@@ -58,11 +67,23 @@ export function isStuckOn(changed: Circumstances['changed'], pod: PodRecord): bo
   return changed.has(pod.nodeName ?? '') && !pod.hasStarted && !pod.terminating
 }
 
-/** True if this pod shows that a changed node can start pods. A pod on the host's network needs no network plugin. */
+/** True if this pod shows that a changed node can start pods. */
 export function provesNode(pod: PodRecord, { nowMs, changed }: Circumstances): boolean {
   const sinceMs = changed.get(pod.nodeName ?? '')
-  if (sinceMs === undefined || pod.hostNetwork || pod.mirror || isDaemonSet(workloadOf(pod) ?? '')) return false
-  return isServing(pod) && isCreatedSince(pod, sinceMs, nowMs)
+  return sinceMs !== undefined && isOrdinary(pod) && isServing(pod) && isCreatedSince(pod, sinceMs, nowMs)
+}
+
+/** False for a pod that belongs to its node, and for one on the host's network, which needs no network plugin. */
+export function isOrdinary(pod: PodRecord): boolean {
+  return !pod.hostNetwork && !pod.mirror && !isDaemonSet(workloadOf(pod) ?? '')
+}
+
+/** Returns why a failed node with these pods must stay cordoned. */
+export function whyStillStuck(pods: readonly PodRecord[]): string[] {
+  const present = pods.filter((pod) => isOrdinary(pod) && !pod.terminating && !isFinished(pod))
+  const [stuck] = present
+  if (stuck === undefined || present.some(({ hasStarted }) => hasStarted)) return []
+  return [`the node still starts no pod: ${sayUnready(stuck)}; fix the node, undo its change, or delete its stuck pods`]
 }
 
 function isCreatedSince({ ageSeconds }: PodRecord, sinceMs: number, nowMs: number): boolean {

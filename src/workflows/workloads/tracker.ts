@@ -8,11 +8,13 @@ import {
   type Disturbs,
   disturbanceOf,
   LATEST_NODES,
+  type UntriedNode,
   type WorkloadNews,
   withChange,
   withDisturbed,
   withOpenChanged,
   withRecovered,
+  withUntried,
 } from '../../core/workloads/ledger.js'
 import { isDaemonSet, type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
 import type { Control } from '../control.js'
@@ -42,6 +44,11 @@ export class WorkloadTracker {
       ...disturbanceOf(this.control.ledger, new Set([...this.byNode.values()].flat()), overdueBeforeMs),
       occupied: [...this.byNode.keys()].filter((name) => !this.emptied.has(name)),
     }
+  }
+
+  /** Makes the first change wait for evicted pods, as if this rollout had changed these nodes. */
+  inherit(untried: readonly UntriedNode[]): void {
+    this.control.ledger = withUntried(this.control.ledger, untried, Date.now())
   }
 
   /** Records the result of a choice, right before its nodes start. */
@@ -108,11 +115,11 @@ export class WorkloadTracker {
 
   recoveryJob(occasion: Occasion, workloads: readonly Disturbed[]): RecoveryJob {
     const {
-      ledger: { changes },
+      ledger: { changes, untried = [] },
       running,
     } = this.control
     // Only the end of the rollout needs all changed nodes. In each wait, they would fill the history.
-    const nodes = occasion.kind === 'atEnd' ? changes.nodes : changes.nodes.slice(-LATEST_NODES)
+    const nodes = occasion.kind === 'atEnd' ? changes.nodes : [...untried, ...changes.nodes].slice(-LATEST_NODES)
     const inProgress = running.flatMap(({ node }) => node ?? [])
     return { spec: this.spec, occasion, workloads, changes: { ...changes, nodes }, inProgress }
   }

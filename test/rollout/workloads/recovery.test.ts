@@ -75,6 +75,34 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
     expect(await cordoned()).toEqual([])
   })
 
+  it('does not spread a change that starts no pod over several rollouts', async () => {
+    await start(2)
+    await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, preferred: 'w-2' })
+    bed.cluster.kubelets.script('w-1', { cannotStartPods: true })
+    await bed.roll({ ...RESIZE, limit: 1 })
+
+    const afterTrial = await bed.roll({ ...RESIZE, workloads: { timeout: '3s' } })
+
+    expect(afterTrial).toMatchObject(failure(/no pod has started on w-1 .*stays cordoned/))
+    expect([stopped(), await cordoned()]).toEqual([['stop w-1'], ['w-1']])
+  })
+
+  it('keeps a spare that starts no pod cordoned in the next rollout, too', async () => {
+    await azure.startScaleSets({ workers: { capacity: 1 } })
+    await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {} })
+    useNewImage(azure)
+    await bed.startWorker()
+    const spare = () => azure.nodeNames()[1] ?? ''
+    beforeNth(bed, 'drainNode', 1, async () => bed.cluster.kubelets.script(spare(), { cannotStartPods: true }))
+    const spec = { pools: { worker: {} }, workloads: { timeout: '3s' } }
+    await azure.roll(spec)
+
+    const retry = await azure.roll({ ...spec, verify: { timeout: '2s', settle: 0 } })
+
+    expect(retry).toMatchObject(failure(/still starts no pod: pod default\/web-/, 'VerifyFailed'))
+    expect([azure.deletions(), await cordoned()]).toEqual([[], [spare()]])
+  })
+
   it('finds the changed node that starts no pod if a budget blocks the next drain, and quarantines nothing', async () => {
     await start(2)
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, replicas: 2, preferred: 'w-2' })
