@@ -16,6 +16,7 @@ const series = z.object({ metric: z.record(z.string(), z.string()), value: value
 const failed = z.object({ status: z.literal('error'), error: z.string() })
 const succeeded = z.object({
   status: z.literal('success'),
+  warnings: z.array(z.string()).nullish(),
   data: z.discriminatedUnion('resultType', [
     z.object({ resultType: z.literal('vector'), result: z.array(series).nullable() }),
     z.object({ resultType: z.literal('scalar'), result: value }),
@@ -33,7 +34,10 @@ export function queryPost(endpoint: Resolved, query: string): Post {
 export function samplesIn(name: string, reply: Reply): Sample[] {
   const error = failed.safeParse(reply.json).data?.error
   mustSucceed(name, reply, error === undefined ? null : printableLine(error.slice(0, LONGEST_ERROR)))
-  const data = succeeded.safeParse(reply.json).data?.data
+  const { data, warnings } = succeeded.safeParse(reply.json).data ?? {}
+  // Prometheus and Thanos report a store that is down only as a warning. Its text can contain addresses.
+  if (warnings?.some((warning) => !warning.startsWith('PromQL info')))
+    throw new PortError('unreachable', `endpoint ${name} warns that its result may be incomplete; run the query there`)
   switch (data?.resultType) {
     case 'vector':
       return (data.result ?? []).map((one) => ({ labels: one.metric, value: one.value }))

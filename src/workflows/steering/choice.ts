@@ -11,6 +11,7 @@ import {
 import type { RollingNode } from '../node/rolling-node.js'
 import type { Rollout } from '../rollout.js'
 import { askAdmission } from './ask.js'
+import { confirmGates } from './gates.js'
 
 /** Asks the admission about a choice. Nodes that only return to service always pass. */
 export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<boolean> {
@@ -19,6 +20,7 @@ export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<bool
   const pool = choice.kind === 'batch' && choice.batch.nodes.some(takesDown) ? choice.batch.pool : null
   control.steering = { ...control.steering, nextPool: pool }
   if (pool === null && choice.kind !== 'done') return true
+  if (pool === null && control.done.count === 0) await confirmGates(rollout)
   if (pool !== control.steering.unsoaked) control.steering = withStageEnded(policy, control.steering)
   if (pool !== null) {
     const machines = choice.view.counts.find((one) => one.pool === pool)?.machines

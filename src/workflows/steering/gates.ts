@@ -24,3 +24,11 @@ export async function readGates(rollout: Rollout): Promise<readonly GateReading[
   control.steering = { ...control.steering, gates: readings, gatesDueMs }
   return readings
 }
+
+/** After a failed last soak, no node is left to change. A repeated rollout must not hide that a gate still fails. */
+export async function confirmGates(rollout: Rollout): Promise<void> {
+  const open = (await readGates(rollout)).find(({ verdict }) => verdict !== 'pass')
+  if (open === undefined) return
+  const message = `no node needs a change, but ${open.why}`
+  rollout.fail({ node: rollout.control.cluster, step: 'gate', type: 'GateFailed', message, outcome: 'untouched' })
+}

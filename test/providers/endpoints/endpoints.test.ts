@@ -127,3 +127,14 @@ it.each([
   expect(said).toContain(why)
   expect(said).not.toContain('hunter2')
 })
+
+it('a Prometheus result with a warning is unknown, but one with a hint counts', async () => {
+  const query = (warning: string) => {
+    const data = { resultType: 'scalar', result: [1, '0'] }
+    receiver.answer = () => ({ status: 200, body: { status: 'success', data, warnings: [warning] } })
+    return httpEndpoints({ main: { type: 'prometheus', url: receiver.url } }).query('main', 'up', deadline())
+  }
+
+  await expect(query('remote_read: connection refused')).rejects.toMatchObject({ kind: 'unreachable' })
+  expect(await query('PromQL info: metric might not be a counter')).toEqual([{ labels: {}, value: 0 }])
+})

@@ -62,6 +62,15 @@ describeRollout('gates on a real Prometheus', { keepsWorker: true }, (bed) => {
     expect([bed.acts(), await bed.record()]).toEqual([[], {}])
   })
 
+  it('does not report success for a repeated rollout while a gate fails', async () => {
+    await start()
+    await prometheus.expose('still_bad 0.5')
+
+    const end = await bed.roll({ pools: { worker: { offering: 'small' } }, gates: [gate('still_bad')] })
+
+    expect(end).toMatchObject({ type: 'GateFailed', message: expect.stringContaining('no node needs a change, but') })
+  })
+
   it('holds while a gate is unknown, and stops when it fails, after the node is back', async () => {
     await start()
     beforeNth(bed, 'startMachine', 1, () => prometheus.expose('errors 0.5'))
