@@ -70,12 +70,13 @@ function saySkips(skips: readonly Skip[], count: number): string {
 
 /** Builds the result of the workflow. `released` is the final state of the cluster, or null if it is unknown. */
 export function resultOf(
-  { target, only }: RolloutSpec,
+  { target, only, job }: RolloutSpec,
   ending: Ending,
   control: Control,
   released: Released | null,
 ): RolloutResult {
-  const counted = released?.pools ?? control.view.counts.map((counts) => ({ ...counts, settings: null }))
+  const found = released?.pools ?? control.view.counts.map((counts) => ({ ...counts, settings: null }))
+  const counted = job?.reboot ? found.map((pool) => withOpenReboots(pool, control.view.counts)) : found
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
   const warnings = ending.kind === 'done' ? withoutPassedBudgets(control.warnings) : control.warnings
   return {
@@ -93,6 +94,12 @@ export function resultOf(
     lastError: released?.lastError ?? control.lastError,
     ...(control.steering.approvals.length > 0 && { approvals: control.steering.approvals }),
   }
+}
+
+/** The final cleanup compares only settings, so it does not know which machines still need their reboot. */
+function withOpenReboots<Pool extends PoolCounts>(pool: Pool, counts: readonly PoolCounts[]): Pool {
+  const open = counts.find((one) => one.pool === pool.pool)?.outOfDate ?? 0
+  return { ...pool, outOfDate: Math.max(pool.outOfDate, open) }
 }
 
 /** Warns about out-of-date machines in a pool that this rollout did not include (CKS-29). */
@@ -116,12 +123,17 @@ export function rolloutFailure(
     `Rollout of ${result.cluster} stopped after ${counted(result.done.count, 'node')}: ${sayFailures(failures)}`,
     `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,
     ...(skipped.length === 0 ? [] : [`Skipped: ${sayNames(skipped, 10, skippedCount)}`]),
-    // If a failure already contains the advice to start the rollout again, do not repeat it.
-    failures.some(({ message }) => /start the rollout again/i.test(message))
-      ? 'If you start the rollout again, it continues with the remaining nodes'
-      : 'Fix the cause, then start the rollout again. The new rollout continues with the remaining nodes',
+    sayNextStep(result, failures),
   ].join('. ')
   return failure(failures[0]?.type ?? 'OutcomeUnknown', message, result)
+}
+
+function sayNextStep({ undone }: RolloutResult, failures: readonly BatchFailure[]): string {
+  if (undone !== undefined) return 'Correct the spec, because it would repeat the change'
+  // If a failure already contains the advice to start the rollout again, do not repeat it.
+  return failures.some(({ message }) => /start the rollout again/i.test(message))
+    ? 'If you start the rollout again, it continues with the remaining nodes'
+    : 'Fix the cause, then start the rollout again. The new rollout continues with the remaining nodes'
 }
 
 /** Maximum number of failed nodes that an error message describes. */

@@ -88,13 +88,16 @@ export function rebootToStore(
   const isReplace = job?.reboot === 'replace'
   const bootIds: Record<string, string> = {}
   const others: string[] = []
+  // An earlier reboot stays unfinished only in pools where this one leaves out a machine that still needs it.
+  const waiting = members.filter((member) => (isReplace || !isIncluded(only, member)) && !hasRebooted(member, stored))
+  const unfinishedPools = new Set(waiting.map(({ pool }) => pool))
   for (const member of members) {
     const { id, oldBoot = '' } = member.machine
     const old = stored?.bootIds[id]
     const isOurs = !isReplace && isIncluded(only, member)
     if (isOurs && differs(member, pools)) bootIds[id] = old ?? oldBoot
     else if (old !== undefined && (!isOurs || hasRebooted(member, stored))) bootIds[id] = old
-    if (old !== undefined && !isOurs) others.push(id)
+    if (old !== undefined && !isOurs && unfinishedPools.has(member.pool)) others.push(id)
   }
   const replaces = isReplace ? { replaces: stored?.replaces ?? members.map(({ machine }) => machine.id) } : {}
   return { endsWith: isCut ? null : holder, bootIds, others, ...replaces }

@@ -23,10 +23,19 @@ describeRollout('a reboot', { keepsWorker: true }, (bed) => {
 
     const ends = [await bed.roll(spec), await bed.roll(spec), await bed.roll(spec)]
 
-    expect(ends).toMatchObject([{ result: { outcome: 'cancelled' } }, DONE, DONE])
+    expect(ends).toMatchObject([{ result: { outcome: 'cancelled', pools: [{ outOfDate: 1 }] } }, DONE, DONE])
     expect(bed.acts()).toEqual(['w-1', 'w-2', 'w-1', 'w-2'].flatMap((name) => [`stop ${name}`, `start ${name}`]))
     expect((await storedSettings(bed)).worker?.offerings).toEqual(['small'])
     expect(await bed.record()).not.toHaveProperty('reboot')
+  })
+
+  it('begins again after two parts that have covered all nodes', async () => {
+    await bed.startCluster({ workers: 2 })
+    await bed.startWorker()
+
+    for (const part of [{ limit: 1 }, { skipNodes: ['w-1'] }, {}]) await bed.roll({ ...REBOOT, ...part })
+
+    expect(stopped(bed)).toEqual(['w-1', 'w-2', 'w-1', 'w-2'])
   })
 
   it('reboots etcd machines without a Node once', async () => {
