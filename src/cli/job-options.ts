@@ -74,7 +74,7 @@ function withOptions(written: Readonly<Record<string, unknown>>, options: JobOpt
   }
 }
 
-function parseLimit(text: string): number {
+export function parseLimit(text: string): number {
   if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Write a whole number of at least 1.')
   return Number(text)
 }

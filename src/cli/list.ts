@@ -1,8 +1,9 @@
-import { type Command, InvalidArgumentError } from 'commander'
+import type { Command } from 'commander'
 import type { ListedRollout } from '../client/list-rollouts.js'
 import { counted } from '../core/progress.js'
 import { sayTimeSpan } from '../core/time-span.js'
 import { connected } from './connected.js'
+import { parseLimit } from './job-options.js'
 import { table, terminalWidth } from './layout.js'
 import type { GlobalOptions } from './options.js'
 
@@ -18,11 +19,6 @@ export function addList(program: Command): void {
         output.answer(await noderoll.listRollouts({ cluster, limit: options.limit }), listText)
       })
     })
-}
-
-function parseLimit(text: string): number {
-  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Write an integer of at least 1.')
-  return Number(text)
 }
 
 function listText(rollouts: readonly ListedRollout[]): string {

@@ -25,11 +25,12 @@ export function resultText(result: RolloutResult): string {
 const MOST_FAILURES = 10
 
 /** Explains why a rollout failed, the state of its nodes, and what to do next. */
-export function failureText({ cluster, failed, state }: RolloutResult): string {
+export function failureText({ cluster, failed, state, undone }: RolloutResult): string {
+  const again = undone ? 'The same spec repeats the change' : 'It continues with the nodes that are still out of date'
   const next =
     state === null
       ? 'run: noderoll release --file SPEC. Until then, the cluster can stay locked and nodes can stay cordoned'
-      : 'start the rollout again. It continues with the nodes that are still out of date'
+      : `start the rollout again. ${again}`
   return [
     `the rollout of ${cluster} failed`,
     ...failed

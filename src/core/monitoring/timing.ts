@@ -29,7 +29,7 @@ export interface Timing {
   readonly durations: Readonly<Partial<Record<Step, Durations>>>
 }
 
-const MAY_BE_OFF: readonly Step[] = ['stop', 'resize', 'start', 'reboot', 'restore', 'reboot']
+const MAY_BE_OFF: readonly Step[] = ['stop', 'resize', 'start', 'reboot', 'restore']
 
 export function startTiming(nowMs: number): Timing {
   return { advancedAtMs: nowMs, isResting: false, nodes: [], durations: {} }

@@ -20,9 +20,9 @@ export function expectedSteeredEnd(policy: SteeringPolicy, rollout: Running, now
   const atOnce = new Map(plan.order.map((group) => [group.pool, group.atOnce]))
   const leftOut = [...view.skipped, ...(view.quarantined ?? [])]
   const works = [...atOnce].flatMap(([pool, planned]): PoolWork[] => {
-    const { machines = 0, outOfDate = 0, rolled } = view.counts.find((one) => one.pool === pool) ?? {}
+    const { machines = 0, outOfDate = 0, unselected = 0, rolled } = view.counts.find((one) => one.pool === pool) ?? {}
     const limit = position.maxUnavailable[pool]
-    const nodes = Math.max(0, outOfDate - leftOut.filter((one) => one.pool === pool).length)
+    const nodes = Math.max(0, outOfDate - unselected - leftOut.filter((one) => one.pool === pool).length)
     const work = { pool, machines, nodes, atOnce: limit ? unavailableClamp(limit, machines).count : planned }
     return rolled === false ? [] : [work]
   })

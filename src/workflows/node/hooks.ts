@@ -8,6 +8,7 @@ import { asStepOf, failureOf } from './step-failed.js'
 
 /** A rollout that has failed, or was cancelled with --now, waits at most this long for the second hook. */
 const LAST_CALL_SECONDS = 60
+const NOT_REPEATED = 'The next rollout does not repeat this call, so do the work of the hook yourself'
 
 /** Waits until `hooks.beforeDrain` agrees. From here on, the node also gets the second hook. */
 export async function hookBeforeDrain(node: RollingNode): Promise<void> {
@@ -35,7 +36,8 @@ export async function hookAfter(node: RollingNode, end: NodeEnd): Promise<NodeEn
         return send({ ...call, limitSeconds: Math.min(call.limitSeconds, LAST_CALL_SECONDS) })
       })
   } catch (error) {
-    const failed = failureOf(error)
+    const found = failureOf(error)
+    const failed = end === 'done' ? { ...found, message: `${found.message}. ${NOT_REPEATED}` } : found
     if (rollout.admits('takeDown')) rollout.fail({ ...failed, outcome: end === 'done' ? 'givenBack' : 'stopped' })
     else rollout.control.warn([failed.message])
   }

@@ -14,14 +14,16 @@ export async function rollOrUndo(spec: RolloutSpec, id: RolloutId, control: Cont
   const ending = await rollNodes(spec, id, control)
   // The undo may have begun in an earlier run.
   if (control.undoing !== null) return afterUndo(control.undoing.why, ending, control)
-  const cause = ending.kind === 'failed' ? ending.failures.find(({ type }) => type === 'SoakFailed') : undefined
+  const failures = ending.kind === 'failed' ? ending.failures : []
+  const cause = failures.find(({ type }) => type === 'SoakFailed')
   if (cause === undefined || spec.steering?.onSoakFailure !== 'undo') return ending
   const undo = await CancellationScope.nonCancellable(() => beginUndo(spec, id, control)).catch((error: unknown) => {
     if (!(error instanceof ActivityFailure)) throw error
     control.warn([`noderoll could not undo the change: ${failedOf(error, 'the start of the undo').message}`])
     return null
   })
-  if (undo === null) return ending
+  if (undo === null)
+    return { kind: 'failed', failures: failures.map((one) => (one === cause ? { ...one, outcome: 'notUndone' } : one)) }
   control.turnBack(cause.message)
   return rollOrUndo({ ...undo, steering: { ...NO_STEERING, hooks: spec.steering.hooks } }, id, control)
 }

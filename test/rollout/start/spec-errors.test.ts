@@ -44,7 +44,7 @@ describeRollout('a request that noderoll cannot carry out', { proxy: true }, (be
       preflight: { tolerateUnready: -1 },
       verify: { timeout: 0 },
       batchTimeout: '0.5s',
-      notify: 'me',
+      telephone: 'me',
     }
     const FIELDS = [
       'cluster: must be a name of lower-case letters',
@@ -65,7 +65,7 @@ describeRollout('a request that noderoll cannot carry out', { proxy: true }, (be
       'preflight.tolerateUnready: ',
       'verify.timeout: must be at least 1 s',
       'batchTimeout: must be at least 1 s',
-      'notify: is not a known field; remove this field, or correct its name',
+      'telephone: is not a known field; remove this field, or correct its name',
     ]
 
     it.each(['clusterRollout', 'planRollout'])(

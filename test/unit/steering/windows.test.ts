@@ -2,7 +2,9 @@ import { expect, it } from 'vitest'
 import { calendarOf } from '../../../src/activities/steering/calendar.js'
 import type { Intent } from '../../../src/core/admission/rule.js'
 import { outsideWindows, usualSeconds } from '../../../src/core/admission/window.js'
+import { START_POSITION } from '../../../src/core/batch.js'
 import { estimateEndMs } from '../../../src/core/steering/estimate.js'
+import { expectedSteeredEnd } from '../../../src/core/steering/expected-end.js'
 import { START_STATE } from '../../../src/core/steering/state.js'
 import { policyOf } from '../../support/steering/policy.js'
 
@@ -65,4 +67,20 @@ it.each<[string, object[], number, string | null]>([
   const endMs = estimateEndMs(policyOf({ windows: [NIGHT], stages }), state, works, at('03-19 00:00'))
 
   expect(endMs && say(endMs)).toBe(end)
+})
+
+it('the expected end leaves out the nodes that the rollout does not select', () => {
+  const counts = [{ pool: 'worker', type: 'worker', machines: 9, outOfDate: 9, unselected: 7, unavailable: 0 }] as const
+  const plan = { order: [{ pool: 'worker', atOnce: 1 }] }
+  const running = {
+    plan,
+    view: { counts, skipped: [], notes: [] },
+    position: START_POSITION,
+    hold: null,
+    steering: state,
+  }
+
+  expect(expectedSteeredEnd(policyOf({ windows: [NIGHT] }), running, at('03-20 21:00'))).toBe(
+    '2027-03-20T23:00:00.000Z',
+  )
 })
