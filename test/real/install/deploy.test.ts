@@ -42,7 +42,7 @@ beforeAll(async () => {
   kubeconfig = await bed.kube.kubeconfigFile()
   folder = await mkdtemp(join(tmpdir(), 'noderoll-deploy-'))
   await chmod(folder, 0o755)
-}, 1_200_000)
+}, 1_800_000)
 afterAll(async () => {
   await bed?.clean()
   await bed?.close()
