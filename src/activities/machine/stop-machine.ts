@@ -168,7 +168,9 @@ export function safetyCheck(input: StopInput): (step: LeaseStep) => Promise<Seen
     const why = quorumHoldups(batch.nodes, facts)
     if (why.length === 0) return { done: node }
     unsureSince ??= performance.now()
-    if (isUnsure(facts) && performance.now() - unsureSince < UNSURE_MS) return { why }
+    // A retry can follow a restart of this very machine, from which etcd and the API servers must recover first.
+    const mayPass = isUnsure(facts) || !step.attempt.isFirst
+    if (mayPass && performance.now() - unsureSince < UNSURE_MS) return { why }
     throw failure('PreflightFailed', why.join('; '))
   }
 }

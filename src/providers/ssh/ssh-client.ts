@@ -40,6 +40,9 @@ export PATH="$PATH:/usr/local/sbin:/usr/local/bin:/opt/bin"
 echo '${OUTPUT_BEGINS}'; echo '${OUTPUT_BEGINS}' >&2
 `
 
+/** The exit codes after a signal, for example because the host shuts down. The script may succeed if it runs again. */
+const KILLED = [128, 137, 143]
+
 interface Connection {
   readonly client: Client
   /** Ends the connection. The next command opens a new one. */
@@ -189,7 +192,7 @@ function outputOf(
   if (code === 0)
     throw new PortError('refused', `${name} accepted the login, but ran no command; check the shell of user ${user}`)
   if (code === UNSUPPORTED) throw new PortError('refused', `${name}: ${why}`)
-  throw new PortError(code === BUSY ? 'unreachable' : failed, `${name}: ${why}`)
+  throw new PortError(code === BUSY || KILLED.includes(code) ? 'unreachable' : failed, `${name}: ${why}`)
 }
 
 function connectError(where: string, user: string, error: unknown): PortError {

@@ -103,7 +103,8 @@ describe('a rollout of a whole cluster over SSH', () => {
     await updated.cutPower()
     await updated.boot()
 
-    expect(await bed.endOf(rollout)).toMatchObject({ kind: 'completed', result: { done: { count: 3 } } })
+    const end = await bed.endOf(rollout)
+    expect(end, JSON.stringify(end)).toMatchObject({ kind: 'completed', result: { done: { count: 3 } } })
     expect(await members.stop()).toBe(2)
   })
 

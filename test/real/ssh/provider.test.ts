@@ -7,6 +7,7 @@ import type { Deadline } from '../../../src/ports/deadline.js'
 import { sshEnvironment } from '../../../src/providers/ssh/environment.js'
 import { SshMachines } from '../../../src/providers/ssh/machines.js'
 import { sshOptions } from '../../../src/providers/ssh/options.js'
+import { SshClient } from '../../../src/providers/ssh/ssh-client.js'
 import { startHosts } from '../../support/ssh/start-hosts.js'
 
 const ID = 'worker/w-1'
@@ -68,6 +69,14 @@ describe('the provider ssh', () => {
     await provider.update(ID, service, 'job', signal)
     expect(await provider.services(ID, signal)).toMatchObject([{ behind: [] }])
     expect((await starts()) - before).toBe(1)
+  })
+
+  it('does not know the outcome of a script that was killed', async () => {
+    const host = { name: 'w-1', address: hosts.host('w-1').address, port: 22, user: 'root' }
+
+    const killed = new SshClient(sshEnvironment({ ...hosts.environment })).run(host, 'kill -9 $$', [], signal)
+
+    await expect(killed).rejects.toMatchObject({ kind: 'unreachable' })
   })
 
   it('connects through a jump host, as a user with sudo', async () => {
