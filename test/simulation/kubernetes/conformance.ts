@@ -8,6 +8,7 @@ import {
   embeddedControlPlane,
   onlyEmbedded,
 } from '../../support/kubernetes/embedded-control-plane.js'
+import { reportedNow } from '../../support/kubernetes/heartbeat.js'
 import { realControlPlane } from '../../support/run/parts.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -120,8 +121,6 @@ export class ClusterUnderTest {
   /** Adds a node, Ready by default, and waits until the controllers have finished their first updates. */
   async addNode(name: string, { labels = {}, ready = 'True', spec = {}, capacity = ROOMY } = {}): Promise<KubeObject> {
     const hostname = { 'kubernetes.io/hostname': name }
-    // Create the Lease first. Without a Lease, a real control plane may confuse the node with a dead node of the same
-    // name.
     await this.ok('POST', NODE_LEASES, {
       metadata: { name },
       spec: { holderIdentity: name, renewTime: now() },
@@ -132,7 +131,7 @@ export class ClusterUnderTest {
       status: {
         capacity,
         allocatable: capacity,
-        conditions: [{ type: 'Ready', status: ready }],
+        conditions: [reportedNow(ready)],
       },
     })
     return await this.until(

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { KubeObject } from '../../../simulation/kube-api.js'
+import { reportedNow } from '../../support/kubernetes/heartbeat.js'
 import { hasTaint, NODES, onBoth } from './conformance.js'
 
 const UNSCHEDULABLE = 'node.kubernetes.io/unschedulable'
@@ -15,7 +16,7 @@ onBoth('nodes', (cluster) => {
     const created = await cluster().ok('POST', NODES, {
       metadata: { name: 'n-1', labels: { 'kubernetes.io/os': 'linux' } },
       spec: { providerID: 'sim://n-1' },
-      status: { nodeInfo: { bootID: 'first' }, conditions: [{ type: 'Ready', status: 'False' }] },
+      status: { nodeInfo: { bootID: 'first' }, conditions: [reportedNow('False')] },
     })
 
     expect(created).toMatchObject({

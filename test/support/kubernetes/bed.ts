@@ -19,6 +19,7 @@ import { type RealControlPlane, realControlPlane } from '../run/parts.js'
 import { waitUntil } from '../wait.js'
 import { cleanCluster, emptyRecords } from './clean.js'
 import type { ControlPlaneClient } from './control-plane.js'
+import { reportedNow } from './heartbeat.js'
 
 export const NODES = '/api/v1/nodes'
 export const PODS = '/api/v1/namespaces/default/pods'
@@ -132,7 +133,7 @@ export async function addNode(api: KubeApi, name: string, bootId = `boot-of-${na
   await sayAlive(api, name)
   await api.ok('POST', NODES, { metadata: { name, labels: { zone: 'a' } } })
   return await api.ok('PATCH', `${NODES}/${name}/status`, {
-    status: { conditions: [{ type: 'Ready', status: 'True' }], nodeInfo: { bootID: bootId } },
+    status: { conditions: [reportedNow()], nodeInfo: { bootID: bootId } },
   })
 }
 
