@@ -134,9 +134,9 @@ function stepOf(machines: SimulatedMachines, attempt: Attempt): Step {
   return { connections: { machines }, attempt } as unknown as Step
 }
 
-describe('a provider whose machines need 3 s to start', () => {
+describe('a provider whose machines need 8 s to start', () => {
   it('CKS-17 gets fewer requests for the second start, because noderoll knows how long the first one took', async () => {
-    cloud.state.delays.startMs = 3_000
+    cloud.state.delays.startMs = 8_000
     const machines = new SimulatedMachines({ url: cloud.url, cluster: 'prod' })
     const requestsOfStart = async () => {
       const before = cloud.log.all().length

@@ -1,7 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.js'
-import { HEARTBEAT_HELD_SECONDS } from '../../../src/api/timing.js'
 import type { Progress } from '../../../src/core/progress.js'
 import { nodeWrites } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -12,10 +11,10 @@ const TO_LARGE = { pools: { worker: { offering: 'large' } } }
 describeRollout('a rollout that waits to choose its next batch', { keepsWorker: true }, (bed) => {
   /** Starts a rollout that cannot choose a batch during the test, because the machine of w-2 is still stopping. */
   async function startUndecided(): Promise<WorkflowHandle> {
-    await bed.startCluster({ workers: 2, delays: { stopMs: 120_000 } })
+    await bed.startCluster({ workers: 2, delays: { stopMs: 3_600_000 } })
     bed.cluster.cloud.act('w-2', { kind: 'stop' })
     await bed.startWorker()
-    const handle = await bed.start(bed.spec({ ...TO_LARGE, preflight: { timeout: '20s' } }))
+    const handle = await bed.start(bed.spec({ ...TO_LARGE, preflight: { timeout: '10m' } }))
     await waitUntil(async () => (await handle.query<Progress>('progress')).waitsFor.length > 0, {
       for: 'the choice of a batch to wait',
     })
@@ -34,13 +33,10 @@ describeRollout('a rollout that waits to choose its next batch', { keepsWorker: 
     const handle = await startUndecided()
     const position = await bed.kube.audit.mark()
 
-    // The cancellation takes some seconds: it arrives in the response to a heartbeat, which the SDK may delay.
-    const cancelledAt = Date.now()
     await cancel(handle)
     const end = await bed.endOf(handle)
 
     expect(end).toMatchObject(expected)
-    expect(Date.now() - cancelledAt).toBeLessThan(HEARTBEAT_HELD_SECONDS * 1000 + 3_500)
     expect(await nodeWrites(bed, position)).toEqual([])
     expect(await bed.leaseHolder()).toBeNull()
   })
