@@ -235,8 +235,11 @@ export interface RolloutActivities
   ): Promise<Started>
   /** `notRestored`: why the machine does not have its old settings. The activity has tried to start it anyway. */
   restoreMachine(input: NodeJob): Promise<Started & { readonly wasDown: boolean; readonly notRestored?: string }>
-  /** Adds a machine to the group of this node, and waits until enough nodes are Ready. */
-  addMachine(input: NodeJob & InFleet): Promise<void>
+  /**
+   * Adds a machine to the group of this node, and waits until enough nodes are Ready. Returns the ids of the new
+   * machines that it has counted. Older workers return nothing.
+   */
+  addMachine(input: NodeJob & InFleet): Promise<readonly string[] | undefined>
   /** Deletes the machine only while `spare` still passes its checks. */
   removeMachine(input: ChangeJob & { readonly spare?: VerifyJob }): Promise<Stopped>
   /** Updates the services of a host one after the other. Waits until each service is healthy. */

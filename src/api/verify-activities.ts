@@ -43,6 +43,8 @@ export interface VerifyActivities {
   verifyHealth(input: VerifyJob): Promise<Healthy>
   uncordonNode(input: UncordonJob): Promise<Uncordoned>
   readPeers(input: InGroup): Promise<Peers>
-  /** Leaves out the machines with the ids in `known`. */
-  findSpares(input: InGroup & { readonly known: readonly string[] }): Promise<readonly Spare[]>
+  /** Leaves out the machines with the ids in `known`. Includes those in `counted`, even if they have failed since. */
+  findSpares(
+    input: InGroup & { readonly known: readonly string[]; readonly counted: readonly string[] },
+  ): Promise<readonly Spare[]>
 }

@@ -73,12 +73,12 @@ function reduceSurge({ job, rollout: { spec, control } }: RollingNode, why: stri
   return true
 }
 
-function addMachine(node: RollingNode): Promise<void> {
+async function addMachine(node: RollingNode): Promise<void> {
   const { fleet } = node.rollout
   const { machineSeconds, verifySeconds } = fleet.spec.limits
   const budgetSeconds = machineSeconds + verifySeconds + SLACK_SECONDS
   const options = { summary: `replacement for ${node.name}`, budgetSeconds }
-  return node.run('addMachine', step('addMachine', options, { ...node.job, ...fleet }))
+  node.counted = (await node.run('addMachine', step('addMachine', options, { ...node.job, ...fleet }))) ?? []
 }
 
 function readPeers({ name, job, rollout: { spec, spares } }: RollingNode): Promise<Peers> {
@@ -94,7 +94,8 @@ async function findSpares(node: RollingNode): Promise<VerifyJob[]> {
   const inProgress = rollout.control.running.map(({ machineId }) => machineId)
   const known = [...rollout.spares.verifiedIn(job.node.group ?? ''), ...inProgress]
   const options = { summary: `replacement for ${node.name}` }
-  const spares = await node.run('verify', step('findSpares', options, { ...job, spec: rollout.spec, known }))
+  const input = { ...job, spec: rollout.spec, known, counted: node.counted.filter((id) => !known.includes(id)) }
+  const spares = await node.run('verify', step('findSpares', options, input))
   return spares.map(({ uid, ...spare }) => ({
     // If the model has changed again since, noderoll replaces the new machine later. It still serves as a spare.
     ...node.check({ ...NO_SETTINGS, anyModel: true }),

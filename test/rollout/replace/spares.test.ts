@@ -62,6 +62,25 @@ describeRollout('the spare of a replaced node', { keepsWorker: true }, (bed) => 
     expect(await withOldNode(await azure.roll(SHORT))).toMatchObject(keptBecause('the new node is cordoned'))
   })
 
+  it.each([1, 0])(
+    'CKS-18 is verified even if its machine restarts after it has joined, with maxSurge %i',
+    async (maxSurge) => {
+      await start()
+      newNodesGet({ taints: TAINTS })
+      let isRestarting = false
+      bed.beforeStep = async (step) => {
+        if (step !== 'findSpares' && !isRestarting) return
+        isRestarting = step === 'findSpares'
+        azure.arm.vm('workers_1').power = isRestarting ? 'starting' : 'running'
+      }
+
+      const end = await azure.roll({ ...SHORT, pools: { worker: { maxSurge, maxUnavailable: 1 - maxSurge } } })
+
+      expect(end).toMatchObject({ type: 'VerifyFailed', message: expect.stringContaining('example.com/gpu') })
+      expect(azure.machines().includes('workers/0')).toBe(maxSurge === 1)
+    },
+  )
+
   it('VMSS-03 must still exist right before the deletion', async () => {
     await start()
     bed.beforeStep = async (step) => {

@@ -59,12 +59,12 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
     let lastError: readonly string[] = []
     /** True if noderoll has checked the group's capacity since the old machine was deleted, and raised it if needed. */
     let isRestored = false
-    let last: { readonly seen: Seen<true>; readonly ready: string; readonly until: number } | null = null
+    let last: { readonly seen: Seen<string[]>; readonly ready: string; readonly until: number } | null = null
     // If the provider had no capacity for a new machine earlier, the group may contain machines that never started.
     // Delete these machines first, and restore the size of the group.
     const isAlone = running.every((other) => other.machineId === machineId)
     if (isAlone && position.maxSurge !== undefined) await settleGroup(step, group)
-    await waitFor<true>(attempt, {
+    return waitFor<string[]>(attempt, {
       leastSeconds: LEAST_SECONDS,
       partlyWatched: true,
       watch: (wake) => [connections.cluster.watchRecentNodes(wake)],
@@ -101,7 +101,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       return true
     }
 
-    function noteShortage(error: unknown): Seen<true> {
+    function noteShortage(error: unknown): Seen<string[]> {
       if (portErrorKind(error) !== 'capacity') throw error
       noCapacity = (error as Error).message
       offering = offeringNow()
@@ -109,7 +109,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
     }
 
     /** Tries the next offering if the provider has no capacity. Throws if there is no next offering. */
-    async function fallBack(facts: ClusterFacts): Promise<Seen<true> | null> {
+    async function fallBack(facts: ClusterFacts): Promise<Seen<string[]> | null> {
       const failed = neverStarted(addedTo(group, facts))
       failedBefore ??= attempt.isFirst ? failed.map(({ id }) => id) : []
       // A newer write to the group ends the operation without a result. Only the machine then shows the failure.
@@ -124,7 +124,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       return { why: [tries] }
     }
 
-    async function look(facts: ClusterFacts): Promise<Seen<true>> {
+    async function look(facts: ClusterFacts): Promise<Seen<string[]>> {
       const { groups } = facts.record.value
       const pool = replacePoolNow({ ...facts, groups, running }, position, node.pool, group)
       const isDeleted = !facts.machines.some(({ id }) => id === machineId)
@@ -139,7 +139,9 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       // If the old machine is already deleted, the Ready spare node may belong to another old machine. So also wait
       // until the group has its full capacity again.
       if (why === null && adjusted.kind !== 'sent' && (isRestored || !isDeleted)) {
-        if (await protectMachines(step, group, machineId, facts)) return { done: true }
+        const counted = addedTo(group, facts).filter(isInService)
+        if (await protectMachines(step, group, machineId, facts))
+          return { done: counted.map(({ machine }) => machine.id) }
         return { why: ['the protection from scale-in is delayed, because this worker limits its rate of requests'] }
       }
       if (why !== null && adjusted.kind === 'enough') mustExpectANode(addedTo(group, facts))
