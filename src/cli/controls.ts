@@ -28,9 +28,9 @@ export function addControls(program: Command): void {
     process.exitCode = await followRollout(rollout, output)
   })
 
-  add('pause', 'Pause a rollout when the nodes in progress are done', async (rollout, output) => {
+  add('pause', 'Pause a rollout when its cordoned nodes are done', async (rollout, output) => {
     await rollout.pause()
-    sent(rollout, output, { signal: 'pause' }, 'will pause when the nodes in progress are done')
+    sent(rollout, output, { signal: 'pause' }, 'will pause when its cordoned nodes are done')
   })
 
   add('resume', 'Continue a paused rollout', async (rollout, output) => {
@@ -40,7 +40,7 @@ export function addControls(program: Command): void {
 
   addApprove(program)
 
-  const stop = 'Stop a rollout when the nodes in progress are done'
+  const stop = 'Stop a rollout when its cordoned nodes are done'
   const cancel = add('cancel', stop, async (rollout, output, command) => {
     const options = command.opts<{ readonly now?: true; readonly by?: string }>()
     const { now = false } = options
@@ -52,7 +52,7 @@ export function addControls(program: Command): void {
     }
     const what = now
       ? 'will stop soon: it restores nodes whose machines were not stopped yet, and finishes the other nodes in progress'
-      : 'will stop when the nodes in progress are done'
+      : 'will stop when its cordoned nodes are done'
     sent(rollout, output, { signal: 'cancel', now, by }, what)
   })
   cancel.option('--now', 'Restore nodes whose machines were not stopped yet, instead of finishing them')

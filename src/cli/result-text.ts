@@ -23,6 +23,7 @@ export function resultText(result: RolloutResult): string {
 }
 
 const MOST_FAILURES = 10
+const SIGNS_OF_A_BAD_CHANGE: readonly string[] = ['VerifyFailed', 'WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
 
 /** Explains why a rollout failed, the state of its nodes, and what to do next. */
 export function failureText({ cluster, failed, state, undone }: RolloutResult): string {
@@ -31,6 +32,7 @@ export function failureText({ cluster, failed, state, undone }: RolloutResult): 
     state === null
       ? 'run: noderoll release --file SPEC. Until then, the cluster can stay locked and nodes can stay cordoned'
       : `start the rollout again. ${again}`
+  const types = state === null || undone ? [] : failed.map(({ type }) => type)
   return [
     `the rollout of ${cluster} failed`,
     ...failed
@@ -41,6 +43,12 @@ export function failureText({ cluster, failed, state, undone }: RolloutResult): 
       ]),
     ...(failed.length > MOST_FAILURES ? [`  and ${counted(failed.length - MOST_FAILURES, 'more node')}`] : []),
     `  Next: fix the cause, then ${next}`,
+    ...(types.includes('WorkloadsUnhealthy')
+      ? ['  Fix the workloads first: a new rollout does not wait for pods that are already broken']
+      : []),
+    ...(types.some((type) => SIGNS_OF_A_BAD_CHANGE.includes(type))
+      ? ['  If the new settings of a pool are the cause, run instead: noderoll undo --file SPEC']
+      : []),
   ].join('\n')
 }
 

@@ -53,6 +53,13 @@ describe('the printed result of a rollout', () => {
     expect(failureText(result({ failed, state: null }))).toContain('then run: noderoll release --file SPEC')
   })
 
+  it('offers the undo after a broken workload, unless the rollout has already undone its change', () => {
+    const broken = failed.map((one) => ({ ...one, type: 'WorkloadsUnhealthy' }))
+
+    expect(failureText(result({ failed: broken }))).toMatch(/already broken\n.*noderoll undo --file SPEC$/)
+    expect(failureText(result({ failed: broken, undone: { count: 1, names: ['w-1'] } }))).not.toContain('undo')
+  })
+
   it('mentions a skipped node only once', () => {
     const skipped = [{ name: 'w-3', pool: 'worker', why: 'its machine is stopped' }]
     const lastError = 'skipped: w-3 (its machine is stopped)'
