@@ -31,6 +31,7 @@ import { rebootHost } from './strategies/reboot/reboot-host.js'
 import { recordReboot } from './strategies/reboot/record-reboot.js'
 import { addMachine } from './strategies/replace/add-machine.js'
 import { findSpares } from './strategies/replace/find-spares.js'
+import { findUnverified } from './strategies/replace/find-unverified.js'
 import { readPeers } from './strategies/replace/read-peers.js'
 import { removeMachine } from './strategies/replace/remove-machine.js'
 import { confirmServices } from './strategies/services/confirm-services.js'
@@ -75,6 +76,7 @@ export function createActivities(world: World): RolloutActivities {
     rebootHost: rebootHost(world),
     checkRebootSignal: checkRebootSignal(world),
     recordReboot: recordReboot(world),
+    findUnverified: findUnverified(world),
     readPeers: readPeers(world),
     findSpares: findSpares(world),
     verifyHealth: verifyHealth(world),

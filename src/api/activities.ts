@@ -2,6 +2,7 @@ import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '.
 import type { PoolScope } from '../core/jobs/pool-scope.js'
 import type { Undo } from '../core/marks/undo.js'
 import type { PoolSettings } from '../core/model.js'
+import type { SpareTurn } from '../core/new-node.js'
 import type { NextBatch } from '../core/next-batch.js'
 import type { RecordKind } from '../core/permissions.js'
 import type { PlanInBatches } from '../core/plan-batches.js'
@@ -144,6 +145,8 @@ export interface PlanReport extends PlanInBatches {
   readonly refusals: readonly string[]
   /** Only in the plan of a running rollout. Missing if there are none. */
   readonly untried?: readonly UntriedNode[]
+  /** True if an earlier rollout may have left new nodes without a verification. */
+  readonly hasUnverified?: true
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
   /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */
@@ -159,6 +162,8 @@ export interface ReleaseInput extends InCluster {
    * field.
    */
   readonly startupTaints?: readonly string[]
+  /** Ids of the new machines that have passed the verification. */
+  readonly verified?: readonly string[]
   /** Null for the workflow `releaseCluster`, which has no rollout result to store. */
   readonly outcome: Ending | null
 }
@@ -236,10 +241,10 @@ export interface RolloutActivities
   /** `notRestored`: why the machine does not have its old settings. The activity has tried to start it anyway. */
   restoreMachine(input: NodeJob): Promise<Started & { readonly wasDown: boolean; readonly notRestored?: string }>
   /**
-   * Adds a machine to the group of this node, and waits until enough nodes are Ready. Returns the ids of the new
-   * machines that it has counted. Older workers return nothing.
+   * Adds a machine to the group of this node, and waits until enough nodes are Ready. With `turn`, one of them must be
+   * for this node. Returns the ids of the new machines that it can take. Older workers return nothing.
    */
-  addMachine(input: NodeJob & InFleet): Promise<readonly string[] | undefined>
+  addMachine(input: NodeJob & InFleet & { readonly turn?: SpareTurn }): Promise<readonly string[] | undefined>
   /** Deletes the machine only while `spare` still passes its checks. */
   removeMachine(input: ChangeJob & { readonly spare?: VerifyJob }): Promise<Stopped>
   /** Updates the services of a host one after the other. Waits until each service is healthy. */

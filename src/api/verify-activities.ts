@@ -12,6 +12,8 @@ export interface VerifyJob extends NodeJob {
   readonly needsKubeletReport?: true
   /** Only for a new node. */
   readonly peers?: Peers
+  /** For a node of a group that an earlier rollout left cordoned. It must run their DaemonSets if it had failed. */
+  readonly formerPeers?: Peers
 }
 
 export type VerifiedNode = Pick<NodeRecord, 'name' | 'bootId'>
@@ -47,4 +49,9 @@ export interface VerifyActivities {
   findSpares(
     input: InGroup & { readonly known: readonly string[]; readonly counted: readonly string[] },
   ): Promise<readonly Spare[]>
+  /** Returns some of the new nodes for which no old node waits. Leaves out the machines with the ids in `known`. */
+  findUnverified(input: {
+    readonly spec: RolloutSpec
+    readonly known: readonly string[]
+  }): Promise<readonly { readonly node: BatchNode; readonly uid: string }[]>
 }

@@ -10,6 +10,14 @@ export interface Peers {
   readonly daemonSets: readonly DaemonSetName[]
 }
 
+/** The place of an old node in the queue for the new nodes of its group. */
+export interface SpareTurn {
+  /** Ids of the machines that cannot be its replacement. */
+  readonly taken: readonly string[]
+  /** How many old nodes get theirs first. */
+  readonly ahead: number
+}
+
 /** `pods` has one list for each of some of the nodes. */
 export function peersOf(nodes: readonly NodeRecord[], pods: readonly (readonly PodRecord[])[]): Peers {
   const taints = (nodes[0]?.taints ?? []).filter((taint) => nodes.every((node) => node.taints.includes(taint)))

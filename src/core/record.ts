@@ -104,6 +104,8 @@ export interface ClusterRecord {
   readonly groups?: Readonly<Record<string, GroupRecord>> | undefined
   /** By group id. Missing if no group has a hash of its bootstrap data. */
   readonly bootstrap?: Readonly<Record<string, BootstrapRecord>> | undefined
+  /** Ids of new machines that an ended rollout has not verified. Null removes the key from the ConfigMap. */
+  readonly unverified?: readonly string[] | null | undefined
   readonly lastChange?: LastChange | undefined
   /** Null removes the key from the ConfigMap. */
   readonly reboot?: RebootRecord | null | undefined
@@ -137,6 +139,12 @@ export function isAnothers(record: ClusterRecord, holder: string): boolean {
 export function addedMachines(groups: ClusterRecord['groups'], machines: readonly Machine[]): ReadonlySet<string> {
   const added = machines.filter(({ id, group = '' }) => groups?.[group]?.machines.includes(id) === false)
   return new Set(added.map(({ id }) => id))
+}
+
+/** Returns the ids of the new machines that only the running rollout can have verified. */
+export function unprovenMachines({ groups, unverified }: ClusterRecord, machines: readonly Machine[]): string[] {
+  const added = addedMachines(groups, machines)
+  return machines.map(({ id }) => id).filter((id) => added.has(id) || unverified?.includes(id))
 }
 
 /** Ends the reboot of a successful rollout, so that the next reboot begins again with all nodes. */

@@ -20,6 +20,7 @@ import { type NextRun, readNextRun } from './next-run.js'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from './outcome.js'
 import { rollBatches } from './released/roll-batches.js'
 import { handleRequests } from './requests.js'
+import { verifiedMachines } from './spares.js'
 import { rollOrUndo } from './steering/undo.js'
 import { step } from './steps.js'
 
@@ -93,10 +94,11 @@ async function release(
     clearLastError: ending.kind === 'done',
     nodeSeconds: averageSeconds(control.nodeTimes),
   }
+  const verified = verifiedMachines(control)
   const options = { summary: `rollout ${ending.kind}`, budgetSeconds: limits.releaseSeconds }
   try {
     return await CancellationScope.nonCancellable(() =>
-      step('release', options, { target, rollout, outcome, startupTaints: limits.startupTaints ?? [] }),
+      step('release', options, { target, rollout, outcome, verified, startupTaints: limits.startupTaints ?? [] }),
     )
   } catch (error) {
     const { message } = failedOf(error, 'the final cleanup')

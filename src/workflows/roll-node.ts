@@ -31,7 +31,7 @@ export async function rollNode(node: RollingNode): Promise<NodeEnd> {
   }
 
   try {
-    await strategy.bringUp?.(node) // restart: resize, start
+    await strategy.bringUp?.(node) // restart: resize, start. replace without surge: add a node, and verify it
     await verify(node, await strategy.toVerify(node))
     await strategy.confirm?.(node) // services: keep the new files
     await uncordon(node) // K3: back in service

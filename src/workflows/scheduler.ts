@@ -9,6 +9,7 @@ import { type Batch, batchNodeName, type Skip } from '../core/batch.js'
 import { turnKindOf, whyNoProgress } from '../core/loop-guard.js'
 import type { RolloutSpec } from '../core/spec.js'
 import type { Control } from './control.js'
+import { verifyLeftNodes } from './new-nodes.js'
 import { continueInNewRun, isHistoryLong } from './next-run.js'
 import { cohortsOf } from './node/cohort.js'
 import { RollingNode } from './node/rolling-node.js'
@@ -51,6 +52,7 @@ class Scheduler {
   async run(): Promise<void> {
     await Promise.race([this.bug, this.keepSlotsFull()])
     await Promise.race([this.bug, this.untilIdle()])
+    await verifyLeftNodes(this.rollout)
     await confirmSuccess(this.rollout)
     await takeBackUnfitNodes(this.rollout)
   }
@@ -58,6 +60,7 @@ class Scheduler {
   private async keepSlotsFull(): Promise<void> {
     const { rollout } = this
     await this.readPlan().catch((error: unknown) => this.failPlanning(error))
+    await verifyLeftNodes(rollout)
     for (;;) {
       const admission = await askAdmission(rollout, 'takeSlot')
       if (admission.kind !== 'hold') rollout.control.endHold()

@@ -1,14 +1,23 @@
 import type { VerifyJob } from '../api/verify-activities.js'
-import type { Peers } from '../core/new-node.js'
+import type { BatchNode } from '../core/batch.js'
+import type { Peers, SpareTurn } from '../core/new-node.js'
 import type { Control } from './control.js'
+import { SharedSteps } from './shared-steps.js'
+
+/** Returns the ids of the new machines of all groups that have passed the verification. */
+export function verifiedMachines({ groups }: Control): string[] {
+  return Object.values(groups).flatMap(({ verified }) => verified)
+}
 
 /** The new nodes of a rollout. Several old nodes can wait for the same new nodes, but each is verified only once. */
 export class Spares {
   private readonly control: Control
-  private readonly verifications = new Map<string, Promise<void>>()
-  private readonly reads = new Map<string, Promise<Peers>>()
+  private readonly verifications = new SharedSteps<void>()
+  private readonly reads = new SharedSteps<Peers>()
   /** Verified nodes that no old node counts on yet. */
   private free: readonly VerifyJob[] = []
+  /** The old nodes that wait for a new node, in order. */
+  private queue: readonly BatchNode[] = []
 
   constructor(control: Control) {
     this.control = control
@@ -18,9 +27,7 @@ export class Spares {
   async peersOf(group: string, read: () => Promise<Peers>): Promise<Peers> {
     const known = this.control.groups[group]
     if (known !== undefined) return known.peers
-    const reading = this.reads.get(group) ?? read()
-    this.reads.set(group, reading)
-    const peers = await reading.finally(() => this.reads.delete(group))
+    const peers = await this.reads.run(group, read)
     this.control.groups[group] ??= { peers, verified: [] }
     return peers
   }
@@ -37,9 +44,24 @@ export class Spares {
       this.control.groups[group]?.verified.push(machineId)
       this.free = [...this.free, spare]
     }
-    const verifying = this.verifications.get(machineId) ?? verify().then(record)
-    this.verifications.set(machineId, verifying)
-    await verifying.finally(() => this.verifications.delete(machineId))
+    await this.verifications.run(machineId, () => verify().then(record))
+  }
+
+  /** Keeps an old node in the queue of its group while `wait` runs. */
+  async inQueue<T>(node: BatchNode, wait: () => Promise<T>): Promise<T> {
+    this.queue = [...this.queue, node]
+    try {
+      return await wait()
+    } finally {
+      this.queue = this.queue.filter((one) => one !== node)
+    }
+  }
+
+  turnOf({ machineId, group = '' }: BatchNode): SpareTurn {
+    const isFree = (id: string): boolean => this.free.some(({ node }) => node.machineId === id)
+    const inProgress = this.control.running.map((one) => one.machineId)
+    const ahead = this.queue.filter((one) => one.group === group).findIndex((one) => one.machineId === machineId)
+    return { taken: [...this.verifiedIn(group).filter((id) => !isFree(id)), ...inProgress], ahead }
   }
 
   /** Takes the newest verified node of a group. There is none if the group had more old nodes than it needs. */

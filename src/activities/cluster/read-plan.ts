@@ -6,6 +6,7 @@ import { countPools } from '../../core/next-batch.js'
 import { expectedSeconds, type PlanGroup, planRollout, whyInPlan } from '../../core/plan.js'
 import { inBatches } from '../../core/plan-batches.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
+import { unprovenMachines } from '../../core/record.js'
 import { budgetsInPlan } from '../batch/budgets.js'
 import { checkData } from '../data/data-loss.js'
 import { startFirstWarnings } from '../drain/check-start-first.js'
@@ -75,6 +76,7 @@ export const readPlan = defineStep<'readPlan'>(
       ]),
       impact: workloads.impact,
       ...(untried.length > 0 && { untried: bounded(untried) }),
+      ...(unprovenMachines(facts.record.value, facts.machines).length > 0 && { hasUnverified: true as const }),
       refusals: bounded([...start.refusals, ...(await allRefusals(step, spec, facts, verdict))]),
       ...(start.missingRecords.length > 0 && { missingRecords: start.missingRecords }),
       scope: poolScope(facts, spec.job?.undo ? [] : spec.pools),

@@ -40,7 +40,7 @@ export const release = defineStep<'release', 'needsLease'>(
     await allEnded(
       untidy.map(({ name }) => changeNode(step, name, (node) => ({ change: backToQuarantineChange(node) }))),
     )
-    const surplus = [...bounded(await reattachAll(step)), ...(await releaseStrategies(step))]
+    const surplus = [...bounded(await reattachAll(step)), ...(await releaseStrategies(step, input))]
     const { facts, ended, report } = await look(step, input)
     const groups = listedGroups(connections.machines)
     surplus.push(

@@ -1,3 +1,4 @@
+import type { ReleaseInput } from '../../api/activities.js'
 import type { ClusterRecord } from '../../core/record.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { ClusterFacts } from '../cluster/facts.js'
@@ -10,7 +11,7 @@ import { hostRefusals } from './services/host-refusals.js'
 interface OncePerRollout {
   refuse?(step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<string[]>
   begin?(step: LeaseStep, record: ClusterRecord): Promise<void>
-  release?(step: LeaseStep): Promise<string[]>
+  release?(step: LeaseStep, input: ReleaseInput): Promise<string[]>
 }
 
 /** A strategy that only has steps for single nodes is not in this list. */
@@ -31,8 +32,8 @@ export async function beginStrategies(step: LeaseStep, record: ClusterRecord): P
 }
 
 /** Cleans up at the end of a rollout. Returns a sentence for each thing that an administrator must finish. */
-export async function releaseStrategies(step: LeaseStep): Promise<string[]> {
+export async function releaseStrategies(step: LeaseStep, input: ReleaseInput): Promise<string[]> {
   const left: string[] = []
-  for (const { release } of STRATEGIES) left.push(...((await release?.(step)) ?? []))
+  for (const { release } of STRATEGIES) left.push(...((await release?.(step, input)) ?? []))
   return left
 }

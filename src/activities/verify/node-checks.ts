@@ -2,7 +2,7 @@ import type { VerifyJob } from '../../api/verify-activities.js'
 import { serverName } from '../../core/batch.js'
 import { isSameRollout } from '../../core/holder.js'
 import type { Machine, NodeRecord } from '../../core/model.js'
-import { missingDaemonSets, whyNoNewPods } from '../../core/new-node.js'
+import { missingDaemonSets, type Peers, whyNoNewPods } from '../../core/new-node.js'
 import { criticalPodsNotReady, type PodRecord } from '../../core/pods.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import { whyNotBack } from '../../core/verify.js'
@@ -45,7 +45,7 @@ export async function checkNode(
 /** Returns the critical pods that are not Ready. On a new node, also those that its peers have and it has not. */
 export async function checkCriticalPods(
   { connections: { cluster }, attempt: { signal } }: Step,
-  { peers }: VerifyJob,
+  peers: Peers | undefined,
   pods: readonly PodRecord[],
 ): Promise<string[]> {
   const why = criticalPodsNotReady(pods)

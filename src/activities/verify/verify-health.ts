@@ -92,8 +92,9 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     return why.length === 0 ? { done: node } : { why }
   }
 
-  async function checkPods({ name }: NodeRecord): Promise<string[]> {
-    const why = await checkCriticalPods(step, input, await (pods?.current(signal) ?? cluster.podsOn(name, signal)))
+  async function checkPods({ name, marks }: NodeRecord): Promise<string[]> {
+    const peers = input.peers ?? (marks.failure === null ? undefined : input.formerPeers)
+    const why = await checkCriticalPods(step, peers, await (pods?.current(signal) ?? cluster.podsOn(name, signal)))
     // Start a watch only if a critical pod is not ready. Usually, all critical pods are ready at the first check.
     if (why.length > 0) pods ??= cluster.keepPodsOn(name, () => wake())
     return why

@@ -87,6 +87,7 @@ const DATA = z.object({
   nodeSeconds: json(z.record(z.string(), z.number())).default({}),
   groups: json(z.record(z.string(), GROUP)).optional(),
   bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
+  unverified: json(TEXTS).optional(),
   lastChange: json(LAST_CHANGE).optional(),
   reboot: json(REBOOT).optional(),
 })

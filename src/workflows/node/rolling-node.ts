@@ -26,8 +26,6 @@ export class RollingNode {
   reached: Reached = 'nothing'
   /** What is left of `batchTimeout`. Only the work of steps counts, not holds or worker outages (CKS-19). */
   secondsLeft: number
-  /** The ids of the new machines that were in service when this node got its replacement. */
-  counted: readonly string[] = []
   /** The verified new node that takes over the pods of this node. */
   spare: VerifyJob | undefined
   /** The last verification that the Node has passed. Null until then, and for a machine without a Node. */

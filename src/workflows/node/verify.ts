@@ -1,10 +1,11 @@
 import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
 import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
 import { batchNodeName } from '../../core/batch.js'
+import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { markFailed } from './mark-failed.js'
 import type { RollingNode } from './rolling-node.js'
-import { asStepOf, failureOf } from './step-failed.js'
+import { asStepOf, failureOf, StepFailed } from './step-failed.js'
 
 /** How many times a node may change between its verification and its uncordon. */
 const MOST_VERIFICATIONS = 3
@@ -34,22 +35,29 @@ export async function uncordon(node: RollingNode): Promise<void> {
 }
 
 async function verifyOwn(node: RollingNode, check: VerifyJob): Promise<void> {
-  const healthy = await verifyHealth(node, check, node.name)
+  const healthy = await verifyHealth(node.rollout, check, node.name)
   node.passed = healthy.node && { check, node: healthy.node }
 }
 
-/** A spare that fails is cordoned and marked, so that it gets no more pods and no later rollout counts on it. */
-function verifySpare(node: RollingNode, spare: VerifyJob): Promise<void> {
+async function verifySpare(node: RollingNode, spare: VerifyJob): Promise<void> {
   const summary = `${batchNodeName(spare.node)}, the replacement for ${node.name}`
-  return node.rollout.spares.verifyOnce(spare, () =>
-    verifyHealth(node, spare, summary).catch(async (error: unknown) => {
-      await markFailed(node.rollout, spare, failureOf(error))
-      throw node.failure('verify', 'VerifyFailed', `the new node for ${node.name} did not pass the checks`)
+  await verifyNewNode(node.rollout, spare, summary).catch((error: unknown) => {
+    if (!(error instanceof StepFailed)) throw error
+    throw node.failure('verify', 'VerifyFailed', `the new node for ${node.name} did not pass the checks`)
+  })
+}
+
+/** A new node that fails is cordoned and marked, so that it gets no more pods and no later rollout counts on it. */
+export function verifyNewNode(rollout: Rollout, check: VerifyJob, summary: string): Promise<void> {
+  return rollout.spares.verifyOnce(check, () =>
+    verifyHealth(rollout, check, summary).catch(async (error: unknown) => {
+      await markFailed(rollout, check, failureOf(error))
+      throw error
     }),
   )
 }
 
-async function verifyHealth({ rollout }: RollingNode, check: VerifyJob, summary: string): Promise<Healthy> {
+async function verifyHealth(rollout: Rollout, check: VerifyJob, summary: string): Promise<Healthy> {
   const { verifySeconds, settleSeconds } = check.limits
   const reportSeconds = check.needsKubeletReport ? NODE_MONITOR_SECONDS : 0
   const options = { summary, budgetSeconds: verifySeconds + reportSeconds + settleSeconds + SLACK_SECONDS }

@@ -1,11 +1,10 @@
 import { condition } from '@temporalio/workflow'
 import type { VerifyJob } from '../../api/verify-activities.js'
 import { takesDown } from '../../core/batch.js'
-import { NO_SETTINGS } from '../../core/model.js'
-import { baselineOfNewNode, type Peers } from '../../core/new-node.js'
 import { smallerSurge } from '../../core/strategies/replace/surge-bounds.js'
+import { checkOfNewNode, readPeers } from '../new-nodes.js'
 import type { RollingNode } from '../node/rolling-node.js'
-import { asStepOf, StepFailed } from '../node/step-failed.js'
+import { StepFailed } from '../node/step-failed.js'
 import { takeDown } from '../node/take-down.js'
 import { verify } from '../node/verify.js'
 import { Withdrawn } from '../rollout.js'
@@ -19,16 +18,16 @@ import type { Strategy } from './strategy.js'
 export const replace: Strategy = {
   async prepare(node) {
     node.enter('addMachine')
-    await node.rollout.whileAdmitted('begin', () => readPeers(node))
+    await node.rollout.whileAdmitted('begin', () => readPeers(node.rollout, node.job))
     await (node.job.node.surge ? addSpare(node) : untilFirstIsVerified(node))
   },
   takeDown: (node) => takeDown(node, 'removeMachine'),
   async bringUp(node) {
-    if (!node.job.node.surge) await addMachine(node)
+    if (!node.job.node.surge) await addVerifiedNode(node)
   },
   async toVerify(node) {
-    if (!takesDown(node.job.node)) return [node.check()]
-    return node.job.node.surge ? [] : findSpares(node)
+    if (takesDown(node.job.node)) return []
+    return [{ ...node.check(), formerPeers: await readPeers(node.rollout, node.job) }]
   },
   async compensate({ job }) {
     const deleted = 'noderoll cannot restore a machine after its deletion has begun'
@@ -39,17 +38,15 @@ export const replace: Strategy = {
 /** If the provider has no capacity for a spare, noderoll replaces the node later, with a smaller surge (VMSS-11). */
 async function addSpare(node: RollingNode): Promise<void> {
   const { rollout } = node
-  const { pool, group = '' } = node.job.node
+  const { pool } = node.job.node
   const surge = rollout.control.position.maxSurge?.[pool]
   const isSameSurge = (): boolean => rollout.control.position.maxSurge?.[pool] === surge
   try {
-    await rollout.whileAdmitted('begin', () => addMachine(node), isSameSurge)
+    node.spare = await rollout.whileAdmitted('begin', () => addVerifiedNode(node), isSameSurge)
   } catch (error) {
     const isFull = error instanceof StepFailed && error.failed.type === 'CapacityUnavailable'
     throw isFull && (!isSameSurge() || reduceSurge(node, error.message)) ? new Withdrawn(error.message) : error
   }
-  await rollout.whileAdmitted('begin', async () => verify(node, await findSpares(node)))
-  node.spare = rollout.spares.take(group)
 }
 
 /** A bad model must cost at most one node. So only the first node is deleted before a new node has been verified. */
@@ -73,34 +70,38 @@ function reduceSurge({ job, rollout: { spec, control } }: RollingNode, why: stri
   return true
 }
 
-async function addMachine(node: RollingNode): Promise<void> {
-  const { fleet } = node.rollout
+/** Waits for a new node that no other old node has taken, and verifies it. There is none if the group needs none. */
+function addVerifiedNode(node: RollingNode): Promise<VerifyJob | undefined> {
+  const { spares } = node.rollout
+  return spares.inQueue(node.job.node, async () => {
+    for (;;) {
+      const counted = (await addMachine(node)) ?? []
+      await verify(node, await findSpares(node, counted))
+      const spare = spares.take(node.job.node.group ?? '')
+      if (spare !== undefined || counted.length === 0) return spare
+    }
+  })
+}
+
+function addMachine(node: RollingNode): Promise<readonly string[] | undefined> {
+  const { fleet, spares } = node.rollout
   const { machineSeconds, verifySeconds } = fleet.spec.limits
   const budgetSeconds = machineSeconds + verifySeconds + SLACK_SECONDS
   const options = { summary: `replacement for ${node.name}`, budgetSeconds }
-  node.counted = (await node.run('addMachine', step('addMachine', options, { ...node.job, ...fleet }))) ?? []
-}
-
-function readPeers({ name, job, rollout: { spec, spares } }: RollingNode): Promise<Peers> {
-  const { group = '' } = job.node
-  const options = { summary: `the old nodes of ${group}` }
-  return spares.peersOf(group, () => asStepOf(name, 'preflight', step('readPeers', options, { ...job, spec })))
+  const input = { ...node.job, ...fleet, turn: spares.turnOf(node.job.node) }
+  return node.run('addMachine', step('addMachine', options, input))
 }
 
 /** Returns a verification for each new node of the group that has not passed one yet. */
-async function findSpares(node: RollingNode): Promise<VerifyJob[]> {
+async function findSpares(node: RollingNode, counted: readonly string[]): Promise<VerifyJob[]> {
   const { job, rollout } = node
-  const peers = await readPeers(node)
   const inProgress = rollout.control.running.map(({ machineId }) => machineId)
   const known = [...rollout.spares.verifiedIn(job.node.group ?? ''), ...inProgress]
   const options = { summary: `replacement for ${node.name}` }
-  const input = { ...job, spec: rollout.spec, known, counted: node.counted.filter((id) => !known.includes(id)) }
-  const spares = await node.run('verify', step('findSpares', options, input))
-  return spares.map(({ uid, ...spare }) => ({
-    // If the model has changed again since, noderoll replaces the new machine later. It still serves as a spare.
-    ...node.check({ ...NO_SETTINGS, anyModel: true }),
-    node: { ...job.node, ...spare, how: 'return' },
-    baseline: baselineOfNewNode(uid, peers),
-    peers,
-  }))
+  const spares = await node.run('verify', step('findSpares', options, { ...job, spec: rollout.spec, known, counted }))
+  return Promise.all(
+    spares.map(({ uid, ...spare }) =>
+      checkOfNewNode(rollout, { ...job, node: { ...job.node, ...spare, how: 'return' } }, uid),
+    ),
+  )
 }

@@ -147,6 +147,7 @@ export class StubWorker {
       restoreMachine: async () => ({ kind: 'running', wasDown: true }),
       readPeers: async () => ({ taints: [], daemonSets: [] }),
       findSpares: async () => [],
+      findUnverified: async () => [],
       uncordonNode: async () => ({ kind: 'done' }),
       verifyNode: async () => ({ warnings: [] }),
       verifyHealth: async (job) => {

@@ -4,6 +4,7 @@ import { type Machine, type Member, nameOf } from '../../../core/model.js'
 import { sayNames, sayReasons } from '../../../core/progress.js'
 import { addedMachines } from '../../../core/record.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
+import { needsNoSpare, openSpares } from '../../../core/strategies/replace/own-spare.js'
 import {
   isInService,
   isOld,
@@ -18,7 +19,7 @@ import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
 import { normal } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
 import { type Seen, waitFor } from '../../run/wait.js'
-import { adjustGroup } from './adjust-group.js'
+import { type Adjusted, adjustGroup } from './adjust-group.js'
 import { type Shortage, useNextOffering } from './next-offering.js'
 import { protectMachines } from './protect-machines.js'
 import { settleGroup } from './stored-groups.js'
@@ -42,7 +43,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
     },
   },
   async (input, step) => {
-    const { node, spec, position, running } = input
+    const { node, spec, position, running, turn } = input
     const { group = '', machineId } = node
     const { connections, attempt } = step
     const seconds = spec.limits.machineSeconds + spec.limits.verifySeconds
@@ -135,18 +136,31 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
         offering = offeringNow()
         attempt.note({ operation })
       }
-      const why = isDeleted ? whyNotReplaced(machineId, pool) : whyNoSpare(machineId, running, pool)
+      const own = ownSpare(facts, adjusted)
+      const why = (isDeleted ? whyNotReplaced(machineId, pool) : whyNoSpare(machineId, running, pool)) ?? own.why
       // If the old machine is already deleted, the Ready spare node may belong to another old machine. So also wait
       // until the group has its full capacity again.
       if (why === null && adjusted.kind !== 'sent' && (isRestored || !isDeleted)) {
-        const counted = addedTo(group, facts).filter(isInService)
-        if (await protectMachines(step, group, machineId, facts))
-          return { done: counted.map(({ machine }) => machine.id) }
+        if (await protectMachines(step, group, machineId, facts)) return { done: own.ids }
         return { why: ['the protection from scale-in is delayed, because this worker limits its rate of requests'] }
       }
       if (why !== null && adjusted.kind === 'enough') mustExpectANode(addedTo(group, facts))
       const details = adjusted.kind === 'enough' ? joining(group, node.pool, facts) : [adjusted.why]
       return { why: [...(why === null ? [] : [why]), ...details] }
+    }
+
+    /** The count of a pool is not enough: it includes the nodes of other groups, and the spares of other old nodes. */
+    function ownSpare(
+      facts: ClusterFacts,
+      adjusted: Adjusted,
+    ): { readonly ids: string[]; readonly why: string | null } {
+      if (turn === undefined) return { ids: [], why: null }
+      const members = facts.members.filter(({ machine }) => machine.group === group)
+      const ids = openSpares(members, facts.record.value.groups?.[group], turn)
+      const leaving = running.map((one) => one.machineId)
+      const needsNone =
+        adjusted.kind === 'enough' && needsNoSpare(groupMembers(group, facts), adjusted.record, turn, leaving)
+      return { ids, why: ids.length > turn.ahead || needsNone ? null : `${group} has no new node for it yet` }
     }
   },
 )

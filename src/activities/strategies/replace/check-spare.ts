@@ -21,6 +21,6 @@ export async function checkSpare(step: Step, spare: VerifyJob): Promise<string[]
     )
   const why = await checkNode(step, spare, machine, node)
   if (why.length === 0 && spare.limits.waitsForCriticalPods)
-    why.push(...(await checkCriticalPods(step, spare, await cluster.podsOn(name, signal))))
+    why.push(...(await checkCriticalPods(step, spare.peers, await cluster.podsOn(name, signal))))
   return why.map((one) => `its spare ${name} no longer passes the checks: ${one}`)
 }

@@ -1,5 +1,5 @@
 import { peersOf } from '../../../core/new-node.js'
-import { addedMachines } from '../../../core/record.js'
+import { unprovenMachines } from '../../../core/record.js'
 import { isInService } from '../../../core/strategies/replace/replace-pool.js'
 import { readFacts } from '../../cluster/facts.js'
 import { defineStep } from '../../run/define-step.js'
@@ -12,8 +12,8 @@ export const readPeers = defineStep<'readPeers'>(
   { does: 'read the nodes beside', refusedAs: 'PreflightFailed' },
   async ({ spec, node: { group } }, step) => {
     const { members, machines, record } = await readFacts(step, spec.pools, 'recent')
-    const added = addedMachines(record.value.groups, machines)
-    const old = members.filter(({ machine }) => machine.group === group && !added.has(machine.id))
+    const unproven = unprovenMachines(record.value, machines)
+    const old = members.filter(({ machine }) => machine.group === group && !unproven.includes(machine.id))
     const healthy = old.filter(isInService)
     const inGroup = old.length > 0 ? old : members.filter(({ machine }) => machine.group === group)
     const nodes = (healthy.length > 0 ? healthy : inGroup).flatMap(({ node }) => node ?? [])

@@ -1,7 +1,8 @@
+import type { ReleaseInput } from '../../../api/activities.js'
 import { failure } from '../../../api/failures.js'
 import { type Member, nameOf } from '../../../core/model.js'
 import { sayNames, sayReasons } from '../../../core/progress.js'
-import type { ClusterRecord } from '../../../core/record.js'
+import { type ClusterRecord, unprovenMachines } from '../../../core/record.js'
 import { groupMembers, mayHaveUnknownNode } from '../../../core/strategies/replace/group-members.js'
 import { protectedByRollout, renewed, withoutRemoval } from '../../../core/strategies/replace/group-record.js'
 import { surplusOf } from '../../../core/strategies/replace/surplus.js'
@@ -46,20 +47,24 @@ function refusalOf(error: unknown): string {
  * Restores the capacity of all groups at the end of a rollout (VMSS-05), and deletes surplus machines that never became
  * Ready (B23). Returns a sentence for each group that keeps surplus machines (VMSS-08).
  */
-export async function settleGroups(step: LeaseStep): Promise<string[]> {
+export async function settleGroups(step: LeaseStep, { verified = [] }: ReleaseInput): Promise<string[]> {
   const { value } = await step.connections.records.read(step.attempt.signal)
-  const left: string[] = []
-  for (const groupId of Object.keys(value.groups ?? {})) {
+  const groupIds = Object.keys(value.groups ?? {})
+  if (groupIds.length === 0 && !value.unverified) return []
+  const left = new Map<string, string>()
+  for (const groupId of groupIds) {
     // If the provider refuses a request, continue with the next group, so that the rollout can release the Lease.
     const why = await settleGroup(step, groupId).catch(refusalOf)
-    if (why !== null) left.push(`group ${groupId}: ${why}`)
-    else
-      await updateRecord(step, (record) => {
-        const { [groupId]: _, ...groups } = record.groups ?? {}
-        return { ...record, groups }
-      })
+    if (why !== null) left.set(groupId, `group ${groupId}: ${why}`)
   }
-  return left
+  const machines = await step.connections.machines.list(step.attempt.signal)
+  await updateRecord(step, (record) => {
+    // Without its group's record, the next rollout could not tell a new machine from a proven one.
+    const unverified = unprovenMachines(record, machines).filter((id) => !verified.includes(id))
+    const groups = Object.entries(record.groups ?? {}).filter(([id]) => left.has(id) || !groupIds.includes(id))
+    return { ...record, groups: Object.fromEntries(groups), unverified: unverified.length > 0 ? unverified : null }
+  })
+  return [...left.values()]
 }
 
 /**

@@ -1,0 +1,57 @@
+import { uuid4 } from '@temporalio/workflow'
+import type { NodeJob } from '../api/activities.js'
+import type { VerifyJob } from '../api/verify-activities.js'
+import { type BatchNode, batchNodeName, NO_BASELINE } from '../core/batch.js'
+import { NO_SETTINGS } from '../core/model.js'
+import { baselineOfNewNode, type Peers } from '../core/new-node.js'
+import { asStepOf, failureOf } from './node/step-failed.js'
+import { verifyNewNode } from './node/verify.js'
+import { type Rollout, Withdrawn } from './rollout.js'
+import { verifiedMachines } from './spares.js'
+import { step } from './steps.js'
+
+export function readPeers({ spec, spares }: Rollout, job: NodeJob): Promise<Peers> {
+  const { group = '' } = job.node
+  const read = (): Promise<Peers> => step('readPeers', { summary: `the old nodes of ${group}` }, { ...job, spec })
+  return spares.peersOf(group, () => asStepOf(batchNodeName(job.node), 'preflight', read()))
+}
+
+export async function checkOfNewNode(rollout: Rollout, job: NodeJob, uid: string): Promise<VerifyJob> {
+  const peers = await readPeers(rollout, job)
+  // If the model has changed again since, noderoll replaces the new machine later. It still serves as a spare.
+  const settings = { ...NO_SETTINGS, anyModel: true } as const
+  return { ...job, limits: rollout.spec.limits, settings, baseline: baselineOfNewNode(uid, peers), peers }
+}
+
+/** Verifies the remaining new nodes, such as those of a terminated rollout. No node may be in progress. */
+export async function verifyLeftNodes(rollout: Rollout): Promise<void> {
+  const { plan, groups } = rollout.control
+  const wouldSucceed = (): boolean => rollout.ending.kind === 'done'
+  if (!wouldSucceed() || (!plan?.hasUnverified && Object.keys(groups).length === 0)) return
+  try {
+    await rollout.whileAdmitted('takeDown', () => verifyAll(rollout), wouldSucceed)
+  } catch (error) {
+    if (error instanceof Withdrawn) return
+    const failed = failureOf(error)
+    // A node that has failed its verification is already recorded.
+    if (wouldSucceed()) rollout.fail({ ...failed, outcome: 'stopped' })
+  }
+}
+
+async function verifyAll(rollout: Rollout): Promise<void> {
+  const { spec, control } = rollout
+  for (;;) {
+    const finding = step('findUnverified', { summary: control.cluster }, { spec, known: verifiedMachines(control) })
+    const found = await asStepOf(control.cluster, 'verify', finding)
+    if (found.length === 0) return
+    const ends = await Promise.allSettled(found.map(({ node, uid }) => verifyOne(rollout, node, uid)))
+    for (const end of ends) if (end.status === 'rejected') throw end.reason
+  }
+}
+
+async function verifyOne(rollout: Rollout, node: BatchNode, uid: string): Promise<void> {
+  const job = { target: rollout.spec.target, rollout: rollout.id, token: uuid4(), node, baseline: NO_BASELINE }
+  await verifyNewNode(rollout, await checkOfNewNode(rollout, job, uid), `${batchNodeName(node)}, a new node`)
+  // The group already needs this node, so no old node may count on it.
+  rollout.spares.take(node.group ?? '')
+}
