@@ -267,7 +267,7 @@ export interface Member {
   readonly whySkipped?: string
   /** True if the rollout is for other nodes. It then only finishes what an earlier rollout began on this node. */
   readonly isUnselected?: true
-  /** True if the node is not Ready, and has the settings that this rollout undoes. */
+  /** True if the node is not Ready or was never verified, and has settings that this rollout takes back. */
   readonly isBroken?: true
 }
 

@@ -6,6 +6,7 @@ import { askedPools, type JobFacts, withJob, withoutRemovedPools } from '../../c
 import { type Membership, membership } from '../../core/membership.js'
 import type { EtcdView, Machine, NodeRecord, PoolSpec } from '../../core/model.js'
 import { countPools } from '../../core/next-batch.js'
+import { withOutdatedSpares } from '../../core/outdated-spares.js'
 import { addedMachines, type ClusterRecord } from '../../core/record.js'
 import { type EffectivePool, effectivePools, poolsInForce, withRolePools } from '../../core/settings.js'
 import type { Job } from '../../core/spec.js'
@@ -50,7 +51,8 @@ export async function readFacts(
   const { spec = {} } = step
   const signals = await readRebootSignals(step, machines)
   const facts = { ...factsOf(specPools, spec.job ?? {}, { record, identity, nodes, machines }), signals }
-  return { ...facts, ...withJob(facts, spec) }
+  const ofJob = { ...facts, ...withJob(facts, spec) }
+  return { ...ofJob, members: withOutdatedSpares(ofJob.members, record.value, spec.only) }
 }
 
 function factsOf(

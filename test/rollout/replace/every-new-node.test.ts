@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { pauseSignal, resumeSignal } from '../../../src/api/messages.js'
+import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.js'
 import type { Progress } from '../../../src/core/progress.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
@@ -119,6 +119,26 @@ describeRollout('the new nodes of scale sets', { keepsWorker: true }, (bed) => {
 
     expect(await azure.roll(impatient(0, 1))).toMatchObject(failed('example.com/bad'))
     expect([deleted(), await cordoned()]).toEqual([['workers/0'], ['workers000002']])
+  })
+
+  it.each([
+    ['a corrected model', { pools: { worker: { imageVersion: '13.2.0' } } }],
+    ['an undo', { ...limits(1, 0), undo: true }],
+  ])('CKS-22 do not block %s if a cancel has left them bad and unverified', async (_next, next) => {
+    await azure.startScaleSets({ workers: { capacity: 2 } })
+    await bed.startWorker()
+    newNodesGet(TAINTED)
+    beforeNth(bed, 'findSpares', 1, async () => {
+      await untilReadiness(bed, 'workers000002', true)
+      await untilReadiness(bed, 'workers000003', true)
+      await handle.signal(cancelSignal, { now: true })
+    })
+    const handle = await bed.start(azure.spec({ pools: { worker: { imageVersion: '13.1.0', maxSurge: 2 } } }))
+    await bed.endOf(handle)
+    newNodesGet({ taints: [] })
+
+    expect(await azure.roll({ ...impatient(1, 0), ...next })).toMatchObject(DONE)
+    expect([deleted().slice(0, 2).sort(), azure.capacity()]).toEqual([['workers/2', 'workers/3'], 2])
   })
 
   it('CKS-20 finish their verification in a pause if their old nodes are already deleted', async () => {

@@ -6,7 +6,7 @@ import { isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 /** Returns the ids of the new machines of a group that are in service, and that no old node has taken. */
 export function openSpares(members: readonly Member[], record: GroupRecord | undefined, turn: SpareTurn): string[] {
   const open = record === undefined ? [] : untaken(members, record, turn)
-  return open.filter(isInService).map(({ machine }) => machine.id)
+  return open.filter((member) => isInService(member) && !member.isBroken).map(({ machine }) => machine.id)
 }
 
 /**

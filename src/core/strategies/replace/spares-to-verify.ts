@@ -11,7 +11,7 @@ import { surplusOf } from './surplus.js'
  */
 export function sparesToVerify(unverified: readonly Member[], counted: readonly string[]): Member[] {
   return unverified
-    .filter(({ machine, node }) => !isBeingDeleted(machine) && !isCordonedByNoderoll(node))
+    .filter(({ machine, node, isBroken }) => !isBroken && !isBeingDeleted(machine) && !isCordonedByNoderoll(node))
     .filter((member) => isInService(member) || counted.includes(member.machine.id))
     .sort((a, b) => compareNames(a.machine.id, b.machine.id))
 }
