@@ -1,5 +1,6 @@
 import { isSameRollout } from './holder.js'
 import type { Machine, MachineType, PoolSettings, Selector } from './model.js'
+import type { Peers } from './new-node.js'
 
 /** `Running`: healthy. `Updating`: locked by a rollout. `Alert`: an administrator must check it (CKS-07, CKS-21). */
 export type ClusterState = 'Running' | 'Updating' | 'Alert'
@@ -106,6 +107,8 @@ export interface ClusterRecord {
   readonly bootstrap?: Readonly<Record<string, BootstrapRecord>> | undefined
   /** Ids of new machines that an ended rollout has not verified. Null removes the key from the ConfigMap. */
   readonly unverified?: readonly string[] | null | undefined
+  /** By group id: what the old nodes had in common. It stays as long as `unverified`. */
+  readonly peers?: Readonly<Record<string, Peers>> | null | undefined
   readonly lastChange?: LastChange | undefined
   /** Null removes the key from the ConfigMap. */
   readonly reboot?: RebootRecord | null | undefined

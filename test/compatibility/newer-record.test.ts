@@ -9,6 +9,7 @@ const RECORD = aRecord({
   pools: { worker: { type: 'worker', select: { kind: 'rest' }, settings: LARGE } },
   poolOrder: ['worker'],
   unverified: ['workers/7'],
+  peers: { workers: { taints: [], daemonSets: [{ namespace: 'kube-system', name: 'csi' }] } },
   lastChange: { rollout: 'a', at: '2026-01-02', pools: { worker: { from: NO_SETTINGS, to: LARGE } }, models: {} },
   reboot: { endsWith: null, bootIds: { 'w-1': 'b1' }, others: [] },
 })

@@ -40,6 +40,7 @@ const GROUP = z.object({
   machines: TEXTS,
   protected: TEXTS.optional(),
 })
+const PEERS = z.object({ taints: TEXTS, daemonSets: z.array(z.object({ namespace: z.string(), name: z.string() })) })
 const CHANGES = z.record(z.string(), z.object({ from: SETTINGS, to: SETTINGS }))
 const LAST_CHANGE = z.object({
   rollout: z.string(),
@@ -88,6 +89,7 @@ const DATA = z.object({
   groups: json(z.record(z.string(), GROUP)).optional(),
   bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
   unverified: json(TEXTS).optional(),
+  peers: json(z.record(z.string(), PEERS)).optional(),
   lastChange: json(LAST_CHANGE).optional(),
   reboot: json(REBOOT).optional(),
 })

@@ -90,24 +90,24 @@ describeRollout('the new nodes of scale sets', { keepsWorker: true }, (bed) => {
     expect([deleted(), await cordoned()]).toEqual([['workers/0'], ['workers000002']])
   })
 
-  it('CKS-22 are verified by the next rollout if they become Ready too late', async () => {
-    await start({ workers: 2 })
-    await azure.roll({ ...limits(0, 1), limit: 1 })
+  it('CKS-22 are verified by the next rollout if they become Ready too late, and no old node is left', async () => {
+    await start({ workers: 1 })
     newNodesGet(TAINTED)
-    onCreation('workers000003', { neverReady: true })
+    onCreation('workers000001', { neverReady: true })
     expect(await azure.roll({ ...impatient(0, 1), machineTimeout: '10s' })).toMatchObject(
       failed('no new node was Ready'),
     )
-    bed.cluster.kubelets.script('workers000003', { neverReady: false })
-    await untilReadiness(bed, 'workers000003', true)
+    bed.cluster.kubelets.script('workers000001', { neverReady: false })
+    await untilReadiness(bed, 'workers000001', true)
 
     expect(await azure.roll(impatient(0, 1))).toMatchObject(failed('example.com/bad'))
-    expect(await cordoned()).toEqual(['workers000003'])
+    expect(await cordoned()).toEqual(['workers000001'])
 
-    await patchNode(bed, 'workers000003', { spec: { taints: [] } })
+    await patchNode(bed, 'workers000001', { spec: { taints: [] } })
 
     expect(await azure.roll(limits(0, 1))).toMatchObject(DONE)
     expect(await bed.record()).not.toHaveProperty('unverified')
+    expect(await bed.record()).not.toHaveProperty('peers')
   })
 
   it('CKS-22 are verified after a termination, before the next old node goes', async () => {

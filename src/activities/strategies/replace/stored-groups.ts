@@ -50,7 +50,7 @@ function refusalOf(error: unknown): string {
 export async function settleGroups(step: LeaseStep, { verified = [] }: ReleaseInput): Promise<string[]> {
   const { value } = await step.connections.records.read(step.attempt.signal)
   const groupIds = Object.keys(value.groups ?? {})
-  if (groupIds.length === 0 && !value.unverified) return []
+  if (groupIds.length === 0 && !value.unverified && !value.peers) return []
   const left = new Map<string, string>()
   for (const groupId of groupIds) {
     // If the provider refuses a request, continue with the next group, so that the rollout can release the Lease.
@@ -62,7 +62,8 @@ export async function settleGroups(step: LeaseStep, { verified = [] }: ReleaseIn
     // Without its group's record, the next rollout could not tell a new machine from a proven one.
     const unverified = unprovenMachines(record, machines).filter((id) => !verified.includes(id))
     const groups = Object.entries(record.groups ?? {}).filter(([id]) => left.has(id) || !groupIds.includes(id))
-    return { ...record, groups: Object.fromEntries(groups), unverified: unverified.length > 0 ? unverified : null }
+    const open = unverified.length > 0 ? { unverified } : { unverified: null, peers: null }
+    return { ...record, groups: Object.fromEntries(groups), ...open }
   })
   return [...left.values()]
 }
