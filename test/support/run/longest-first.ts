@@ -21,6 +21,7 @@ const SLOW = [
   'test/faults/cli/outage.test.ts',
   'test/faults/rollout/scale-set-crash-in-place.test.ts',
   'test/faults/rollout/cloudstack-crash.test.ts',
+  'test/rollout/replace/every-new-node.test.ts',
   'test/worker/run.test.ts',
   'test/rollout/drain/own-cordon.test.ts',
   'test/rollout/drain/quarantine.test.ts',
