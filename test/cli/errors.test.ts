@@ -152,6 +152,8 @@ batchTimeout: 1 fortnight
     expect(started.stderr).toContain(`no worker polls the task queue ${taskQueue};`)
     const progress = await bed.run(['progress', 'prod', ...args])
     expect(looked(progress)).toEqual(oneLine(4, /could not reach the rollout of prod: no worker responded/))
+    // Later test files share this namespace, and look for the running rollout of prod.
+    expect((await bed.run(['cancel', 'prod', ...args])).stdout).toContain('has ended')
   })
 
   it('prints no error if the reader of its output closes the pipe', async () => {
