@@ -141,7 +141,7 @@ describeRollout('the new nodes of scale sets', { keepsWorker: true }, (bed) => {
     expect([deleted().slice(0, 2).sort(), azure.capacity()]).toEqual([['workers/2', 'workers/3'], 2])
   })
 
-  it('CKS-20 finish their verification in a pause if their old nodes are already deleted', async () => {
+  it('CKS-20 survive a pause during a verification, with both maxSurge and maxUnavailable', async () => {
     await start({ workers: 4 })
     const handle = await bed.start(azure.spec({ ...limits(1, 1), verify: { settle: '4s' } }))
     const progress = () => handle.query<Progress>('progress')
