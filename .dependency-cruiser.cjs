@@ -45,8 +45,12 @@ const inPackage = (name) => `(^|/)node_modules/(@types/)?${quote(name)}${name.en
 // Matches packages, Node.js modules and imports that cannot be resolved.
 const OUTSIDE_SRC = '^(?!src/)'
 const CLI_WORKER = '^src/cli/worker\\.ts$'
-/** The client checks specs with the schemas of the providers. These files load no client of a cloud. */
-const PROVIDER_SCHEMAS = '^src/providers/[^/]+/(options|schema)\\.ts$'
+const PROVIDER_TABLE = '^src/providers/table\\.ts$'
+/** The files that the table of providers loads at once. The client loads them too, to check specs. */
+const PROVIDER_ENTRIES = [
+  '^src/providers/(table|provider|ssh/known-hosts)\\.ts$',
+  '^src/providers/[^/]+/(provider|options|schema|environment)\\.ts$',
+]
 
 const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]) => {
   const folders = `^src/(${[layer, ...layers].join('|')})/`
@@ -56,7 +60,7 @@ const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]
     comment: `src/${layer} may import ${layers.length > 0 ? `only src/${layers.join(', src/')}` : 'no other folder of src'}.`,
     severity: 'error',
     from: layer === 'cli' ? { ...from, pathNot: CLI_WORKER } : from,
-    to: { path: '^src/', pathNot: layer === 'client' ? [folders, PROVIDER_SCHEMAS] : folders },
+    to: { path: '^src/', pathNot: layer === 'client' ? [folders, PROVIDER_TABLE] : folders },
   }
   if (packages === null) return [ours]
   const foreign = {
@@ -87,15 +91,25 @@ module.exports = {
         'name: azure-vm may import azure. Move other shared code to a port, or copy it if it is short.',
       severity: 'error',
       from: { path: '^src/providers/(([^/-]+)[^/]*)/' },
-      to: { path: '^src/providers/', pathNot: '^src/providers/($1|$2|http)/' },
+      to: { path: '^src/providers/', pathNot: '^src/providers/(($1|$2|http)/|provider\\.ts$)' },
     },
     {
-      name: 'providers-no-index',
-      comment:
-        'Files directly in src/providers must not import a provider. src/worker contains the table of providers.',
+      name: 'providers-one-table',
+      comment: 'Among the files directly in src/providers, only the table may import a provider.',
       severity: 'error',
-      from: { path: '^src/providers/[^/]+$' },
+      from: { path: '^src/providers/[^/]+$', pathNot: PROVIDER_TABLE },
       to: { path: '^src/providers/[^/]+/' },
+    },
+    {
+      name: 'providers-load-late',
+      comment: 'A client must not load the SDK of a cloud. Import the code of a provider with import() in its `load`.',
+      severity: 'error',
+      from: { path: PROVIDER_ENTRIES },
+      to: {
+        dynamic: false,
+        pathNot: [...PROVIDER_ENTRIES, '^src/(core|ports)/', inPackage('zod')],
+        dependencyTypesNot: ['core'],
+      },
     },
     ...Object.entries(PROVIDER_PACKAGES).map(([name, provider]) => ({
       name: `provider-package-${name.replace(/\W+/g, '-')}`,
@@ -117,7 +131,7 @@ module.exports = {
       name: 'released-apart',
       comment: 'The code for rollouts of released versions is frozen. Only the two entry points may import it.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/([a-z]+/released/|workflows/cluster-rollout\\.ts|activities/create\\.ts)' },
+      from: { path: '^src/', pathNot: '^src/([a-z]+/released/|workflows/generations\\.ts|activities/create\\.ts)' },
       to: { path: '^src/[a-z]+/released/' },
     },
     {

@@ -1,8 +1,11 @@
+import { availableParallelism } from 'node:os'
 import { configDefaults, defineConfig } from 'vitest/config'
 import { LongestFirst } from './test/support/run/longest-first.js'
 
 /** True for `npm run test:real`, which also runs the tests in test/real. */
 const isReal = process.env.NODEROLL_KUBERNETES === 'real'
+/** Tests without servers do not wait. More processes than cores would only load the same modules again. */
+const withoutServers = process.env.NODEROLL_TEST_PARTS === 'none'
 
 export default defineConfig({
   test: {
@@ -18,12 +21,12 @@ export default defineConfig({
     isolate: false,
     // Must not exceed SLOTS in test/support/run/slots.ts. A real control plane needs much CPU time, so run fewer test
     // files at once.
-    maxWorkers: isReal ? 4 : 7,
+    maxWorkers: withoutServers ? availableParallelism() : isReal ? 4 : 7,
     // Must equal AT_ONCE in the chaos test, so that each parallel run has its own cluster.
     maxConcurrency: 5,
     fileParallelism: true,
     sequence: { sequencer: LongestFirst },
-    // The longest tests take a minute, but much longer on a busy machine. `.ci/run` runs two suites at the same time.
+    // The longest tests take a minute, but much longer on a busy machine.
     testTimeout: 480_000,
     hookTimeout: 480_000,
     retry: 0,

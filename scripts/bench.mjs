@@ -1,13 +1,10 @@
 // `npm run bench -- <name>` runs a benchmark and prints each result as a line of JSON.
 import { spawn } from 'node:child_process'
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { fastNode } from './current-node.mjs'
 import { ensureInstalled, ROOT } from './install.mjs'
+import { benchmarks } from './suites.mjs'
 
-const names = readdirSync(join(ROOT, 'bench'))
-  .filter((file) => file.endsWith('.bench.ts'))
-  .map((file) => file.replace('.bench.ts', ''))
+const names = benchmarks()
 const [name, ...args] = process.argv.slice(2)
 if (name === undefined || !names.includes(name)) {
   console.error(`Name a benchmark: npm run bench -- ${names.join(' | ')}`)

@@ -7,8 +7,8 @@ const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet
 const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
 
 const args = process.argv.slice(2).map((arg) => (arg === '--all' ? 'test/cluster/' : arg))
-const areFilesNamed = args.some((arg) => arg.startsWith('test/'))
+const named = args.filter((arg) => arg.startsWith('test/'))
 process.exitCode = await runIsolated(
-  ['scripts/test.mjs', ...OPTIONS, ...(areFilesNamed ? [] : DEFAULT_FILES), ...args],
-  areFilesNamed ? [UPGRADE, DISRUPTIVE_UPGRADE] : [UPGRADE],
+  ['scripts/test.mjs', ...OPTIONS, ...(named.length > 0 ? [] : DEFAULT_FILES), ...args],
+  named.every((file) => DEFAULT_FILES.includes(file)) ? [UPGRADE] : [UPGRADE, DISRUPTIVE_UPGRADE],
 )

@@ -1,5 +1,5 @@
-// `npm test` runs the tests that work with the embedded (simulated) Kubernetes, except those in SEPARATE.
-// `npm run test:all` also runs test/faults and test/compatibility.
+// `npm test` and `npm run test:unit` run their suites of suites.mjs, or the files that the arguments name.
+// `npm run test:all` runs all tests that work with the embedded (simulated) Kubernetes.
 // `npm run test:real` runs the tests that need a real control plane, etcd, a browser or a client such as kubectl.
 // All other arguments go to vitest.
 import { spawn } from 'node:child_process'
@@ -8,20 +8,7 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { fastNode } from './current-node.mjs'
 import { ensureInstalled, ROOT } from './install.mjs'
-
-/** By default, `npm run test:real` runs these tests. `npm test` also runs them, except those in test/real/. */
-const REAL = [
-  'test/real/',
-  'test/activities/drain-answers.test.ts',
-  'test/activities/eviction-api.test.ts',
-  'test/providers/kubernetes/',
-  'test/rollout/drain/start-first.test.ts',
-  'test/simulation/kube',
-  'test/simulation/pods.test.ts',
-]
-
-/** These suites run only if the command names them. */
-const SEPARATE = ['test/faults', 'test/compatibility', 'test/cluster']
+import { filesOf, ON_BOTH, testFiles } from './suites.mjs'
 
 ensureInstalled()
 
@@ -30,13 +17,15 @@ const report = join(folder, 'report.json')
 try {
   const args = process.argv.slice(2)
   const isReal = args[0] === '--real'
-  if (isReal) args.shift()
-  const areFilesNamed = args.some((arg) => arg.startsWith('test/'))
-  const files = areFilesNamed ? [] : isReal ? REAL : SEPARATE.map((suite) => `--exclude=${suite}/**`)
-  // Only some machines can run a cluster with real kubelets, so `npm run test:all` leaves it out.
-  if (args.includes('test/')) files.push('--exclude=test/cluster/**')
+  const isUnit = args[0] === '--unit'
+  if (isReal || isUnit) args.shift()
+  const suite = isReal ? ['test/real/', ...ON_BOTH] : filesOf(isUnit ? 'unit' : 'test', testFiles())
+  const files = (await areFilesNamed(args)) ? [] : suite
+  // Only some machines can run a cluster with real kubelets, so these tests run only if the command names them.
+  if (!args.some((arg) => arg.includes('test/cluster'))) files.push('--exclude=test/cluster/**')
   const code = await vitest(await fastNode(), [...files, ...args], {
     NODEROLL_KUBERNETES: isReal ? 'real' : 'embedded',
+    ...(isUnit ? { NODEROLL_TEST_PARTS: 'none' } : {}),
   })
   const text = await readFile(report, 'utf8').catch(() => null)
   const { passed, failed, skipped } = counts(text, code)
@@ -46,6 +35,18 @@ try {
   process.exitCode = failed > 0 ? 1 : 0
 } finally {
   await rm(folder, { recursive: true, force: true })
+}
+
+/**
+ * @param {string[]} args
+ * @returns {Promise<boolean>}
+ */
+async function areFilesNamed(args) {
+  if (args.length === 0) return false
+  if (args.some((arg) => arg.startsWith('test/'))) return true
+  // Only vitest knows which of its options take a value.
+  const { parseCLI } = await import('vitest/node')
+  return parseCLI(['vitest', 'run', ...args]).filter.length > 0
 }
 
 /**

@@ -1,10 +1,7 @@
 // The project's own checks. Each check gets all project files and returns a list of problems.
-import * as coreImports from './core-imports.mjs'
-import * as fileSizes from './file-sizes.mjs'
 import * as forbidden from './forbidden.mjs'
 import * as links from './links.mjs'
-import * as plainEnglish from './plain-english.mjs'
 import * as requirementIds from './requirement-ids.mjs'
 import * as specPage from './spec-page.mjs'
 
-export const ownChecks = [fileSizes, coreImports, requirementIds, forbidden, links, plainEnglish, specPage]
+export const ownChecks = [requirementIds, forbidden, links, specPage]

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
+import { CONTROL_PLANES, MACHINES } from '../../src/providers/table.js'
 import { rolloutSchema, targetSchema, writtenJsonSchema } from '../../src/spec/schema.js'
-import { CONTROL_PLANES, MACHINES } from '../../src/worker/providers.js'
 import { tablesOf } from './tables.js'
 
 const EXAMPLE = new URL('../../docs/example-spec.yaml', import.meta.url)

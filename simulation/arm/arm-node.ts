@@ -1,4 +1,4 @@
-import type { MachineType } from '../../src/core/model.js'
+import type { MachineType } from '../../src/core/model/machine.js'
 import type { SimulatedTaint } from '../cloud/cloud-state.js'
 
 /** Role of a VM in its Kubernetes cluster. ARM responses do not contain this data. */

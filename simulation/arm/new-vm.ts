@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { MachineType } from '../../src/core/model.js'
+import type { MachineType } from '../../src/core/model/machine.js'
 import type { SimulatedTaint } from '../cloud/cloud-state.js'
 import { type ArmDisk, type ArmVm, keyOf } from './arm-state.js'
 

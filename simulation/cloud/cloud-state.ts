@@ -1,4 +1,4 @@
-import type { AffinityGroup, MachineType, PowerState } from '../../src/core/model.js'
+import type { AffinityGroup, MachineType, PowerState } from '../../src/core/model/machine.js'
 
 /** The complete state of a simulated cloud. Tests can read and change it directly. */
 export interface CloudState {

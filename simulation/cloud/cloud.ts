@@ -1,4 +1,4 @@
-import type { AffinityGroup } from '../../src/core/model.js'
+import type { AffinityGroup } from '../../src/core/model/machine.js'
 import { Changes, type Unsubscribe } from '../changes.js'
 import { LocalServer } from '../local-server.js'
 import { CloudOperations } from './cloud-operations.js'

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import type { MachineType } from '../../src/core/model.js'
+import type { MachineType } from '../../src/core/model/machine.js'
 import type { CloudState, SimulatedMachine, SimulatedTaint } from './cloud-state.js'
 
 export interface NewMachine {

@@ -32,6 +32,8 @@ export interface KubeletScript {
    * Source: test/cluster/bad-services.test.ts.
    */
   cannotStartPods: boolean
+  /** Pods with one of these values in their label `app` start on this node, but fail their readiness probes. */
+  failingApps: readonly string[]
 }
 
 export const NO_ODDITIES: Readonly<KubeletScript> = {
@@ -47,4 +49,5 @@ export const NO_ODDITIES: Readonly<KubeletScript> = {
   clockAheadMs: 0,
   cannotReachApiServer: false,
   cannotStartPods: false,
+  failingApps: [],
 }

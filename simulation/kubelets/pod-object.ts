@@ -49,8 +49,8 @@ export function runningPatch(
   podIP: string,
   restarts: number,
   startedAt: string,
+  ready: boolean = !hasScript(pod, 'neverReady'),
 ): unknown {
-  const ready = !hasScript(pod, 'neverReady')
   const status = ready ? 'True' : 'False'
   return {
     metadata: { uid: pod.metadata.uid },

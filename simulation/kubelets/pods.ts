@@ -125,14 +125,14 @@ export class Pods {
     const machine = this.#world.machine(nodeName)
     if (machine === undefined) return
     if (!this.#world.isUp(nodeName)) return await this.#machineIsOff(pod)
-    const { cannotReachApiServer, cannotStartPods } = this.#world.script(nodeName)
+    const { cannotReachApiServer, cannotStartPods, failingApps } = this.#world.script(nodeName)
     if (cannotReachApiServer) return
     if (object.metadata.deletionTimestamp !== undefined) return await this.#end(pod)
     if (isFinished(object)) return
     if (pod.mustStart && cannotStartPods) return await this.#failToStart(pod)
-    const wantsReady = !hasScript(object, 'neverReady')
+    const wantsReady = !hasScript(object, 'neverReady') && !failingApps.includes(object.metadata.labels?.app ?? '')
     if (!pod.mustStart && isReady(object) === wantsReady) return
-    const patch = runningPatch(object, machine, pod.ip, pod.restarts, new Date().toISOString())
+    const patch = runningPatch(object, machine, pod.ip, pod.restarts, new Date().toISOString(), wantsReady)
     pod.mustStart = false
     try {
       await this.#world.api.ok('PATCH', `${pathOf(object)}/status`, patch)

@@ -2,9 +2,13 @@ import type { RolloutActivities } from '../api/activities.js'
 import type { World } from '../ports/connections.js'
 import { chooseNodes } from './batch/choose-nodes.js'
 import { preflightBatch } from './batch/preflight-batch.js'
+import { acceptFailure } from './change/accept-failure.js'
+import { openChanges } from './change/open-changes.js'
+import { readChanges } from './change/read-changes.js'
+import { recordChange } from './change/record-change.js'
 import { beginRollout, letGo } from './cluster/begin-rollout.js'
 import { checkSettings } from './cluster/check-settings.js'
-import { checkSpec, checkTarget } from './cluster/check-spec.js'
+import { checkAcceptance, checkSpec, checkTarget } from './cluster/check-spec.js'
 import { readPlan } from './cluster/read-plan.js'
 import { readStatus } from './cluster/read-status.js'
 import { lookForRelease, release } from './cluster/release.js'
@@ -22,14 +26,13 @@ import { quarantineNode } from './node/quarantine-node.js'
 import { uncordonNode } from './node/uncordon-node.js'
 import { undoNodes } from './node/undo-nodes.js'
 import { startMachineOfAnyVersion } from './released/change-and-start.js'
-import { restoreServices } from './released/restore-services.js'
-import { updateServices } from './released/update-services.js'
-import { verifyNode } from './released/verify-node.js'
+import { releasedActivities } from './released/released-activities.js'
 import { steeringActivities } from './steering/steering-activities.js'
 import { checkRebootSignal } from './strategies/reboot/check-reboot-signal.js'
 import { rebootHost } from './strategies/reboot/reboot-host.js'
 import { recordReboot } from './strategies/reboot/record-reboot.js'
 import { addMachine } from './strategies/replace/add-machine.js'
+import { completeGroups } from './strategies/replace/complete-groups.js'
 import { findSpares } from './strategies/replace/find-spares.js'
 import { findUnverified } from './strategies/replace/find-unverified.js'
 import { readPeers } from './strategies/replace/read-peers.js'
@@ -49,6 +52,12 @@ export function createActivities(world: World): RolloutActivities {
     takeLease: takeLease(world),
     beginRollout: beginRollout(world),
     checkSettings: checkSettings(world),
+    checkAcceptance: checkAcceptance(world),
+    acceptFailure: acceptFailure(world),
+    openChanges: openChanges(world),
+    recordChange: recordChange(world),
+    readChanges: readChanges(world),
+    completeGroups: completeGroups(world),
     storeSettings: storeSettings(world),
     storeJob: storeSettings(world),
     prepareHosts: prepareHosts(world),
@@ -71,8 +80,6 @@ export function createActivities(world: World): RolloutActivities {
     installServices: installServices(world),
     confirmServices: confirmServices(world),
     revertServices: revertServices(world),
-    updateServices: updateServices(world),
-    restoreServices: restoreServices(world),
     rebootHost: rebootHost(world),
     checkRebootSignal: checkRebootSignal(world),
     recordReboot: recordReboot(world),
@@ -89,8 +96,6 @@ export function createActivities(world: World): RolloutActivities {
     readPlan: readPlan(world),
     readStatus: readStatus(world),
     ...steeringActivities(world),
-    // Only rollouts of released versions use these names.
-    nextBatch: chooseNodes(world),
-    verifyNode: verifyNode(world),
+    ...releasedActivities(world),
   }
 }

@@ -1,23 +1,36 @@
-import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '../core/batch.js'
-import type { PoolScope } from '../core/jobs/pool-scope.js'
+import type { RecordKind } from '../core/access/permissions.js'
+import type { ChangeEvent } from '../core/change/events.js'
+import type { Proof, Verdict } from '../core/change/verdict.js'
+import type { OpenChange } from '../core/change/view.js'
+import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '../core/choice/batch.js'
+import type { NextBatch } from '../core/choice/next-batch.js'
+import type { PlanInBatches } from '../core/choice/plan-batches.js'
+import type { SpareTurn } from '../core/groups/new-node.js'
 import type { Undo } from '../core/marks/undo.js'
-import type { PoolSettings } from '../core/model.js'
-import type { SpareTurn } from '../core/new-node.js'
-import type { NextBatch } from '../core/next-batch.js'
-import type { RecordKind } from '../core/permissions.js'
-import type { PlanInBatches } from '../core/plan-batches.js'
+import type { PowerState } from '../core/model/machine.js'
+import type { PoolSettings } from '../core/model/pool.js'
+import type { PoolScope } from '../core/pools/pool-scope.js'
 import type { Capacity, ClusterState } from '../core/record.js'
-import type { Ending } from '../core/release.js'
-import type { DrainPolicy, Limits, RolloutSpec, Target } from '../core/spec.js'
-import type { Disturbance, UntriedNode } from '../core/workloads/ledger.js'
-import type { JobActivities, Stored } from './job-activities.js'
+import type { OutcomeToStore } from '../core/safety/release.js'
+import type { DrainPolicy, Job, Limits, RolloutSpec, Target } from '../core/spec.js'
+import type { Disturbance } from '../core/workloads/ledger.js'
+import type { ChangeActivities } from './changes.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
-import type { ServiceActivities } from './service-activities.js'
+import type { NoticeActivities } from './notices.js'
 import type { SteeringActivities } from './steering.js'
 import type { VerifyActivities, VerifyJob } from './verify-activities.js'
 import type { Choice, WorkloadActivities } from './workloads.js'
 
 export type { InCluster, NodeJob, RolloutId, WithSpec }
+
+export interface Stored {
+  /** True if the rollout must run `prepareHosts` next. */
+  readonly prepares: boolean
+  /** What the request leaves undone. */
+  readonly warnings?: readonly string[]
+  /** Replaces `job` of the spec for the rest of the rollout. */
+  readonly job?: Job
+}
 
 export type Cordoned =
   | { readonly kind: 'cordoned'; readonly machineId: string; readonly baseline: Baseline }
@@ -82,6 +95,13 @@ export interface Released {
   readonly unhealthy: readonly string[]
   readonly pools: readonly PoolReport[]
   readonly lastError: string | null
+  /** Missing if there are none. */
+  readonly openChanges?: readonly OpenChange[]
+}
+
+/** The final cleanup of a rollout also judges it. */
+export interface Concluded extends Released {
+  readonly verdict?: Pick<Verdict, 'isDone' | 'lacks'>
 }
 
 export interface PoolStatus extends PoolReport {
@@ -101,6 +121,8 @@ export interface ClusterStatus {
   readonly problems: readonly string[]
   /** Older noderoll versions do not set this field. */
   readonly scope?: PoolScope
+  /** Missing if there are none. */
+  readonly openChanges?: readonly OpenChange[]
   /** Number of the next page of node names. Null on the last page. */
   readonly nextPage: number | null
 }
@@ -125,7 +147,13 @@ export interface PlannedPool extends PoolCounts {
 }
 
 /** Result of the workflow `planRollout`. */
-export interface PlanReport extends PlanInBatches {
+export interface PlanReport {
+  // Each plan from noderoll has `batches` and `batchCount`, and programs read them without a check. Programs for one
+  // release also build plans without them. Only a pattern as key lets both compile.
+  /** @deprecated Use `order`. `batches` contains the same nodes, in parts of `atOnce` nodes. */
+  readonly [batches: `batches${string}`]: PlanInBatches['batches']
+  /** @deprecated Use `nodeCount` and `expectedSeconds`. */
+  readonly [batchCount: `batchCount${string}`]: PlanInBatches['batchCount']
   readonly cluster: string
   /** The nodes in the order in which noderoll changes them, grouped by pool. Contains at most 100 node names. */
   readonly order: readonly PlannedGroup[]
@@ -143,9 +171,11 @@ export interface PlanReport extends PlanInBatches {
   /** What the drains will do to workloads. Older noderoll versions do not set this field. */
   readonly impact?: readonly string[]
   readonly refusals: readonly string[]
-  /** Only in the plan of a running rollout. Missing if there are none. */
-  readonly untried?: readonly UntriedNode[]
-  /** True if an earlier rollout may have left new nodes without a verification. */
+  /** What earlier rollouts have left open. Missing if there is nothing. */
+  readonly openChanges?: readonly OpenChange[]
+  /** @deprecated Use `openChanges`. Only the plans of the release d6cf829c have this field. */
+  readonly untried?: readonly { readonly pool: string; readonly name: string }[]
+  /** @deprecated Use `openChanges`. True if an open change has new machines that are not verified. */
   readonly hasUnverified?: true
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
@@ -162,10 +192,12 @@ export interface ReleaseInput extends InCluster {
    * field.
    */
   readonly startupTaints?: readonly string[]
+  /** What the rollout has not stored yet, and its proof. Releases send `verified` and `clearLastError` instead. */
+  readonly change?: { readonly events: readonly ChangeEvent[]; readonly proof: Proof | null }
   /** Ids of the new machines that have passed the verification. */
   readonly verified?: readonly string[]
   /** Null for the workflow `releaseCluster`, which has no rollout result to store. */
-  readonly outcome: Ending | null
+  readonly outcome: OutcomeToStore | null
 }
 
 interface AtPosition {
@@ -190,8 +222,8 @@ export interface RolloutActivities
   extends WorkloadActivities,
     VerifyActivities,
     SteeringActivities,
-    JobActivities<ChangeJob, Stopped>,
-    ServiceActivities<NodeJob, ChangeJob, Stopped> {
+    ChangeActivities,
+    ReleasedActivities {
   checkSpec(input: {
     readonly spec: unknown
   }): Promise<{ readonly spec: RolloutSpec; readonly searchAttributes: boolean }>
@@ -205,14 +237,14 @@ export interface RolloutActivities
   checkSettings(input: WithSpec): Promise<void>
   /** Older noderoll versions return nothing. */
   storeSettings(input: WithSpec): Promise<Stored | undefined>
+  /** `storeSettings` for a spec with a job. It has its own name, because older workers would ignore the job. */
+  storeJob(input: WithSpec): Promise<Stored>
   /** Copies the new files to all hosts, but restarts nothing. */
   prepareHosts(input: WithSpec): Promise<void>
   /** Releases the Lease. If `putBack` is true, first undoes the rollout's changes to the ConfigMap `noderoll`. */
   letGo(input: InCluster & { readonly putBack: boolean }): Promise<void>
   /** Without `disturbance`, the choice ignores workloads. */
   chooseNodes(input: WithSpec & AtPosition & { readonly disturbance?: Disturbance | undefined }): Promise<Choice>
-  /** Only rollouts of older noderoll versions use this name of `chooseNodes`. */
-  nextBatch(input: WithSpec & AtPosition): Promise<NextBatch>
   preflightBatch(input: WithSpec & AtPosition & { readonly batch: Batch }): Promise<void>
   /**
    * noderoll needs `spec` and `position` to limit the number of unavailable worker nodes. Older noderoll versions do
@@ -247,6 +279,41 @@ export interface RolloutActivities
   addMachine(input: NodeJob & InFleet & { readonly turn?: SpareTurn }): Promise<readonly string[] | undefined>
   /** Deletes the machine only while `spare` still passes its checks. */
   removeMachine(input: ChangeJob & { readonly spare?: VerifyJob }): Promise<Stopped>
+  /** Updates the services of a machine one after the other, and waits until each is healthy. Keeps all old files. */
+  installServices(input: ChangeJob): Promise<Stopped>
+  /** Makes the new files the last working state. Call it after the node has passed its verification. */
+  confirmServices(input: NodeJob): Promise<void>
+  /**
+   * Returns all services of a machine to the last working state, also after `confirmServices` with the same token.
+   * Throws unless all services that ran before the update run again. Does not need Kubernetes.
+   */
+  revertServices(input: NodeJob): Promise<{ readonly restored: readonly string[] }>
+  /** Reboots a drained host, and waits until it runs again. */
+  rebootHost(input: ChangeJob): Promise<Stopped>
+  /** Throws if the operating system still asks for a reboot. */
+  checkRebootSignal(input: NodeJob): Promise<void>
+  /** Records the reboot of a machine that has no Node, and so no boot id. */
+  recordReboot(input: NodeJob): Promise<void>
+  undoNodes(
+    input: InCluster & { readonly token: string; readonly jobs: readonly NodeJob[] },
+  ): Promise<readonly Undone[]>
+  /** Puts a node in quarantine: it stays cordoned. Changes nothing if `limit` other nodes are already in quarantine. */
+  quarantineNode(input: NodeJob & { readonly reason: string; readonly limit: number }): Promise<Quarantined>
+  failNode(
+    input: NodeJob & { readonly step: string; readonly reason: string },
+  ): Promise<{ readonly machine: string; readonly power: PowerState | null }>
+  release(input: ReleaseInput): Promise<Concluded>
+  /** Returns whether `release` would change anything. This activity itself changes nothing. */
+  lookForRelease(input: InCluster): Promise<{ readonly needed: boolean; readonly report: Released }>
+  /** `beforeStart`: also check the lock, the records and the permissions. */
+  readPlan(input: { readonly spec: RolloutSpec; readonly beforeStart?: true }): Promise<PlanReport>
+  readStatus(input: { readonly target: Target; readonly page: number }): Promise<ClusterStatus>
+}
+
+/** Only the frozen workflows of releases call these activities. Their inputs and results never change. */
+export interface ReleasedActivities {
+  /** The earlier name of `chooseNodes`. */
+  nextBatch(input: WithSpec & AtPosition): Promise<NextBatch>
   /** Updates the services of a host one after the other. Waits until each service is healthy. */
   updateServices(input: ChangeJob): Promise<Stopped>
   /**
@@ -254,7 +321,7 @@ export interface RolloutActivities
    * services run with their new files.
    */
   restoreServices(input: NodeJob): Promise<{ readonly isUpdated: boolean }>
-  /** Verifies and uncordons. Only rollouts of older noderoll versions use it, and only their workers choose. */
+  /** Verifies and uncordons. Only the workers of a release also choose the next batch. */
   verifyNode(
     input: NodeJob & {
       readonly limits: Limits
@@ -262,16 +329,6 @@ export interface RolloutActivities
       readonly thenChoose?: Pick<InFleet, 'spec' | 'position'>
     },
   ): Promise<Verified>
-  undoNodes(
-    input: InCluster & { readonly token: string; readonly jobs: readonly NodeJob[] },
-  ): Promise<readonly Undone[]>
-  /** Puts a node in quarantine: it stays cordoned. Changes nothing if `limit` other nodes are already in quarantine. */
-  quarantineNode(input: NodeJob & { readonly reason: string; readonly limit: number }): Promise<Quarantined>
-  failNode(input: NodeJob & { readonly step: string; readonly reason: string }): Promise<{ readonly machine: string }>
-  release(input: ReleaseInput): Promise<Released>
-  /** Returns whether `release` would change anything. This activity itself changes nothing. */
-  lookForRelease(input: InCluster): Promise<{ readonly needed: boolean; readonly report: Released }>
-  /** `beforeStart`: also check the lock, the records and the permissions. */
-  readPlan(input: { readonly spec: RolloutSpec; readonly beforeStart?: true }): Promise<PlanReport>
-  readStatus(input: { readonly target: Target; readonly page: number }): Promise<ClusterStatus>
 }
+
+export interface Activities extends RolloutActivities, NoticeActivities {}

@@ -1,4 +1,4 @@
-import type { BatchJob } from '../core/batch.js'
+import type { BatchJob } from '../core/choice/batch.js'
 import type { RolloutSpec, Target } from '../core/spec.js'
 
 /** Identifies a rollout. `workflowId` and `firstRunId` stay the same after a continue-as-new or a workflow reset. */

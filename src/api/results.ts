@@ -1,4 +1,6 @@
-import type { Skip } from '../core/batch.js'
+import type { Acceptance } from '../core/change/change.js'
+import type { OpenChange } from '../core/change/view.js'
+import type { Skip } from '../core/choice/batch.js'
 import type { Capacity, ClusterState } from '../core/record.js'
 import type { Approval } from '../core/steering/state.js'
 import type { PoolReport } from './activities.js'
@@ -30,6 +32,10 @@ export interface RolloutResult {
   readonly lastError: string | null
   /** Missing if no stage was approved. */
   readonly approvals?: readonly Approval[]
+  /** The changes that a later rollout continues, for example after a failure or with `limit`. */
+  readonly openChanges?: readonly OpenChange[]
+  /** The failures of this change that a person has accepted. Missing if there are none. */
+  readonly accepted?: readonly Acceptance[]
 }
 
 export interface FailedNode {

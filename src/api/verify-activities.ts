@@ -1,6 +1,7 @@
-import type { BatchNode } from '../core/batch.js'
-import type { NodeRecord, PoolSettings } from '../core/model.js'
-import type { Peers } from '../core/new-node.js'
+import type { BatchNode } from '../core/choice/batch.js'
+import type { Peers } from '../core/groups/new-node.js'
+import type { NodeRecord } from '../core/model/node.js'
+import type { PoolSettings } from '../core/model/pool.js'
 import type { Limits, RolloutSpec } from '../core/spec.js'
 import type { NodeJob } from './jobs.js'
 
@@ -49,7 +50,7 @@ export interface VerifyActivities {
   findSpares(
     input: InGroup & { readonly known: readonly string[]; readonly counted: readonly string[] },
   ): Promise<readonly Spare[]>
-  /** Returns some of the new nodes for which no old node waits. Leaves out the machines with the ids in `known`. */
+  /** Returns some of the new nodes that the open changes have not verified. Leaves out the machines with the ids in `known`. */
   findUnverified(input: {
     readonly spec: RolloutSpec
     readonly known: readonly string[]

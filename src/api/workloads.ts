@@ -1,7 +1,8 @@
-import type { BatchJob } from '../core/batch.js'
-import type { NextBatch } from '../core/next-batch.js'
+import type { BatchJob } from '../core/choice/batch.js'
+import type { NextBatch } from '../core/choice/next-batch.js'
 import type { RolloutSpec } from '../core/spec.js'
 import type { Changes, Disturbed, Disturbs, WorkloadNews } from '../core/workloads/ledger.js'
+import type { WorkloadId } from '../core/workloads/workload.js'
 
 export type Choice = NextBatch & { readonly workloads?: WorkloadNews }
 
@@ -10,7 +11,7 @@ export type Occasion =
   | { readonly kind: 'beforeNode' }
   /** No new pod has started on a changed node of this pool yet. The wait ends when one has. */
   | { readonly kind: 'beforeChange'; readonly pool: string }
-  /** The changed nodes must be Ready, too. */
+  /** Also checks the baselines and the nodes of the open changes. */
   | { readonly kind: 'atEnd' }
 
 export interface RecoveryJob {
@@ -26,7 +27,12 @@ export interface RecoveryJob {
 export type UnfitNode = Omit<BatchJob, 'token'>
 
 export type Recovery =
-  | { readonly kind: 'recovered' | 'proven'; readonly warnings: readonly string[] }
+  /** `excused`: the workloads that lack pods, but not because of the change. */
+  | {
+      readonly kind: 'recovered' | 'proven'
+      readonly warnings: readonly string[]
+      readonly excused?: readonly WorkloadId[]
+    }
   | {
       readonly kind: 'broken'
       readonly type: 'WorkloadsUnhealthy' | 'VerifyFailed'

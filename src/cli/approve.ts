@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { RolloutHandle } from '../client/rollout-handle.js'
-import { connected } from './connected.js'
-import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './options.js'
+import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.js'
+import { connected } from './session/connected.js'
 
 export function addApprove(program: Command): void {
   const command = program

@@ -1,11 +1,11 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { RolloutHandle } from '../client/rollout-handle.js'
 import { addApprove } from './approve.js'
-import { connected } from './connected.js'
-import { followRollout } from './follow-rollout.js'
-import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './options.js'
-import type { Output } from './output.js'
-import { progressText } from './progress-text.js'
+import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.js'
+import type { Output } from './output/output.js'
+import { progressText } from './output/progress-text.js'
+import { connected } from './session/connected.js'
+import { followRollout } from './session/follow-rollout.js'
 
 type Act = (rollout: RolloutHandle, output: Output, command: Command) => Promise<void>
 

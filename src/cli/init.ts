@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { SurveyOptions } from '../local/init/survey.js'
-import type { GlobalOptions } from './options.js'
+import type { GlobalOptions } from './input/options.js'
 
 interface InitOptions extends GlobalOptions, SurveyOptions {
   readonly file: string
@@ -30,7 +30,7 @@ async function init({ file, force, kubeconfig, ...options }: InitOptions): Promi
   const [{ surveyCluster }, { specText }, { createOutput }] = await Promise.all([
     import('../local/init/survey.js'),
     import('../local/init/spec-text.js'),
-    import('./output.js'),
+    import('./output/output.js'),
   ])
   const output = createOutput(options.output)
   const survey = await surveyCluster({ ...options, kubeconfig: kubeconfig && resolve(kubeconfig) })

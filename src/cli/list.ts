@@ -1,11 +1,11 @@
 import type { Command } from 'commander'
 import type { ListedRollout } from '../client/list-rollouts.js'
 import { counted } from '../core/progress.js'
-import { sayTimeSpan } from '../core/time-span.js'
-import { connected } from './connected.js'
-import { parseLimit } from './job-options.js'
-import { table, terminalWidth } from './layout.js'
-import type { GlobalOptions } from './options.js'
+import { sayTimeSpan } from '../core/time/time-span.js'
+import { parseLimit } from './input/job-options.js'
+import type { GlobalOptions } from './input/options.js'
+import { table, terminalWidth } from './output/layout.js'
+import { connected } from './session/connected.js'
 
 export function addList(program: Command): void {
   program

@@ -2,9 +2,9 @@
 // The `--` in the first line of this file makes Node.js pass all options to noderoll. Otherwise, Node.js itself would
 // use the option `--env-file`.
 import { CommanderError } from 'commander'
-import { EXIT } from './exit-codes.js'
+import { EXIT } from './output/exit-codes.js'
+import { exitCodeOf, sayError } from './output/say-error.js'
 import { createProgram } from './program.js'
-import { exitCodeOf, sayError } from './say-error.js'
 
 // In `noderoll watch prod-eu | head`, the command `head` closes stdout early. This is not an error. End the
 // process, because no program reads the output any more.

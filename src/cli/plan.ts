@@ -4,13 +4,14 @@ import type { PlannedGroup, PlanReport } from '../api/activities.js'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { RolloutHandle } from '../client/rollout-handle.js'
 import { counted } from '../core/progress.js'
-import { connected } from './connected.js'
-import { EXIT } from './exit-codes.js'
-import { addJobOptions, firstJobOption, type JobOptions, readJob } from './job-options.js'
-import { paragraphs } from './layout.js'
-import { type RolloutOptions, specFileOption, workflowIdOption } from './options.js'
-import { poolLines } from './progress-text.js'
-import { scopeLines } from './scope-text.js'
+import { addJobOptions, firstJobOption, type JobOptions, readJob } from './input/job-options.js'
+import { type RolloutOptions, specFileOption, workflowIdOption } from './input/options.js'
+import { changeLines, hasFailure, otherWays } from './output/change-text.js'
+import { EXIT } from './output/exit-codes.js'
+import { paragraphs } from './output/layout.js'
+import { poolLines } from './output/progress-text.js'
+import { scopeLines } from './output/scope-text.js'
+import { connected } from './session/connected.js'
 
 interface PlanOptions extends RolloutOptions, JobOptions {
   readonly file?: string
@@ -55,16 +56,32 @@ async function planOf(rollout: RolloutHandle): Promise<PlanReport> {
   throw new NoderollError('notFound', `the rollout of ${rollout.cluster} has no plan: ${why}`)
 }
 
+const REPAIR = 'Fix the cause first: no other node gets the change while the failure lasts'
+const CONTINUE = 'The next rollout of the pool continues at the stored stage'
+
+/** Returns the start of the question that `noderoll run` asks. `rolls` is the field `rollout` of the spec. */
+export function sayAction(plan: PlanReport, rolls: boolean): string {
+  if (rolls && plan.nodeCount > 0) return `Roll ${counted(plan.nodeCount, 'node')}`
+  return rolls && hasOpenChecks(plan) ? 'Check the open change' : 'Store the settings'
+}
+
+function hasOpenChecks({ openChanges = [], pools }: PlanReport): boolean {
+  return openChanges.some(({ pool }) => !pools.some((one) => one.pool === pool && one.rolled === false))
+}
+
 export function planText(plan: PlanReport): string {
-  const { cluster, expectedSeconds, nodeCount } = plan
+  const { cluster, expectedSeconds, nodeCount, openChanges = [] } = plan
   const duration = expectedSeconds ? `, about ${roughly(expectedSeconds)}` : ''
-  const what = nodeCount === 0 ? 'nothing to do' : `${counted(nodeCount, 'node')}${duration}`
+  const idle = hasOpenChecks(plan) ? 'no node to change, but the open change needs its checks' : 'nothing to do'
+  const what = nodeCount === 0 ? idle : `${counted(nodeCount, 'node')}${duration}`
   const stores = plan.onlyStores ? 'only stores the settings; with "rollout: true": ' : ''
   return paragraphs(
     [
       styleText('bold', `${cluster}: ${stores}${what}`),
       ...plan.refusals.map((why) => styleText('red', `refused: ${why}`)),
     ],
+    changeLines(openChanges),
+    openChanges.length === 0 ? [] : [hasFailure(openChanges) ? REPAIR : CONTINUE, ...otherWays(cluster, openChanges)],
     plan.pools.flatMap(({ pool, why = [] }) => why.map((reason) => `pool ${pool}: ${reason}`)),
     // Older versions of noderoll return a plan without `order`.
     (plan.order ?? []).flatMap(groupLines),

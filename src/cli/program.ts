@@ -1,14 +1,15 @@
 import { createRequire } from 'node:module'
 import { Command } from 'commander'
+import { addAccept } from './accept.js'
 import { addAgent } from './agent.js'
 import { addCompletion } from './completion.js'
 import { addControls } from './controls.js'
-import { examplesOf } from './examples.js'
-import { LAST_HELP } from './exit-codes.js'
 import { addInit } from './init.js'
-import { foldLines, terminalWidth } from './layout.js'
+import { examplesOf } from './input/examples.js'
+import { addGlobalOptions } from './input/options.js'
 import { addList } from './list.js'
-import { addGlobalOptions } from './options.js'
+import { LAST_HELP } from './output/exit-codes.js'
+import { foldLines, terminalWidth } from './output/layout.js'
 import { addPlan } from './plan.js'
 import { addRelease } from './release.js'
 import { addReport } from './report/command.js'
@@ -27,6 +28,7 @@ const COMMANDS = [
   addStatus,
   addList,
   addControls,
+  addAccept,
   addReport,
   addRelease,
   addValidate,

@@ -1,11 +1,12 @@
 import { styleText } from 'node:util'
 import type { Command } from 'commander'
 import type { Released } from '../api/activities.js'
-import { connected } from './connected.js'
-import { paragraphs } from './layout.js'
-import { type GlobalOptions, specFileOption } from './options.js'
-import { lastErrorLine, poolLines } from './progress-text.js'
-import { readTarget } from './spec-file.js'
+import { type GlobalOptions, specFileOption } from './input/options.js'
+import { readTarget } from './input/spec-file.js'
+import { changeLines, waysOn } from './output/change-text.js'
+import { paragraphs } from './output/layout.js'
+import { lastErrorLine, poolLines } from './output/progress-text.js'
+import { connected } from './session/connected.js'
 
 interface ReleaseOptions extends GlobalOptions {
   readonly file: string
@@ -35,7 +36,7 @@ export function addRelease(program: Command): void {
 }
 
 function releaseText(cluster: string, released: Released): string {
-  const { givenBack, lastError, leftCordoned, state, unhealthy } = released
+  const { givenBack, lastError, leftCordoned, state, unhealthy, openChanges = [] } = released
   return paragraphs(
     [
       styleText(state === 'Alert' ? 'yellow' : 'green', `${cluster}: cleanup complete; the cluster is ${state}`),
@@ -47,5 +48,7 @@ function releaseText(cluster: string, released: Released): string {
     ],
     poolLines(released.pools),
     [lastError !== null && lastErrorLine(lastError)],
+    changeLines(openChanges, (message) => lastError?.includes(message) === true),
+    waysOn(cluster, openChanges),
   ).join('\n')
 }

@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander'
 import type { RolloutRequest } from '../spec/schema.js'
-import { connectedLocally } from './connected.js'
-import type { ExitCode } from './exit-codes.js'
-import { addJobOptions, type JobOptions, readJob } from './job-options.js'
-import { byOption, specFileOption } from './options.js'
-import type { RunOptions } from './run-rollout.js'
+import { addJobOptions, type JobOptions, readJob } from './input/job-options.js'
+import { byOption, specFileOption } from './input/options.js'
+import type { ExitCode } from './output/exit-codes.js'
+import { connectedLocally } from './session/connected.js'
+import type { RunOptions } from './session/run-rollout.js'
 
 const ABOUT = `
 This command needs no worker and no Temporal server, and uses your own rights.
@@ -29,6 +29,6 @@ export function addRun(program: Command): void {
 }
 
 export async function run(request: RolloutRequest, options: RunOptions): Promise<ExitCode> {
-  const { runRollout } = await import('./run-rollout.js')
+  const { runRollout } = await import('./session/run-rollout.js')
   return connectedLocally(options, (session) => runRollout(request, options, session))
 }

@@ -4,12 +4,13 @@ import type { ClusterStatus, PoolStatus } from '../api/activities.js'
 import { NoderollError } from '../client/noderoll-error.js'
 import { saySettings } from '../client/static-texts.js'
 import { counted, sayNames } from '../core/progress.js'
-import { connected } from './connected.js'
-import { paragraphs } from './layout.js'
-import { type GlobalOptions, specFileOption } from './options.js'
-import { lastErrorLine, poolLines } from './progress-text.js'
-import { scopeLines } from './scope-text.js'
-import { readTarget } from './spec-file.js'
+import { type GlobalOptions, specFileOption } from './input/options.js'
+import { readTarget } from './input/spec-file.js'
+import { changeLines, waysOn } from './output/change-text.js'
+import { paragraphs } from './output/layout.js'
+import { lastErrorLine, poolLines } from './output/progress-text.js'
+import { scopeLines } from './output/scope-text.js'
+import { connected } from './session/connected.js'
 
 interface StatusOptions extends GlobalOptions {
   readonly file?: string
@@ -46,14 +47,16 @@ function parsePage(text: string): number {
   return Number(text)
 }
 
-function statusText(status: ClusterStatus): string {
-  const { capacity, holder, lastError, nextPage } = status
+export function statusText(status: ClusterStatus): string {
+  const { capacity, holder, lastError, nextPage, openChanges = [] } = status
   return paragraphs(
     [
       `${styleText('bold', status.cluster)}: ${status.state ?? 'state unknown until the first rollout'}`,
       holder !== null && `locked by ${holder} since ${status.holderSince ?? 'an unknown time'}`,
       lastError !== null && lastErrorLine(lastError),
     ],
+    changeLines(openChanges, (message) => lastError?.includes(message) === true),
+    holder === null ? waysOn(status.cluster, openChanges) : [],
     poolLines(status.pools),
     [
       ...status.pools.map(settingsLine),

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import { sayProblems } from '../spec/say-problems.js'
-import { type GlobalOptions, specFileOption } from './options.js'
+import { type GlobalOptions, specFileOption } from './input/options.js'
 
 export function addValidate(program: Command): void {
   program
@@ -12,8 +12,8 @@ export function addValidate(program: Command): void {
       const options = command.optsWithGlobals<GlobalOptions & { readonly file: string }>()
       const { parseStrictRollout } = await import('../client/strict-spec.js')
       const { withLines } = await import('../files/read-document.js')
-      const { orderWarnings, readSpecDocument } = await import('./spec-document.js')
-      const output = (await import('./output.js')).createOutput(options.output)
+      const { orderWarnings, readSpecDocument } = await import('./input/spec-document.js')
+      const output = (await import('./output/output.js')).createOutput(options.output)
       const document = await readSpecDocument(options.file)
       const parsed = withLines(parseStrictRollout(document.value), document)
       if (!parsed.ok) {

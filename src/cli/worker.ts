@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { invalidSettings, sourcesOf } from './connected.js'
-import type { GlobalOptions } from './options.js'
+import type { GlobalOptions } from './input/options.js'
+import { invalidSettings, sourcesOf } from './session/connected.js'
 
 interface WorkerOptions extends GlobalOptions {
   readonly writeBundle?: string

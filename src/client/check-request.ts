@@ -1,5 +1,6 @@
 import type { RolloutSpec } from '../core/spec.js'
 import { type Document, withLines } from '../files/read-document.js'
+import { type AcceptRequest, parseAcceptance } from '../spec/acceptance.js'
 import { parseRollout, parseTarget } from '../spec/parse.js'
 import type { Parsed } from '../spec/read.js'
 import { sayProblems } from '../spec/say-problems.js'
@@ -19,6 +20,14 @@ export function checkTarget({ cluster, kubernetes, machines, etcd }: TargetReque
   const target = { cluster, kubernetes, machines, ...(etcd === undefined ? {} : { etcd }) }
   valid(parseTarget(target), source)
   return target
+}
+
+/** Returns the request with only those fields of its spec that reach the cluster. */
+export function checkAcceptance(request: AcceptRequest): AcceptRequest {
+  const parsed = parseAcceptance(request)
+  if (parsed.ok) return { ...parsed.value, spec: checkTarget(request.spec) }
+  const { problems } = parsed
+  throw new NoderollError('usage', `nothing was accepted: ${sayProblems(problems)}`, { problems })
 }
 
 function valid<T>(checked: Parsed<T>, source: Document | undefined): T {

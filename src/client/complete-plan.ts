@@ -1,5 +1,5 @@
 import type { PlannedGroup, PlanReport } from '../api/activities.js'
-import { inBatches, type PlannedBatch } from '../core/plan-batches.js'
+import { inBatches, type PlannedBatch } from '../core/choice/plan-batches.js'
 
 type NotInEveryVersion = 'order' | 'expectedSeconds' | 'notMeasured' | 'batches' | 'batchCount'
 type PlanOfAnyVersion = Omit<PlanReport, NotInEveryVersion> & Partial<Pick<PlanReport, NotInEveryVersion>>

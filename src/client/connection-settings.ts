@@ -1,5 +1,5 @@
 import { type ClientConfigTLS, type ClientConnectConfig, toClientOptions } from '@temporalio/envconfig'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import type { Parsed } from '../spec/read.js'
 import { readEnvconfig } from './envconfig-layers.js'
 import { defined, firstOf, type Layer, type Setting, type Variables } from './setting.js'

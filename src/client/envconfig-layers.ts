@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { loadClientConfigProfile } from '@temporalio/envconfig'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import type { Parsed } from '../spec/read.js'
 import type { Layer, Variables } from './setting.js'
 

@@ -1,8 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import type { Client, WorkflowHandle, WorkflowStartOptions } from '@temporalio/client'
 import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
+import type { AcceptResult } from '../api/changes.js'
+import type { AcceptRequest } from '../spec/acceptance.js'
 import type { RolloutRequest } from '../spec/schema.js'
-import { checkRollout, checkTarget, type TargetRequest } from './check-request.js'
+import { checkAcceptance, checkRollout, checkTarget, type TargetRequest } from './check-request.js'
 import { completePlan } from './complete-plan.js'
 import { lastRolloutId } from './last-rollout.js'
 import { type ListedRollout, type ListOptions, listRollouts, runsOf } from './list-rollouts.js'
@@ -15,8 +17,15 @@ import { type Asked, callTemporal } from './temporal-error.js'
 import { waitForWorkflow } from './wait-for-workflow.js'
 
 const DEADLINE_MS = 10_000
-/** `plan` and `status` stop after this time if a read still fails. The workflow itself would retry for five minutes. */
+/** A short workflow stops after this time if its step still fails. The workflow itself would retry for five minutes. */
 const READ_MS = 60_000
+
+/** The words for each short workflow in messages. */
+const SHORT = {
+  plan: { verb: 'read', noun: 'plan of' },
+  status: { verb: 'read', noun: 'status of' },
+  accept: { verb: 'store', noun: 'acceptance for' },
+} as const
 
 export interface NoderollClientOptions {
   /** A Temporal client for the namespace of the workers. The caller must close its connection. */
@@ -105,13 +114,22 @@ export class NoderollClient {
 
   /** Returns what `startRollout` would do with this request. Changes nothing in the cluster. */
   async planRollout(request: RolloutRequest): Promise<PlanReport> {
-    return completePlan(await this.#read('plan', checkRollout(request).target.cluster, request))
+    return completePlan(await this.#runShort('plan', checkRollout(request).target.cluster, request))
   }
 
   /** Returns the stored settings, the out-of-date nodes and the holder of the lock. Changes nothing in the cluster. */
   async clusterStatus(request: TargetRequest, page = 0): Promise<ClusterStatus> {
     const target = checkTarget(request)
-    return this.#read('status', target.cluster, { ...target, page })
+    return this.#runShort('status', target.cluster, { ...target, page })
+  }
+
+  /**
+   * Records that a person lives with one failure of an open change. Changes no node. Throws a `refused` error for an
+   * unknown id, and a `busy` error during a rollout.
+   */
+  async acceptFailure(request: AcceptRequest): Promise<AcceptResult> {
+    const checked = checkAcceptance(request)
+    return this.#runShort('accept', checked.spec.cluster, checked)
   }
 
   /** Cleans up after a terminated rollout. If another cleanup of this cluster is running, waits for its result. */
@@ -139,8 +157,9 @@ export class NoderollClient {
     return isPolled(await this.#ask(asked, () => lastPolls(this.#client, this.#taskQueue)), new Date())
   }
 
-  async #read<T>(kind: 'plan' | 'status', cluster: string, input: object): Promise<T> {
-    const what = `${kind} of ${cluster}`
+  async #runShort<T>(kind: keyof typeof SHORT, cluster: string, input: object): Promise<T> {
+    const { verb, noun } = SHORT[kind]
+    const what = `${noun} ${cluster}`
     const workflow = await this.#start(WORKFLOW[kind], what, {
       workflowId: `noderoll-${kind}/${cluster}/${randomUUID()}`,
       args: [input],
@@ -152,9 +171,12 @@ export class NoderollClient {
       if (!('why' in waited)) return workflow.result()
       await workflow.terminate(waited.why)
       if (waited.kind === 'noWorker') {
-        throw new NoderollError('noWorker', `could not read the ${what} (task queue ${this.#taskQueue}): ${waited.why}`)
+        throw new NoderollError(
+          'noWorker',
+          `could not ${verb} the ${what} (task queue ${this.#taskQueue}): ${waited.why}`,
+        )
       }
-      const message = `could not read the ${what} within ${READ_MS / 1000} s: ${waited.why}; fix this problem, then try again`
+      const message = `could not ${verb} the ${what} within ${READ_MS / 1000} s: ${waited.why}; fix this problem, then try again`
       throw new NoderollError('unreachable', message)
     })
   }

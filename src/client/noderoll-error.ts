@@ -1,6 +1,6 @@
 import type { FailureType } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 
 /**
  * - `usage`: the settings, options or files are not valid.

@@ -35,7 +35,9 @@ const BEGINNING: readonly (keyof RolloutActivities)[] = [
   'planSteering',
   'takeLease',
   'beginRollout',
+  'openChanges',
   'storeSettings',
+  'storeJob',
   'letGo',
   'lookForRelease',
 ]

@@ -7,6 +7,7 @@ export const WORKFLOW = {
   plan: 'planRollout',
   status: 'clusterStatus',
   release: 'releaseCluster',
+  accept: 'acceptFailure',
 } as const
 
 /** By default, all rollouts of a cluster have the same workflow id. So Temporal refuses a second running rollout. */

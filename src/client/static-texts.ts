@@ -1,5 +1,6 @@
-import { sayLimit } from '../core/budget.js'
-import type { PoolSettings, PoolSpec } from '../core/model.js'
+import { sayLimit } from '../core/choice/budget.js'
+import { goalOf } from '../core/goals/table.js'
+import type { PoolSettings, PoolSpec } from '../core/model/pool.js'
 import { inMarkdown } from '../core/printable.js'
 import { sayNames } from '../core/progress.js'
 import type { RolloutSpec } from '../core/spec.js'
@@ -7,17 +8,17 @@ import type { RolloutSpec } from '../core/spec.js'
 const MOST_POOLS = 20
 
 /** Describes the rollout in one line of Markdown for Temporal's workflow list, which allows 200 characters. */
-export function staticSummary({ target, pools, rollout, only, job }: RolloutSpec): string {
+export function staticSummary(spec: RolloutSpec): string {
+  const { target, pools, only } = spec
   const asked = only ?? pools.map((pool) => pool.name)
   const names = asked.length === 0 ? 'stored settings' : sayNames(asked)
-  const does = (job?.undo && 'undo the last change of') ?? (job?.reboot && 'reboot')
-  return `${does ?? (rollout ? 'roll' : 'store settings of')} ${target.cluster}: ${inMarkdown(names)}`.slice(0, 200)
+  return `${goalOf(spec).does(spec)} ${target.cluster}: ${inMarkdown(names)}`.slice(0, 200)
 }
 
 /** Describes the rollout in Markdown for its page in Temporal's Web UI. */
-export function staticDetails({ target, pools: written, rollout, only, job }: RolloutSpec, by: string | null): string {
-  // An undo and a reboot ignore the settings in the spec.
-  const pools = job?.undo || job?.reboot ? [] : written
+export function staticDetails(spec: RolloutSpec, by: string | null): string {
+  const { target, rollout, only } = spec
+  const pools = goalOf(spec).appliesSpecSettings ? spec.pools : []
   const startedBy = by === null ? '' : `, started by ${by}`
   const lines = [
     `**${inMarkdown(target.cluster)}** on ${inMarkdown(`${target.machines.provider}${startedBy}`)}`,

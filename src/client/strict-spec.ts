@@ -1,34 +1,12 @@
 import type { z } from 'zod'
 import type { RolloutSpec } from '../core/spec.js'
 import type { JsonSchema } from '../files/expected.js'
-import { azureVmOptions } from '../providers/azure-vm/options.js'
-import { azureVmssOptions } from '../providers/azure-vmss/options.js'
-import { cloudStackOptions } from '../providers/cloudstack/schema.js'
-import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions } from '../providers/etcd/schema.js'
-import { simulatedOptions } from '../providers/simulated/schema.js'
-import { sshOptions } from '../providers/ssh/options.js'
+import { PROVIDERS } from '../providers/table.js'
 import { providerOptions } from '../spec/fields.js'
 import { parseRollout } from '../spec/parse.js'
 import { type OptionSchemas, providerProblems } from '../spec/provider-problems.js'
 import type { Parsed } from '../spec/read.js'
 import { type RolloutRequest, rolloutSchema, writtenJsonSchema } from '../spec/schema.js'
-
-/** The providers of src/worker/providers.ts, without their clients, which take seconds to load. */
-export const PROVIDER_OPTIONS = {
-  machines: {
-    'azure-vm': { options: azureVmOptions },
-    'azure-vmss': { options: azureVmssOptions },
-    cloudstack: { options: cloudStackOptions },
-    simulated: { options: simulatedOptions },
-    ssh: { options: sshOptions },
-  },
-  etcd: {
-    etcd: { options: etcdOptions },
-    'etcd-metrics': { options: etcdMetricsOptions },
-    'etcd-api-server': { options: etcdApiServerOptions },
-    simulated: { options: simulatedOptions },
-  },
-} satisfies Record<string, OptionSchemas>
 
 type Defined<T> = { [Field in keyof T]: Exclude<T[Field], undefined> }
 type Section<Providers extends OptionSchemas> = {
@@ -37,14 +15,14 @@ type Section<Providers extends OptionSchemas> = {
 
 /** A `RolloutRequest` in which the compiler also checks the name and the options of each provider. */
 export type StrictRolloutRequest = Omit<RolloutRequest, 'machines' | 'etcd'> & {
-  machines: Section<typeof PROVIDER_OPTIONS.machines>
-  etcd?: Section<typeof PROVIDER_OPTIONS.etcd>
+  machines: Section<typeof PROVIDERS.machines>
+  etcd?: Section<typeof PROVIDERS.etcd>
 }
 
 /** Like `parseRollout`, but also checks the options of the providers, as a worker does. */
 export function parseStrictRollout(request: unknown): Parsed<RolloutSpec> {
   const parsed = parseRollout(request)
-  const ofProviders = Object.entries(PROVIDER_OPTIONS).flatMap(([field, providers]) => {
+  const ofProviders = Object.entries(PROVIDERS).flatMap(([field, providers]) => {
     const { data } = providerOptions.safeParse(Object(request)[field])
     return data === undefined ? [] : providerProblems(field, data, providers)
   })
@@ -55,7 +33,7 @@ export function parseStrictRollout(request: unknown): Parsed<RolloutSpec> {
 /** The JSON Schema of a spec, with the options of each provider. */
 export function strictJsonSchema(): JsonSchema {
   const { properties = {}, ...schema } = writtenJsonSchema(rolloutSchema)
-  for (const [field, providers] of Object.entries<OptionSchemas>(PROVIDER_OPTIONS)) {
+  for (const [field, providers] of Object.entries<OptionSchemas>(PROVIDERS)) {
     const oneOf = Object.entries(providers).map(([name, { options }]) => sectionSchema(name, options))
     properties[field] = { ...Object(properties[field]), oneOf }
   }

@@ -1,15 +1,11 @@
-import { matchHosts } from './match-hosts.js'
-import {
-  type Machine,
-  type MachineType,
-  type Member,
-  type NodeRecord,
-  type Problem,
-  type Selector,
-  sayPower,
-} from './model.js'
-import { byName } from './order.js'
-import { type ClusterNodes, isDedicatedEtcd } from './quorum.js'
+import { byName } from './choice/order.js'
+import { matchHosts } from './hosts/match-hosts.js'
+import { type Machine, type MachineType, sayPower } from './model/machine.js'
+import type { ClusterNodes, PooledMachine } from './model/member.js'
+import type { NodeRecord } from './model/node.js'
+import type { Selector } from './model/pool.js'
+import type { Problem } from './model/problem.js'
+import { isDedicatedEtcd } from './safety/quorum.js'
 
 /** The fields of a pool that decide which nodes belong to it. */
 export interface PoolSelection {
@@ -18,26 +14,30 @@ export interface PoolSelection {
   readonly select: Selector
 }
 
-export interface Membership extends ClusterNodes {
+export interface Membership extends ClusterNodes<PooledMachine> {
   /** Stopped machines without a Node and without a pool. noderoll does not start them, but lists them in the plan. */
   readonly unclaimed: readonly Machine[]
   /** All reasons why noderoll must not change this cluster (CKS-00). */
   readonly problems: readonly Problem[]
 }
 
-/** Assigns machines and nodes to pools (CKS-00). `added`: ids of noderoll's new machines, which may lack a Node. */
+/**
+ * Assigns machines and nodes to pools (CKS-00). `added`: ids of noderoll's new machines, which may lack a Node.
+ * `poolsOfGroups` names the pool of a group in which no machine has a Node.
+ */
 export function membership(
   pools: readonly PoolSelection[],
   nodes: readonly NodeRecord[],
   machines: readonly Machine[],
   added: ReadonlySet<string> = new Set(),
+  poolsOfGroups: ReadonlyMap<string, string> = new Map(),
 ): Membership {
   const problems = restBesideOthers(pools)
-  const members: Member[] = []
+  const members: PooledMachine[] = []
   const outsiders: NodeRecord[] = []
   const unclaimed: Machine[] = []
   // A host that runs only etcd or the control plane has no Node, even if a Node has the same name.
-  const withNode = machines.filter(({ role = 'worker' }) => role === 'worker')
+  const withNode = machines.filter(({ host }) => host === undefined || host.role === 'worker')
   const matches = matchMachines(nodes, withNode)
   const nodesOn = nodesByMachine(matches)
 
@@ -62,19 +62,22 @@ export function membership(
 
   const rest = pools.find(({ select }) => select.kind === 'rest')
   // While the provider deletes a machine, Kubernetes can delete its Node before the machine disappears.
-  const mayLackNode = ({ id, group, operation, role }: Machine) =>
-    added.has(id) || (group !== undefined && operation !== null) || role === 'etcd' || role === 'control'
+  const mayLackNode = ({ id, group, operation, host }: Machine) =>
+    added.has(id) || (group !== undefined && operation !== null) || (host !== undefined && host.role !== 'worker')
   for (const machine of machines.filter(({ id }) => !nodesOn.has(id)).sort(byName)) {
     const named =
-      pools.find(({ name }) => name === machine.role) ??
+      pools.find(({ name }) => name === machine.host?.role) ??
       pools.find(({ select }) => select.kind === 'machines' && select.names.includes(machine.name))
     if (named === undefined && machine.externalEtcd?.includes(machine.name)) {
       if (machine.power === 'stopped') unclaimed.push(machine)
       continue
     }
-    const sibling = members.find((member) => machine.group !== undefined && member.machine.group === machine.group)
+    const sibling = members.find(
+      (member) => machine.group !== undefined && member.machine.group?.id === machine.group.id,
+    )
     // If no machine of a group has a Node, the group may belong to another cluster. So this group is in no pool.
-    const pool = named ?? (machine.group === undefined ? rest : pools.find(({ name }) => name === sibling?.pool))
+    const ofGroup = sibling?.pool ?? poolsOfGroups.get(machine.group?.id ?? '')
+    const pool = named ?? (machine.group === undefined ? rest : pools.find(({ name }) => name === ofGroup))
     // An etcd machine needs no Node, and Kubernetes can delete the Node of a stopped machine.
     if (named?.type !== 'etcd' && machine.power !== 'stopped' && !mayLackNode(machine)) {
       problems.push({
@@ -113,7 +116,7 @@ function faultsOf(
   nodesOn: ReadonlyMap<string, readonly string[]>,
 ): Fault[] {
   const [machine] = machines
-  const faults = machine?.role === undefined ? wrongRole(node, owner) : []
+  const faults = machine?.host === undefined ? wrongRole(node, owner) : []
   const providerId = `(providerID ${node.providerId ?? 'missing'})`
   if (machine === undefined || machines.length > 1) {
     const count = machine === undefined ? 'no machine' : `${machines.length} machines`
@@ -163,7 +166,7 @@ function poolsOf(node: NodeRecord, machines: readonly Machine[], pools: readonly
   const selecting = pools.filter((pool) => selects(pool.select, node, machines))
   if (selecting.length > 0) return selecting
   // A pool without a selector contains only workers, never control-plane or etcd nodes.
-  const isWorker = machines[0]?.role === 'worker' || (!node.controlPlane && !node.etcdRole)
+  const isWorker = machines[0]?.host?.role === 'worker' || (!node.controlPlane && !node.etcdRole)
   return isWorker ? pools.filter((pool) => pool.select.kind === 'rest') : []
 }
 

@@ -1,8 +1,8 @@
 import type { Hold } from './admission/hold.js'
-import { type Batch, batchNodeName, type FleetView, leftToRoll, type PoolCounts, type Skip } from './batch.js'
+import { type Batch, batchNodeName, type FleetView, leftToRoll, type PoolCounts, type Skip } from './choice/batch.js'
 import { inMarkdown } from './printable.js'
 
-export type Step =
+export type NodeStep =
   | 'waiting'
   | 'addMachine'
   | 'cordon'
@@ -27,7 +27,7 @@ export type Step =
 export interface NodeProgress {
   readonly node: string
   readonly pool: string
-  readonly step: Step
+  readonly step: NodeStep
   /** Start of the step as ISO time (workflow clock). */
   readonly since: string
   /** What the current step waits for, as last reported by its activity. */
@@ -72,12 +72,12 @@ export function skippedIn({ skipped, skippedCount }: FleetView): number {
   return skippedCount ?? skipped.length
 }
 
-export function isEnded(step: Step): boolean {
+export function isEnded(step: NodeStep): boolean {
   return ['done', 'putBack', 'left', 'quarantined', 'failed'].includes(step)
 }
 
 /** Step names that operators see. A step without an entry appears with its identifier. */
-export const STEP_WORDS: Partial<Record<Step, string>> = {
+export const STEP_WORDS: Partial<Record<NodeStep, string>> = {
   putBack: 'restored',
   left: 'not changed',
   addMachine: 'add machine',

@@ -1,6 +1,8 @@
+import type { Change } from './change/change.js'
+import type { Peers } from './groups/new-node.js'
 import { isSameRollout } from './holder.js'
-import type { Machine, MachineType, PoolSettings, Selector } from './model.js'
-import type { Peers } from './new-node.js'
+import type { Machine, MachineType } from './model/machine.js'
+import type { PoolSettings, Selector, SettingsChange } from './model/pool.js'
 
 /** `Running`: healthy. `Updating`: locked by a rollout. `Alert`: an administrator must check it (CKS-07, CKS-21). */
 export type ClusterState = 'Running' | 'Updating' | 'Alert'
@@ -57,12 +59,7 @@ export interface BootstrapRecord {
   readonly old: readonly string[]
 }
 
-export interface SettingsChange {
-  readonly from: PoolSettings
-  readonly to: PoolSettings
-}
-
-/** The last request that changed settings. An undo goes back to its `from`. */
+/** The last request that changed settings. An undo goes back to its `from`, also after the change is closed. */
 export interface LastChange {
   readonly rollout: string
   readonly at: string
@@ -72,7 +69,7 @@ export interface LastChange {
   readonly isUndone?: boolean | undefined
 }
 
-/** A reboot that has not ended yet. A machine has rebooted if its boot id differs from the stored one. */
+/** What the release d6cf829c stored about an unfinished reboot. Only `change/migration.ts` reads it. */
 export interface RebootRecord {
   /** The rollout whose success ends the reboot. Null if `limit` leaves nodes for a later rollout. */
   readonly endsWith: string | null
@@ -105,9 +102,11 @@ export interface ClusterRecord {
   readonly groups?: Readonly<Record<string, GroupRecord>> | undefined
   /** By group id. Missing if no group has a hash of its bootstrap data. */
   readonly bootstrap?: Readonly<Record<string, BootstrapRecord>> | undefined
-  /** Ids of new machines that an ended rollout has not verified. Null removes the key from the ConfigMap. */
+  /** The open changes. Missing until this version has stored one. `changesOf` also reads those of releases. */
+  readonly changes?: readonly Change[] | undefined
+  /** Only from the release d6cf829c: ids of unverified new machines. Null removes the key from the ConfigMap. */
   readonly unverified?: readonly string[] | null | undefined
-  /** By group id: what the old nodes had in common. It stays as long as `unverified`. */
+  /** By group id: what the old nodes had in common. It stays while the change of a group is open. */
   readonly peers?: Readonly<Record<string, Peers>> | null | undefined
   readonly lastChange?: LastChange | undefined
   /** Null removes the key from the ConfigMap. */
@@ -140,20 +139,8 @@ export function isAnothers(record: ClusterRecord, holder: string): boolean {
 
 /** Returns the ids of the machines that noderoll has added. They may still lack a Node. */
 export function addedMachines(groups: ClusterRecord['groups'], machines: readonly Machine[]): ReadonlySet<string> {
-  const added = machines.filter(({ id, group = '' }) => groups?.[group]?.machines.includes(id) === false)
+  const added = machines.filter(
+    ({ id, group }) => group !== undefined && groups?.[group.id]?.machines.includes(id) === false,
+  )
   return new Set(added.map(({ id }) => id))
-}
-
-/** Returns the ids of the new machines that only the running rollout can have verified. */
-export function unprovenMachines({ groups, unverified }: ClusterRecord, machines: readonly Machine[]): string[] {
-  const added = addedMachines(groups, machines)
-  return machines.map(({ id }) => id).filter((id) => added.has(id) || unverified?.includes(id))
-}
-
-/** Ends the reboot of a successful rollout, so that the next reboot begins again with all nodes. */
-export function endedReboot({ reboot, rollout }: ClusterRecord): Pick<ClusterRecord, 'reboot'> {
-  if (!reboot || !isSameRollout(reboot.endsWith, rollout)) return {}
-  const others = new Set(reboot.others)
-  const bootIds = Object.fromEntries(Object.entries(reboot.bootIds).filter(([id]) => others.has(id)))
-  return { reboot: others.size === 0 ? null : { endsWith: null, bootIds, others: [] } }
 }

@@ -1,4 +1,4 @@
-import type { Problem } from './model.js'
+import type { Problem } from './model/problem.js'
 import { sayNames } from './progress.js'
 
 /** Returns one sentence for each problem. Nodes or machines with the same problem share one sentence. */

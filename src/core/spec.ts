@@ -1,4 +1,5 @@
-import type { MaxUnavailable, Member, PoolSpec } from './model.js'
+import type { PooledMachine } from './model/member.js'
+import type { MaxUnavailable, PoolSpec } from './model/pool.js'
 import type { Subscription } from './monitoring/notification.js'
 import type { LabelSelector } from './pods.js'
 import type { SteeringPolicy } from './steering/policy.js'
@@ -114,7 +115,7 @@ export interface Job {
   readonly hasBegun?: true
 }
 
-export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones'>
+export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones' | 'settles'> & Partial<Pick<RolloutSpec, 'pools'>>
 
 /** A valid request, with all defaults filled in. */
 export interface RolloutSpec {
@@ -124,6 +125,8 @@ export interface RolloutSpec {
   /** Names of the pools to roll (CKS-29). The default is all pools. */
   readonly only?: readonly string[] | undefined
   readonly job?: Job
+  /** Set by the workflow while it works only on the machines that earlier attempts at its changes have reached. */
+  readonly settles?: true
   readonly startStopped: boolean
   /** True if the rollout may interrupt all of noderoll's worker processes or the Temporal server. */
   readonly selfHosted: boolean
@@ -146,6 +149,6 @@ export function isRolled(only: RolloutSpec['only'], pool: string): boolean {
 }
 
 /** True if the rollout includes both the pool and this node of it. */
-export function isIncluded(only: RolloutSpec['only'], { pool, whySkipped, isUnselected }: Member): boolean {
+export function isIncluded(only: RolloutSpec['only'], { pool, whySkipped, isUnselected }: PooledMachine): boolean {
   return isRolled(only, pool) && whySkipped === undefined && !isUnselected
 }

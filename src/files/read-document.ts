@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import { type Parsed, read } from '../spec/read.js'
 import { textOf } from './bytes.js'
 import { type CleanValue, cleanValue } from './clean-value.js'

@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
+import type { AcceptResult } from '../api/changes.js'
 import { checkRollout, checkTarget, type TargetRequest } from '../client/check-request.js'
 import { NoderollClient, type ReleaseOptions, type StartOptions } from '../client/noderoll-client.js'
 import { NoderollError } from '../client/noderoll-error.js'
@@ -11,6 +12,7 @@ import type { RolloutHandle } from '../client/rollout-handle.js'
 import { firstRequest, runningRollouts } from '../client/running-rollouts.js'
 import { callTemporal } from '../client/temporal-error.js'
 import type { Target } from '../core/spec.js'
+import type { AcceptRequest } from '../spec/acceptance.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { isOwnQueue, ownQueue } from './own-queue.js'
 import type { LocalContext, OwnWorkers } from './own-workers.js'
@@ -42,6 +44,10 @@ export class LocalClient extends NoderollClient {
 
   override clusterStatus(request: TargetRequest, page?: number): Promise<ClusterStatus> {
     return this.#withWorker(request, randomUUID(), (noderoll) => noderoll.clusterStatus(request, page))
+  }
+
+  override acceptFailure(request: AcceptRequest): Promise<AcceptResult> {
+    return this.#withWorker(request.spec, randomUUID(), (noderoll) => noderoll.acceptFailure(request))
   }
 
   override releaseCluster(request: TargetRequest, options?: ReleaseOptions): Promise<Released> {

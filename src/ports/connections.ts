@@ -1,4 +1,4 @@
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import type { Target } from '../core/spec.js'
 import type { Cluster } from './cluster.js'
 import type { Endpoints } from './endpoints.js'

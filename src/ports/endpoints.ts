@@ -1,5 +1,5 @@
-import type { Endpoint, EndpointUse } from '../core/endpoints.js'
-import type { Problem } from '../core/model.js'
+import type { Endpoint, EndpointUse } from '../core/access/endpoints.js'
+import type { Problem } from '../core/model/problem.js'
 import type { Deadline } from './deadline.js'
 
 export interface WebhookMessage {

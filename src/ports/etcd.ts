@@ -1,4 +1,4 @@
-import type { EtcdView, Health } from '../core/model.js'
+import type { EtcdView, Health } from '../core/model/etcd.js'
 import type { Deadline } from './deadline.js'
 
 /** Checks etcd members and API servers. If one is unreachable, its health is `unknown`, which counts as down. */

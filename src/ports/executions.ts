@@ -1,5 +1,5 @@
 import type { Holder } from '../core/holder.js'
-import type { PodPlace } from '../core/self-hosting.js'
+import type { PodPlace } from '../core/safety/self-hosting.js'
 import type { Deadline } from './deadline.js'
 
 /**

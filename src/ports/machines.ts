@@ -1,6 +1,9 @@
-import type { Machine, MachineType, Size } from '../core/model.js'
+import type { GroupModel } from '../core/groups/group-model.js'
+import type { Machine, MachineType, RebootSignal, Size } from '../core/model/machine.js'
+import type { Need } from '../core/model/member.js'
 import type { Deadline } from './deadline.js'
 import { PortError } from './errors.js'
+import type { Services } from './services.js'
 
 /** Id of an operation that the provider has accepted. Null if the operation was complete when the call returned. */
 export type Operation = string | null
@@ -24,7 +27,7 @@ export interface MachineWants {
   readonly imageVersion?: string | undefined
 }
 
-export interface MachineChange {
+export interface MachineChange extends Pick<Need, 'strategy' | 'behind'> {
   readonly machine: Machine
   readonly type: MachineType
   readonly wants: MachineWants
@@ -38,22 +41,35 @@ export interface Together {
   readonly warnings: readonly string[]
 }
 
-/** The machines of one cluster at one provider. Every error is a `PortError`. */
-export interface Machines {
-  list(signal: Deadline): Promise<Machine[]>
+/** A group of machines that the provider creates from one model, such as an Azure scale set. */
+export interface MachineGroup {
+  readonly id: string
+  /** How many machines the provider keeps in the group. */
+  readonly capacity: number
+  /** Every write to the group changes this version. */
+  readonly version: string
+  /** The operation in progress on the group, or null. While there is one, `capacity` may be out of date. */
+  readonly operation: string | null
+  readonly model: GroupModel
+}
+
+export interface Listing {
+  readonly machines: Machine[]
+  /** Also the groups without machines. */
+  readonly groups: MachineGroup[]
+}
+
+/** The machines of one cluster at one provider, and the capabilities that it has. Every error is a `PortError`. */
+export interface Machines extends Partial<Capabilities> {
+  list(signal: Deadline): Promise<Listing>
   /** Reads one machine from the provider, without a cache. Returns null if the machine does not exist. */
   get(id: string, signal: Deadline): Promise<Machine | null>
-  /** Returns the reasons why this machine cannot get these settings (CKS-04, CKS-05), one sentence each. */
-  refusals(machine: Machine, wants: MachineWants, signal: Deadline): Promise<string[]>
+  /** Returns the reasons why this change is not possible (CKS-04, CKS-05), one sentence each. */
+  refusals(change: MachineChange, signal: Deadline): Promise<string[]>
   /** Returns the CPUs and the memory that this machine would have with an offering. Null if they are unknown. */
   sizeOf?(machine: Machine, offering: string, signal: Deadline): Promise<Size | null>
   /** Checks all planned changes against shared limits, such as quotas. */
   together?(changes: readonly MachineChange[], signal: Deadline): Promise<Together>
-  /**
-   * Prepares all machines before the first restart, for example by copying new files to them. Reports the remaining
-   * work with `tell`.
-   */
-  prepare?(signal: Deadline, tell: (why: readonly string[]) => Promise<void>): Promise<void>
   /** Returns the operation in progress on the whole cluster, such as its deletion (CKS-02), or null. */
   clusterOperation(signal: Deadline): Promise<string | null>
   /** Returns the client URLs of the external etcd members that the provider has created, by machine name. */
@@ -66,35 +82,80 @@ export interface Machines {
   turn?(id: string): number
 }
 
-/** Machines that noderoll can stop and start. A method may return before its change is complete: check with `get`. */
-export interface RestartableMachines extends Machines {
+/** What a provider can do to its machines. A method may return before its change is complete: check with `get`. */
+export interface Capabilities {
+  readonly power: Power
+  readonly resize: Resize
+  readonly groups: Groups
+  readonly renew: Renew
+  readonly services: Services
+  readonly os: OperatingSystem
+}
+
+export interface Power {
   stop(id: string, signal: Deadline): Promise<Operation>
   start(id: string, signal: Deadline): Promise<Operation>
 }
 
-/** Machines whose settings noderoll can change while they are stopped. */
-export interface ResizableMachines extends RestartableMachines {
-  /** Changes the machine size. The machine must be stopped (CKS-17). */
+/** Changes the settings of a stopped machine (CKS-17). */
+export interface Resize {
   setOffering(id: string, offering: string, signal: Deadline): Promise<Operation>
-  /** The machine must be stopped. Its disk can grow but not shrink. */
+  /** A disk can grow but not shrink. */
   growRootDisk(id: string, sizeGiB: number, signal: Deadline): Promise<Operation>
-  /** Replaces the affinity groups of a stopped machine, but keeps its groups of dedicated hosts (CKS-05). */
+  /** Replaces the affinity groups of the machine, but keeps its groups of dedicated hosts (CKS-05). */
   setAffinityGroups(id: string, names: readonly string[], signal: Deadline): Promise<Operation>
 }
 
-export function restartable(machines: Machines): RestartableMachines {
-  return capable<RestartableMachines>(machines, 'stop', 'stop and start machines')
-}
-
-export function resizable(machines: Machines): ResizableMachines {
-  return capable<ResizableMachines>(machines, 'setOffering', 'change the settings of machines')
-}
-
 /**
- * Returns `machines` as type `T` if the provider has `method`. Otherwise, throws a `PortError` of kind `refused`.
- * `what` completes the sentence "the provider cannot …".
+ * Changes the model and the size of groups. `setModel` and `setCapacity` throw a `PortError` of kind `conflict` if the
+ * group has changed since `group` was read.
  */
-export function capable<T extends Machines>(machines: Machines, method: keyof T, what: string): T {
-  if (method in machines) return machines as T
-  throw new PortError('refused', `the provider cannot ${what}; choose another machines.provider`)
+export interface Groups {
+  /** The pause between two calls of `list` during a long wait, in milliseconds. */
+  readonly pollPauseMs: number
+  /** Throws a `PortError` of kind `notFound` if the group does not exist. */
+  group(id: string, signal: Deadline): Promise<MachineGroup>
+  /** Existing machines do not change. */
+  setModel(group: MachineGroup, change: Partial<GroupModel>, signal: Deadline): Promise<Operation>
+  /** Sets the number of machines. */
+  setCapacity(group: MachineGroup, capacity: number, signal: Deadline): Promise<Operation>
+  /** Deletes this machine. The provider does not create a new one, but an autoscaler may. */
+  remove(id: string, signal: Deadline): Promise<Operation>
+  /** If `isProtected` is true, an autoscaler at the provider can no longer delete this machine. */
+  setProtection(id: string, isProtected: boolean, signal: Deadline): Promise<Operation>
+}
+
+/** Updates a stopped machine to the current model of its group, without replacing it. */
+export interface Renew {
+  /** Gives the machine the size and the other settings of the model. The machine may keep its old root disk. */
+  applyModel(id: string, signal: Deadline): Promise<Operation>
+  /** Creates the root disk of a machine again, from the image of the model. The provider may then start the machine. */
+  reimage(id: string, signal: Deadline): Promise<Operation>
+}
+
+/** Reaches the operating system of a host. */
+export interface OperatingSystem {
+  /** Begins a reboot, but only if the host still has this boot id. So a repeated call never reboots a host twice. */
+  reboot(id: string, bootId: string, signal: Deadline): Promise<void>
+  rebootSignal(id: string, signal: Deadline): Promise<RebootSignal>
+}
+
+/** Each text completes the sentence "the provider cannot …". */
+const ABILITIES: Readonly<Record<keyof Capabilities, string>> = {
+  power: 'stop and start machines',
+  resize: 'change the settings of machines',
+  groups: 'replace machines',
+  renew: 'reimage machines',
+  services: 'update services',
+  os: 'reboot hosts',
+}
+
+/** Throws a `PortError` of kind `refused` if the provider has not declared this capability. */
+export function capabilityOf<Name extends keyof Capabilities>(
+  machines: Partial<Capabilities>,
+  name: Name,
+): Capabilities[Name] {
+  const capability: Capabilities[Name] | undefined = machines[name]
+  if (capability !== undefined) return capability
+  throw new PortError('refused', `the provider cannot ${ABILITIES[name]}; choose another machines.provider`)
 }

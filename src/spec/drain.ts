@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import type { DrainPolicy, PodSelector } from '../core/spec.js'
 import { duration } from './fields.js'
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import type { Job } from '../core/spec.js'
 
 /** The selected names are in the input of many steps, so they fill the workflow history. */

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { ENDPOINT_NAME } from '../core/endpoints.js'
+import { ENDPOINT_NAME } from '../core/access/endpoints.js'
 import { EVENTS, type Subscription } from '../core/monitoring/notification.js'
 import { duration } from './fields.js'
 

@@ -1,5 +1,7 @@
 import type { z } from 'zod'
-import type { MachineType, MaxUnavailable, PoolSpec, Problem } from '../core/model.js'
+import type { MachineType } from '../core/model/machine.js'
+import type { MaxUnavailable, PoolSpec } from '../core/model/pool.js'
+import type { Problem } from '../core/model/problem.js'
 import type { RolloutSpec, Target } from '../core/spec.js'
 import { withBatchTimeout } from './batch-timeout.js'
 import { drainProblems, toDrainPolicy } from './drain.js'

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import type { MachinesAccess } from '../core/spec.js'
 import { read } from './read.js'
 

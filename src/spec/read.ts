@@ -1,6 +1,6 @@
 import { closestMatch } from 'leven'
 import { z } from 'zod'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 
 export type Parsed<T> =
   | { readonly ok: true; readonly value: T }

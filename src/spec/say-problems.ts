@@ -1,4 +1,4 @@
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 
 const MOST_PROBLEMS = 50
 

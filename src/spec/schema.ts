@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Selector } from '../core/model.js'
+import type { Selector } from '../core/model/pool.js'
 import { acceptDataLoss } from './data-loss.js'
 import { drain } from './drain.js'
 import { clusterName, duration, kubernetes, maxSurge, maxUnavailable, minAvailable, providerOptions } from './fields.js'

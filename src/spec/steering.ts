@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { ENDPOINT_NAME } from '../core/endpoints.js'
-import type { Problem } from '../core/model.js'
+import { ENDPOINT_NAME } from '../core/access/endpoints.js'
+import type { Problem } from '../core/model/problem.js'
 import { type Gate, type Hooks, NO_STEERING, type Stage, type SteeringPolicy } from '../core/steering/policy.js'
 import { stages, waitTime } from './stages.js'
 import { windows } from './windows.js'

@@ -1,9 +1,9 @@
 import { realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { type Access, accessProblems, isListed, type Reference } from '../core/access.js'
-import type { Problem } from '../core/model.js'
+import { type Access, accessProblems, isListed, type Reference } from '../core/access/access.js'
+import type { Problem } from '../core/model/problem.js'
 import type { KubernetesAccess } from '../core/spec.js'
-import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig.js'
+import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
 
 /** Reports each file, URL or other resource that the access file does not allow. Resolves symbolic links first. */
 export function notAllowed(references: readonly Reference[], kubernetes: KubernetesAccess, access: Access): Problem[] {

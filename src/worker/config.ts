@@ -10,13 +10,13 @@ import {
 } from '../client/connection-settings.js'
 import { present } from '../client/envconfig-layers.js'
 import type { Setting, Variables } from '../client/setting.js'
-import type { Access } from '../core/access.js'
-import type { Problem } from '../core/model.js'
-import type { PodPlace } from '../core/self-hosting.js'
+import type { Access } from '../core/access/access.js'
+import type { Problem } from '../core/model/problem.js'
+import type { PodPlace } from '../core/safety/self-hosting.js'
+import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
 import { type Parsed, read } from '../spec/read.js'
 import { readAccessFile } from './access-file.js'
 import { readNoticeSettings } from './notice-settings.js'
-import { CONTROL_PLANES, MACHINES } from './providers.js'
 
 const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR'] as const
 

@@ -7,14 +7,14 @@ import { SEARCH_ATTRIBUTES } from '../api/messages.js'
 import type { NoticeSettings } from '../api/notices.js'
 import { HEARTBEAT_HELD_SECONDS } from '../api/timing.js'
 import { workflowPage } from '../client/web-ui.js'
-import type { Access } from '../core/access.js'
-import type { PodPlace } from '../core/self-hosting.js'
+import type { Access } from '../core/access/access.js'
+import type { PodPlace } from '../core/safety/self-hosting.js'
 import type { Target } from '../core/spec.js'
 import { temporalExecutions, workerIdentity } from '../providers/temporal/executions.js'
 import { ownBundle } from './bundle.js'
 import { noticeWatch } from './notice-watch.js'
 import { worldOfOneTarget } from './one-target.js'
-import { createWorld } from './world.js'
+import { createWorld, loadProviders } from './world.js'
 
 /** Kubernetes kills the pod 30 s after SIGTERM, so this time plus `SHUTDOWN_FORCE_SECONDS` must be less than 30 s. */
 const SHUTDOWN_GRACE_SECONDS = 18
@@ -51,6 +51,7 @@ export interface WorkerSettings {
 /** Creates a worker with all activities. Throws if the Temporal server does not respond. */
 export async function createWorker(settings: WorkerSettings): Promise<Worker> {
   const { connection, namespace, taskQueue, address, uiAddress, activitiesPerSecond = null } = settings
+  await loadProviders()
   const names = Object.values(SEARCH_ATTRIBUTES).map((key) => key.name)
   const executions = await temporalExecutions(connection, { namespace, taskQueue, address }, names)
   const { access, onlyTarget } = settings

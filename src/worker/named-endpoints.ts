@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path'
 import { z } from 'zod'
-import { ENDPOINT_NAME } from '../core/endpoints.js'
+import { ENDPOINT_NAME } from '../core/access/endpoints.js'
 import { isEndpointUrl } from '../providers/endpoints/resolve.js'
 
 const SOURCES = '{ env: NAME } or { file: /path }'

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { MachinesAccess } from '../core/spec.js'
 import { PortError } from '../ports/errors.js'
 import type { Machines } from '../ports/machines.js'
-import type { Provider } from './providers.js'
+import type { Provider } from '../providers/provider.js'
 
 /** The provider in the target of a notice, which must not reach any machine. A spec cannot name it. */
 export const NO_MACHINES: MachinesAccess = { provider: 'none', options: {} }
@@ -12,5 +12,11 @@ const refuse = (): Promise<never> => Promise.reject(new PortError('refused', 'a 
 export const noMachines: Provider<Machines> = {
   options: z.strictObject({}),
   naming: {},
-  make: () => ({ list: refuse, get: refuse, refusals: refuse, clusterOperation: refuse, operation: refuse }),
+  load: async () => () => ({
+    list: refuse,
+    get: refuse,
+    refusals: refuse,
+    clusterOperation: refuse,
+    operation: refuse,
+  }),
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { NoticeSettings } from '../api/notices.js'
-import type { Problem } from '../core/model.js'
+import type { Problem } from '../core/model/problem.js'
 import { asProblem } from '../files/file-error.js'
 import { readDocument } from '../files/read-document.js'
 import { drain, toDrainPolicy } from '../spec/drain.js'

@@ -3,7 +3,7 @@ import { type NativeConnection, Runtime, type WorkerPlugin } from '@temporalio/w
 import { pause } from '../activities/run/wait.js'
 import type { NoticeJob, NoticeSettings } from '../api/notices.js'
 import { NoderollError } from '../client/noderoll-error.js'
-import type { NodeRecord } from '../core/model.js'
+import type { NodeRecord } from '../core/model/node.js'
 import { endpointsOfNotify } from '../core/monitoring/notification.js'
 import { type LastRun, type NoticeWork, needsRun, noticeWork } from '../core/notices/notice-state.js'
 import { inMarkdown } from '../core/printable.js'

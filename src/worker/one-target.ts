@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type Access, type Reference, referencesIn } from '../core/access.js'
-import type { Problem } from '../core/model.js'
+import { type Access, type Reference, referencesIn } from '../core/access/access.js'
+import type { Problem } from '../core/model/problem.js'
 import type { Target } from '../core/spec.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
+import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
 import { sayProblems } from '../spec/say-problems.js'
-import { CONTROL_PLANES, MACHINES } from './providers.js'
 import { createWorld, type OpenWorld } from './world.js'
 
 /**

@@ -1,19 +1,20 @@
-import { type Access, referencesIn } from '../core/access.js'
-import type { Problem } from '../core/model.js'
+import { type Access, referencesIn } from '../core/access/access.js'
+import type { Problem } from '../core/model/problem.js'
 import type { KubernetesAccess, MachinesAccess, Target } from '../core/spec.js'
 import type { Connections, World } from '../ports/connections.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
 import type { Machines } from '../ports/machines.js'
 import { httpEndpoints } from '../providers/endpoints/endpoints.js'
-import { KubernetesApi } from '../providers/kubernetes/api.js'
+import { KubernetesApi } from '../providers/kubernetes/client/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
-import { kubernetesRecords } from '../providers/kubernetes/records.js'
+import { kubernetesRecords } from '../providers/kubernetes/records/records.js'
+import type { Provider, Providers } from '../providers/provider.js'
+import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
 import { providerProblems } from '../spec/provider-problems.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { notAllowed } from './allowed.js'
 import { NO_MACHINES, noMachines } from './no-machines.js'
-import { CONTROL_PLANES, MACHINES, type Provider, type Providers } from './providers.js'
 
 /** The clients for one Kubernetes cluster. Targets with the same `kubernetes` field share them. */
 type Kubernetes = ReturnType<typeof connectKubernetes>
@@ -28,22 +29,28 @@ export interface OpenWorld extends World {
  * for each target, because any workflow in the Temporal namespace can run activities with any target.
  */
 export function createWorld(executions: Executions, access: Access): OpenWorld {
-  const known = new Map<string, Connections>()
+  const known = new Map<string, Promise<Connections>>()
   const kubernetes = new Map<string, Kubernetes>()
   return {
     executions,
     endpoints: httpEndpoints(access.namedEndpoints),
     checkTarget: (target) => problemsOf(target, access, MACHINES),
-    connect: async (target) => {
+    connect: (target) => {
       const key = JSON.stringify(target)
       const connections = known.get(key) ?? connect(target, access, kubernetes)
       known.set(key, connections)
+      connections.catch(() => known.delete(key))
       return connections
     },
     close: () => {
       for (const { cluster } of kubernetes.values()) cluster.close()
     },
   }
+}
+
+/** Loading an SDK blocks the process for seconds. Inside a step, this would delay the heartbeats of all steps. */
+export async function loadProviders(): Promise<void> {
+  await Promise.all([...Object.values(MACHINES), ...Object.values(CONTROL_PLANES)].map((provider) => provider.load()))
 }
 
 function problemsOf(target: Target, access: Access, providers: Providers<Machines>): Problem[] {
@@ -61,7 +68,7 @@ function checkProvider<T>(where: string, access: MachinesAccess, providers: Prov
   return { problems: providerProblems(where, access, providers), naming: providerIn(providers, access)?.naming ?? {} }
 }
 
-function connect(target: Target, access: Access, kubernetes: Map<string, Kubernetes>): Connections {
+async function connect(target: Target, access: Access, kubernetes: Map<string, Kubernetes>): Promise<Connections> {
   const providers =
     target.machines.provider === NO_MACHINES.provider ? { [NO_MACHINES.provider]: noMachines } : MACHINES
   const problems = problemsOf(target, access, providers)
@@ -72,11 +79,11 @@ function connect(target: Target, access: Access, kubernetes: Map<string, Kuberne
   const key = JSON.stringify(target.kubernetes)
   const clients = kubernetes.get(key) ?? connectKubernetes(target.kubernetes)
   kubernetes.set(key, clients)
-  const machines = made(target.machines, providers, clients.cluster)
+  const machines = await open(target.machines, providers, clients.cluster)
   return {
     ...clients,
     machines,
-    controlPlane: target.etcd === null ? null : made(target.etcd, CONTROL_PLANES, clients.cluster, machines),
+    controlPlane: target.etcd === null ? null : await open(target.etcd, CONTROL_PLANES, clients.cluster, machines),
   }
 }
 
@@ -85,10 +92,15 @@ function connectKubernetes(access: KubernetesAccess) {
   return { cluster: kubernetesCluster(api), records: kubernetesRecords(api, access.namespace) }
 }
 
-function made<T>(access: MachinesAccess, providers: Providers<T>, cluster: KubernetesCluster, machines?: Machines): T {
+async function open<T>(
+  access: MachinesAccess,
+  providers: Providers<T>,
+  cluster: KubernetesCluster,
+  machines?: Machines,
+): Promise<T> {
   const provider = providerIn(providers, access)
   if (provider === undefined) throw new PortError('refused', `${access.provider} is not a valid provider`)
-  return provider.make(access, cluster, machines)
+  return (await provider.load())(access, cluster, machines)
 }
 
 /** Checks for an own property, because every object inherits properties such as `constructor`. */

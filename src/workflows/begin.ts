@@ -4,6 +4,8 @@ import type { InCluster, RolloutId } from '../api/activities.js'
 import { failedOf, failure, RELEASE_COMMAND } from '../api/failures.js'
 import { TAKEOVER_SECONDS } from '../api/timing.js'
 import type { RolloutSpec } from '../core/spec.js'
+import { NO_STEERING } from '../core/steering/policy.js'
+import { inherit } from './change/inherit.js'
 import type { Control } from './control.js'
 import { checkSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
@@ -18,7 +20,8 @@ export function thisRollout(): RolloutId {
  * another rollout may change the cluster between the two checks. If a step fails, undoes the earlier steps (CKS-07).
  */
 export async function begin(request: unknown, rollout: RolloutId, control: Control): Promise<RolloutSpec> {
-  const { spec, searchAttributes } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
+  const { spec: asked, searchAttributes } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
+  let spec = asked
   control.cluster = spec.target.cluster
   control.searchAttributes = searchAttributes
   control.monitor.subscribe(spec)
@@ -31,6 +34,8 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
     const { tookOver } = await step('takeLease', { summary }, { target, rollout, takeOver: null })
     if (spec.rollout) await step('beginRollout', { summary: `${summary} → Updating` }, { spec, rollout })
     await step('checkSettings', { summary: `${summary}, after taking the Lease` }, { spec, rollout })
+    spec = await inherit(spec, rollout, control)
+    if (spec.steering !== asked.steering) await checkSteering(spec, control)
     // Finish these steps even after a cancellation. The rollout then ends before the first batch (CKS-20).
     const stored = await CancellationScope.nonCancellable(async () => {
       const result = await step(spec.job ? 'storeJob' : 'storeSettings', { summary }, { spec, rollout })
@@ -54,10 +59,19 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
  * Restores the settings that this rollout has changed, under its own Lease. Returns the spec that rolls the changed
  * nodes back. No node may be in progress.
  */
-export async function beginUndo(changed: RolloutSpec, rollout: RolloutId, control: Control): Promise<RolloutSpec> {
-  const spec: RolloutSpec = { ...changed, job: { undo: 'own', skipNodes: changed.job?.skipNodes ?? [] } }
+export async function beginUndo(
+  changed: RolloutSpec,
+  rollout: RolloutId,
+  control: Control,
+  why: string,
+): Promise<RolloutSpec> {
+  const steering = { ...NO_STEERING, hooks: changed.steering?.hooks ?? null }
+  const spec: RolloutSpec = { ...changed, steering, job: { undo: 'own', skipNodes: changed.job?.skipNodes ?? [] } }
   const options = { summary: `undo the change of ${spec.target.cluster}` }
   await step('checkSettings', options, { spec, rollout })
+  await control.changeLog.store({ target: spec.target, rollout })
+  control.turnBack(why)
+  await inherit(spec, rollout, control)
   const { job, warnings = [] } = await step('storeJob', options, { spec, rollout })
   control.warn(warnings)
   return { ...spec, ...(job && { job }) }

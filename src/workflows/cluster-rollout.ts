@@ -5,22 +5,20 @@ import {
   CancelledFailure,
   condition,
   isCancellation,
-  patched,
 } from '@temporalio/workflow'
-import type { Released, RolloutId } from '../api/activities.js'
+import type { Concluded, Released, RolloutId } from '../api/activities.js'
 import { failedOf, RELEASE_COMMAND } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
-import { averageSeconds } from '../core/node-times.js'
+import { averageSeconds } from '../core/choice/node-times.js'
 import { skippedIn } from '../core/progress.js'
 import type { RolloutSpec } from '../core/spec.js'
 import { withActivityErrors } from './activity-errors.js'
 import { begin, releaseLease, thisRollout } from './begin.js'
+import { adopt } from './change/inherit.js'
 import { Control } from './control.js'
-import { type NextRun, readNextRun } from './next-run.js'
+import { type HandedOver, type NextRun, readNextRun } from './next-run.js'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from './outcome.js'
-import { rollBatches } from './released/roll-batches.js'
 import { handleRequests } from './requests.js'
-import { verifiedMachines } from './spares.js'
 import { rollOrUndo } from './steering/undo.js'
 import { step } from './steps.js'
 
@@ -28,18 +26,16 @@ import { step } from './steps.js'
  * Rolls the nodes of one cluster. `request` is the spec (docs/spec.md). Fails with a `FailureType`. After
  * continue-as-new, the second argument contains the checked spec and the state of the rollout.
  */
-export const clusterRollout = withActivityErrors(
+export const currentRollout = withActivityErrors(
   async (request: unknown, next: NextRun | null = null): Promise<RolloutResult> => {
-    // A run that a released version has begun keeps its old loop until its nodes in progress are done.
-    const loop = patched('runbook') ? rollOrUndo : rollBatches
-    const { spec, state } = next === null ? { spec: null, state: {} } : readNextRun(next)
+    const { spec, state, handedOver } = next === null ? { spec: null, state: {} } : readNextRun(next)
     const control = new Control(spec?.target.cluster ?? clusterIn(request), state)
     handleRequests(control)
     control.monitor.start(spec)
     control.enter('starting')
     const rollout = thisRollout()
     try {
-      const result = await roll(spec ?? (await begin(request, rollout, control)), rollout, control, loop)
+      const result = await roll(spec ?? (await begin(request, rollout, control)), rollout, control, handedOver)
       await end(control, result)
       return result
     } catch (error) {
@@ -56,21 +52,33 @@ async function roll(
   spec: RolloutSpec,
   rollout: RolloutId,
   control: Control,
-  loop: typeof rollOrUndo,
+  handedOver: HandedOver | undefined,
 ): Promise<RolloutResult> {
   if (!spec.rollout) {
     await releaseLease({ target: spec.target, rollout, putBack: false }, spec.limits.releaseSeconds)
     const report = await countOutOfDate(spec, rollout, control)
     return { ...resultOf(spec, { kind: 'done' }, control, report), outcome: 'stored' }
   }
-  const ending = await loop(spec, rollout, control)
-  const released = await release(spec, rollout, control, ending)
+  const claimed =
+    (handedOver && (await adopt(spec, rollout, control, handedOver))) || (await rollOrUndo(spec, rollout, control))
+  const released = await release(spec, rollout, control, claimed)
+  const ending = 'why' in released ? claimed : judged(claimed, released, control)
   const result = resultOf(spec, ending, control, 'why' in released ? null : released)
   if (ending.kind === 'failed') throw rolloutFailure(result, ending.failures, skippedIn(control.view))
   if ('why' in released) throw notReleased(result, released.why)
   if (ending.kind === 'cancelled' && ending.natively)
     throw new CancelledFailure('The rollout was cancelled, and its final cleanup succeeded', [result])
   return result
+}
+
+/** A rollout that has had no failure is done only if the verdict after its cleanup says so. */
+function judged(ending: Ending, { verdict }: Concluded, { cluster }: Control): Ending {
+  if (ending.kind !== 'done' || verdict === undefined || verdict.isDone) return ending
+  const message = verdict.lacks.join('; ')
+  return {
+    kind: 'failed',
+    failures: [{ node: cluster, step: 'verify', type: 'VerifyFailed', message, outcome: 'stopped' }],
+  }
 }
 
 /** Shows the phase `ended`, starts the last notification, and answers all pending updates. */
@@ -86,7 +94,7 @@ async function release(
   rollout: RolloutId,
   control: Control,
   ending: Ending,
-): Promise<Released | { readonly why: string }> {
+): Promise<Concluded | { readonly why: string }> {
   control.lastError = lastErrorOf(ending, control)
   control.enter('releasing')
   const outcome = {
@@ -94,11 +102,11 @@ async function release(
     clearLastError: ending.kind === 'done',
     nodeSeconds: averageSeconds(control.nodeTimes),
   }
-  const verified = verifiedMachines(control)
+  const change = { events: control.changeLog.pending, proof: control.proof }
   const options = { summary: `rollout ${ending.kind}`, budgetSeconds: limits.releaseSeconds }
   try {
     return await CancellationScope.nonCancellable(() =>
-      step('release', options, { target, rollout, outcome, verified, startupTaints: limits.startupTaints ?? [] }),
+      step('release', options, { target, rollout, outcome, change, startupTaints: limits.startupTaints ?? [] }),
     )
   } catch (error) {
     const { message } = failedOf(error, 'the final cleanup')

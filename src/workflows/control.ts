@@ -3,6 +3,9 @@ import type { NodeJob, PlanReport } from '../api/activities.js'
 import { SEARCH_ATTRIBUTES } from '../api/messages.js'
 import type { SteeringPlan } from '../api/steering.js'
 import { type Hold, sayHold } from '../core/admission/hold.js'
+import type { Acceptance } from '../core/change/change.js'
+import type { Settling } from '../core/change/inheritance.js'
+import type { Proof } from '../core/change/verdict.js'
 import {
   type Batch,
   type BatchNode,
@@ -13,27 +16,28 @@ import {
   type RunningNode,
   START_POSITION,
   takesDown,
-} from '../core/batch.js'
-import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../core/loop-guard.js'
-import type { Peers } from '../core/new-node.js'
-import { type NodeTimes, withNodeTime } from '../core/node-times.js'
+} from '../core/choice/batch.js'
+import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../core/choice/loop-guard.js'
+import { type NodeTimes, withNodeTime } from '../core/choice/node-times.js'
+import type { Peers } from '../core/groups/new-node.js'
 import {
   bounded,
   expectedEnd,
+  type NodeStep,
   type Phase,
   type Progress,
   progressMarkdown,
-  type Step,
   skippedIn,
 } from '../core/progress.js'
 import { expectedSteeredEnd } from '../core/steering/expected-end.js'
 import type { SteeringPolicy } from '../core/steering/policy.js'
 import { START_STATE, type SteeringState } from '../core/steering/state.js'
 import { EMPTY_LEDGER, type Ledger } from '../core/workloads/ledger.js'
+import { ChangeLog } from './change/change-log.js'
 import { Monitor, type Monitored, startMonitored } from './monitoring/monitor.js'
 import { NodeSteps } from './node-steps.js'
 
-/** The state from the previous run. Older noderoll versions do not set all fields. */
+/** The state from the previous run. A missing field keeps its start value. */
 export type Carried = Partial<ReturnType<Control['carried']>>
 
 interface CancelState {
@@ -58,6 +62,9 @@ export class Control {
   monitored: Monitored = startMonitored()
   steering: SteeringState = START_STATE
   hold: Hold | null = null
+  /** Set until the rollout has checked what earlier attempts at its changes have left. */
+  settling: Settling | null = null
+  accepted: readonly Acceptance[] = []
   /** Set while the rollout undoes its change: the failure of the soak, and the nodes that were done until then. */
   undoing: { readonly why: string; readonly done: Progress['done'] } | null = null
   /** For each group whose machines noderoll replaces: its old nodes, and the ids of its verified new machines. */
@@ -70,9 +77,12 @@ export class Control {
   cluster: string
   phase: Phase = 'starting'
   lastError: string | null = null
+  /** Set when the rollout has passed its last check. */
+  proof: Proof | null = null
   policy: SteeringPolicy | undefined
   steeringPlan: SteeringPlan | null = null
   readonly nodes = new NodeSteps()
+  readonly changeLog = new ChangeLog(() => this.steering)
   readonly monitor: Monitor = new Monitor(this)
   private batch: Batch | null = null
   private readonly batchNotes = new Set<string>()
@@ -101,6 +111,8 @@ export class Control {
       monitored: this.monitored,
       steering: this.steering,
       hold: this.hold,
+      settling: this.settling,
+      accepted: this.accepted,
       undoing: this.undoing,
       groups: this.groups,
       startedAtMs: this.startedAtMs,
@@ -168,11 +180,16 @@ export class Control {
     this.enter('rolling')
   }
 
+  /** The pool of the latest nodes. */
+  get lastPool(): string | null {
+    return this.batch?.pool ?? null
+  }
+
   get running(): RunningNode[] {
     return this.nodes.running
   }
 
-  step({ node }: Pick<NodeJob, 'node'>, step: Step): void {
+  step({ node }: Pick<NodeJob, 'node'>, step: NodeStep): void {
     this.nodes.enter(node, step)
     if (step === 'done') this.isDone(node)
     this.show()

@@ -1,4 +1,5 @@
-export { clusterRollout } from './cluster-rollout.js'
+export { acceptFailure } from './accept-failure.js'
+export { clusterRollout } from './generations.js'
 export { sendNotification } from './monitoring/send-notification.js'
 export { nodeNotice } from './node-notice.js'
 export { clusterStatus, planRollout } from './read-only.js'

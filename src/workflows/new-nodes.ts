@@ -1,14 +1,14 @@
 import { uuid4 } from '@temporalio/workflow'
 import type { NodeJob } from '../api/activities.js'
 import type { VerifyJob } from '../api/verify-activities.js'
-import { type BatchNode, batchNodeName, NO_BASELINE } from '../core/batch.js'
-import { NO_SETTINGS } from '../core/model.js'
-import { baselineOfNewNode, type Peers } from '../core/new-node.js'
-import { asStepOf, failureOf } from './node/step-failed.js'
+import { type BatchNode, batchNodeName, NO_BASELINE } from '../core/choice/batch.js'
+import { baselineOfNewNode, type Peers } from '../core/groups/new-node.js'
+import { NO_SETTINGS } from '../core/model/pool.js'
+import { asStepOf } from './node/step-failed.js'
 import { verifyNewNode } from './node/verify.js'
-import { type Rollout, Withdrawn } from './rollout.js'
+import type { Rollout } from './rollout.js'
 import { verifiedMachines } from './spares.js'
-import { step } from './steps.js'
+import { SLACK_SECONDS, step } from './steps.js'
 
 export function readPeers({ spec, spares }: Rollout, job: NodeJob): Promise<Peers> {
   const { group = '' } = job.node
@@ -23,23 +23,12 @@ export async function checkOfNewNode(rollout: Rollout, job: NodeJob, uid: string
   return { ...job, limits: rollout.spec.limits, settings, baseline: baselineOfNewNode(uid, peers), peers }
 }
 
-/** Verifies the remaining new nodes, such as those of a terminated rollout. No node may be in progress. */
-export async function verifyLeftNodes(rollout: Rollout): Promise<void> {
-  const { plan, groups } = rollout.control
-  const wouldSucceed = (): boolean => rollout.ending.kind === 'done'
-  if (!wouldSucceed() || (!plan?.hasUnverified && Object.keys(groups).length === 0)) return
-  try {
-    await rollout.whileAdmitted('takeDown', () => verifyAll(rollout), wouldSucceed)
-  } catch (error) {
-    if (error instanceof Withdrawn) return
-    const failed = failureOf(error)
-    // A node that has failed its verification is already recorded.
-    if (wouldSucceed()) rollout.fail({ ...failed, outcome: 'stopped' })
-  }
-}
-
-async function verifyAll(rollout: Rollout): Promise<void> {
-  const { spec, control } = rollout
+/** Waits for the new nodes that no replacement has verified, such as those of a terminated rollout, and verifies them. */
+export async function completeGroups(rollout: Rollout): Promise<void> {
+  const { spec, id, control } = rollout
+  const budgetSeconds = spec.limits.machineSeconds + spec.limits.verifySeconds + SLACK_SECONDS
+  const completing = step('completeGroups', { summary: control.cluster, budgetSeconds }, { spec, rollout: id })
+  await asStepOf(control.cluster, 'verify', completing)
   for (;;) {
     const finding = step('findUnverified', { summary: control.cluster }, { spec, known: verifiedMachines(control) })
     const found = await asStepOf(control.cluster, 'verify', finding)

@@ -1,5 +1,5 @@
-import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../core/batch.js'
-import { isEnded, type NodeProgress, type Step } from '../core/progress.js'
+import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../core/choice/batch.js'
+import { isEnded, type NodeProgress, type NodeStep } from '../core/progress.js'
 
 interface Tracked {
   readonly of: BatchNode
@@ -19,7 +19,7 @@ export class NodeSteps {
     for (const node of batch.nodes) this.enter(node, 'waiting')
   }
 
-  enter(of: BatchNode, step: Step): void {
+  enter(of: BatchNode, step: NodeStep): void {
     const node = batchNodeName(of)
     const startedAtMs = this.nodes.get(node)?.startedAtMs ?? Date.now()
     const shown = { node, pool: of.pool, step, since: new Date().toISOString(), waitsFor: [] }

@@ -2,8 +2,8 @@ import type { ApplicationFailure } from '@temporalio/common'
 import type { Released } from '../api/activities.js'
 import { type Failed, failure, RELEASE_COMMAND } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
-import type { PoolCounts, Skip } from '../core/batch.js'
-import { withoutPassedBudgets } from '../core/disruption-budgets.js'
+import type { PoolCounts, Skip } from '../core/choice/batch.js'
+import { withoutPassedBudgets } from '../core/drain/disruption-budgets.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
 import { isRolled, type RolloutSpec } from '../core/spec.js'
 import type { Control } from './control.js'
@@ -20,6 +20,7 @@ const OUTCOMES = {
   quarantined:
     'the node is in quarantine and stays cordoned. Change the disruption budget or add a replica, then start the rollout again',
   givenBack: 'the machine runs with the new settings, and the node is back in service',
+  hookOwed: 'an earlier rollout owes this call, so noderoll changed no more nodes',
   unmarked:
     'noderoll could not write the annotation noderoll.io/failure. At the end of the rollout, noderoll uncordons the node only if it is healthy',
   failed: 'the node stays cordoned',
@@ -79,6 +80,7 @@ export function resultOf(
   const counted = job?.reboot ? found.map((pool) => withOpenReboots(pool, control.view.counts)) : found
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
   const warnings = ending.kind === 'done' ? withoutPassedBudgets(control.warnings) : control.warnings
+  const { accepted } = control
   return {
     cluster: target.cluster,
     outcome: ending.kind,
@@ -92,6 +94,8 @@ export function resultOf(
     warnings: bounded([...pools.flatMap(leftOut), ...(released?.surplus ?? []), ...warnings]),
     capacity: released?.capacity ?? null,
     lastError: released?.lastError ?? control.lastError,
+    ...(released?.openChanges && { openChanges: released.openChanges }),
+    ...(accepted.length > 0 && { accepted }),
     ...(control.steering.approvals.length > 0 && { approvals: control.steering.approvals }),
   }
 }
@@ -124,12 +128,19 @@ export function rolloutFailure(
     `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,
     ...(skipped.length === 0 ? [] : [`Skipped: ${sayNames(skipped, 10, skippedCount)}`]),
     sayNextStep(result, failures),
+    ...sayAcceptance(result),
   ].join('. ')
   return failure(failures[0]?.type ?? 'OutcomeUnknown', message, result)
 }
 
+function sayAcceptance({ cluster, openChanges = [] }: RolloutResult): string[] {
+  const [latest] = openChanges.flatMap(({ failure }) => failure ?? []).sort((a, b) => b.at.localeCompare(a.at))
+  return latest ? [`To live with the failure instead, run: noderoll accept ${cluster} ${latest.id} --reason TEXT`] : []
+}
+
 function sayNextStep({ undone }: RolloutResult, failures: readonly BatchFailure[]): string {
   if (undone !== undefined) return 'Correct the spec, because it would repeat the change'
+  if (failures[0]?.type === 'ApprovalTimedOut') return 'Start the rollout again, and approve the stage when it asks'
   // If a failure already contains the advice to start the rollout again, do not repeat it.
   return failures.some(({ message }) => /start the rollout again/i.test(message))
     ? 'If you start the rollout again, it continues with the remaining nodes'
@@ -161,11 +172,14 @@ function failedNode(failed: BatchFailure): FailedNode {
   return { node, step, type, reason: message, outcome: sayOutcome(failed) }
 }
 
+export function withNode({ node, message }: FailedStep): string {
+  return message.includes(node) ? message : `${node}: ${message}`
+}
+
 function sayFailure(failed: BatchFailure): string {
-  const { node, step, message } = failed
-  const named = message.includes(node) ? message : `${node}: ${message}`
+  const named = withNode(failed)
   // Messages that start with `could not` already name the failed step.
-  const said = named.startsWith('could not') ? named : `${step} failed: ${named}`
+  const said = named.startsWith('could not') ? named : `${failed.step} failed: ${named}`
   return `${trimmed(said)}; ${sayOutcome(failed)}`
 }
 

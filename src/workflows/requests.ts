@@ -10,9 +10,9 @@ import {
   setMaxUnavailableUpdate,
   waitingSignal,
 } from '../api/messages.js'
-import type { PoolCounts } from '../core/batch.js'
-import { unavailableClamp } from '../core/budget.js'
-import type { MaxUnavailable } from '../core/model.js'
+import type { PoolCounts } from '../core/choice/batch.js'
+import { unavailableClamp } from '../core/choice/budget.js'
+import type { MaxUnavailable } from '../core/model/pool.js'
 import type { Control } from './control.js'
 import { handleApprovals } from './steering/approve.js'
 

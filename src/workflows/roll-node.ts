@@ -1,3 +1,4 @@
+import { noteTouched } from './change/write-ahead.js'
 import { compensate } from './node/compensate.js'
 import { cordon, preflight } from './node/cordon.js'
 import { drain } from './node/drain.js'
@@ -25,6 +26,7 @@ export async function rollNode(node: RollingNode): Promise<NodeEnd> {
     await noteWorkloads(node)
     await drain(node)
     await awaitEvictedPods(node) // only until a new pod has started on a changed node
+    await noteTouched(node) // from here on, each later rollout answers for this machine
     await strategy.takeDown(node) // restart: stop. replace: delete. services: install and restart
   } catch (error) {
     return hookAfter(node, await restore(node, strategy, error)) // K1: as before, unless the machine may have changed

@@ -16,7 +16,8 @@ export class Withdrawn extends Error {}
 
 /** What the scheduler and the nodes of one workflow run share. */
 export class Rollout {
-  readonly spec: RolloutSpec
+  /** The spec without `settles`. */
+  readonly wholeSpec: RolloutSpec
   readonly id: RolloutId
   readonly control: Control
   readonly spares: Spares
@@ -24,17 +25,41 @@ export class Rollout {
   readonly policy: SteeringPolicy
   /** The reading of the gates that is in progress. */
   gateReading: Promise<readonly GateReading[]> | null = null
+  /** True while the latest choice has machines of a failed change. The gates must not block their repair. */
+  isRepairing = false
   /** The failures by node, in the order in which they happened. */
   private readonly failures = new Map<string, BatchFailure>()
   private isCancelledByTemporal = false
 
   constructor(spec: RolloutSpec, id: RolloutId, control: Control) {
-    this.spec = spec
+    this.wholeSpec = spec
     this.id = id
     this.control = control
     this.policy = spec.steering ?? NO_STEERING
     this.spares = new Spares(control)
-    this.workloads = new WorkloadTracker(spec, control)
+    this.workloads = new WorkloadTracker(() => this.spec, control)
+  }
+
+  get spec(): RolloutSpec {
+    return this.control.settling === null ? this.wholeSpec : { ...this.wholeSpec, settles: true }
+  }
+
+  storeChange(): Promise<void> {
+    return this.control.changeLog.store({ target: this.spec.target, rollout: this.id })
+  }
+
+  /** Like `storeChange`, but a failure or `cancel --now` ends the wait with `Withdrawn`. The write itself goes on. */
+  async untilStored(): Promise<void> {
+    if (this.control.changeLog.pending.length === 0) return
+    let hasEnded = false
+    const end = (): void => {
+      hasEnded = true
+    }
+    const stored = this.storeChange()
+    stored.then(end, end)
+    await condition(() => hasEnded || !this.admits('takeDown'))
+    if (!hasEnded) this.mustAdmit('takeDown')
+    await stored
   }
 
   /** Makes Temporal's cancellation of `scope` work like `cancel --now`. */
@@ -55,7 +80,9 @@ export class Rollout {
   steeringFacts(intent: Intent): SteeringFacts {
     const state = this.control.steering
     const pool = intent === 'cordon' ? state.rollingPool : state.nextPool
-    return { policy: this.policy, state, pool, nowMs: Date.now() }
+    const { hold } = this.control
+    const gatedSinceMs = hold?.kind === 'gate' ? Date.parse(hold.since) : undefined
+    return { policy: this.policy, state, pool, nowMs: Date.now(), gatedSinceMs }
   }
 
   admits(intent: Intent): boolean {

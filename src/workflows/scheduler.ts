@@ -5,14 +5,16 @@ import { failedOf } from '../api/failures.js'
 import { admissionQuery } from '../api/messages.js'
 import type { Choice } from '../api/workloads.js'
 import type { Held } from '../core/admission/rule.js'
-import { type Batch, batchNodeName, type Skip } from '../core/batch.js'
-import { turnKindOf, whyNoProgress } from '../core/loop-guard.js'
+import { type Batch, batchNodeName, type Skip } from '../core/choice/batch.js'
+import { turnKindOf, whyNoProgress } from '../core/choice/loop-guard.js'
 import type { RolloutSpec } from '../core/spec.js'
+import { noteFailure } from './change/note-failure.js'
+import { beginOwedSoak, finishMachines, passesChecks } from './change/prove.js'
 import type { Control } from './control.js'
-import { verifyLeftNodes } from './new-nodes.js'
 import { continueInNewRun, isHistoryLong } from './next-run.js'
 import { cohortsOf } from './node/cohort.js'
 import { RollingNode } from './node/rolling-node.js'
+import { asStepOf, failureOf } from './node/step-failed.js'
 import type { Ending } from './outcome.js'
 import { rollNode } from './roll-node.js'
 import { Rollout, Withdrawn } from './rollout.js'
@@ -21,7 +23,7 @@ import { countInStage, isAdmitted, withinStage } from './steering/choice.js'
 import { waitOnHold } from './steering/hold.js'
 import { withSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
-import { awaitRecovery, confirmSuccess } from './workloads/recovery.js'
+import { awaitRecovery, warnOfUntriedNodes } from './workloads/recovery.js'
 import { takeBackUnfitNodes } from './workloads/take-back.js'
 
 /** Rolls nodes until none is left or the admission says stop. Always waits for the nodes in progress. */
@@ -34,6 +36,7 @@ export async function rollNodes(spec: RolloutSpec, id: RolloutId, control: Contr
   // Only the admission interrupts steps, so that a cancellation never leaves a machine off.
   rollout.cancelWith(CancellationScope.current())
   await CancellationScope.nonCancellable(() => new Scheduler(rollout).run())
+  noteFailure(rollout)
   return rollout.ending
 }
 
@@ -52,22 +55,20 @@ class Scheduler {
   async run(): Promise<void> {
     await Promise.race([this.bug, this.keepSlotsFull()])
     await Promise.race([this.bug, this.untilIdle()])
-    await verifyLeftNodes(this.rollout)
-    await confirmSuccess(this.rollout)
     await takeBackUnfitNodes(this.rollout)
   }
 
   private async keepSlotsFull(): Promise<void> {
     const { rollout } = this
     await this.readPlan().catch((error: unknown) => this.failPlanning(error))
-    await verifyLeftNodes(rollout)
     for (;;) {
       const admission = await askAdmission(rollout, 'takeSlot')
       if (admission.kind !== 'hold') rollout.control.endHold()
       if (admission.kind === 'stop') return
       if (isHistoryLong(this.inProgress)) {
         await this.untilIdle()
-        if (rollout.admission('begin').kind !== 'stop') await continueInNewRun(rollout.spec, rollout.control)
+        await this.storeChange()
+        if (rollout.admission('begin').kind !== 'stop') await continueInNewRun(rollout.wholeSpec, rollout.control)
       } else if (admission.kind === 'hold') await this.hold(admission)
       else if ((await this.fillSlots()) === 'noneLeft') return
     }
@@ -83,13 +84,11 @@ class Scheduler {
       control.position.maxUnavailable !== maxUnavailable ||
       control.position.maxSurge !== maxSurge
     const choice = await this.choose()
+    if (choice?.kind === 'done') return this.prove(choice)
     if (choice === null || !(await isAdmitted(rollout, choice)) || isOutdated()) return 'chooseAgain'
     const next = withinStage(rollout, choice, this.inProgress)
-    rollout.workloads.hear(next.workloads)
+    rollout.workloads.hear(next.workloads, next.kind === 'batch' ? next.batch.pool : undefined)
     switch (next.kind) {
-      case 'done':
-        this.failQuarantined(next.blocked ?? [])
-        return 'noneLeft'
       case 'batch':
         this.start(next.batch)
         await (next.batch.overlaps ? this.untilSlotIsFree(ended, isOutdated) : this.untilIdle())
@@ -104,15 +103,48 @@ class Scheduler {
     }
   }
 
+  /**
+   * No selected node is left. A rollout that has inherited a change comes here twice: first it settles what that change
+   * has reached, and only then does it select the other nodes.
+   */
+  private async prove(choice: Extract<Choice, { kind: 'done' }>): Promise<'noneLeft' | 'chooseAgain'> {
+    const { rollout } = this
+    const { control } = rollout
+    rollout.workloads.hear(choice.workloads)
+    if (!rollout.admits('begin')) return 'chooseAgain'
+    const owed = await finishMachines(rollout)
+    if (owed === null) return 'chooseAgain'
+    await this.storeChange()
+    beginOwedSoak(rollout)
+    if (!(await isAdmitted(rollout, choice)) || control.settling?.soaks.length) return 'chooseAgain'
+    this.failQuarantined(choice.blocked ?? [])
+    if (!(await passesChecks(rollout, owed))) return 'chooseAgain'
+    if (control.settling === null) {
+      const { isComplete, leavesOnlySkipped = false } = owed
+      control.proof = { isComplete, leavesOnlySkipped }
+      if (!isComplete && !leavesOnlySkipped && !rollout.spec.job?.undo) warnOfUntriedNodes(control)
+      return 'noneLeft'
+    }
+    control.settling = null
+    control.steering = { ...control.steering, hasChanged: Object.keys(control.ledger.pools).length > 0, gatesDueMs: 0 }
+    control.changeLog.add({ kind: 'settled' })
+    await this.storeChange()
+    return 'chooseAgain'
+  }
+
+  private async storeChange(): Promise<void> {
+    const { rollout } = this
+    const stored = asStepOf(rollout.control.cluster, 'plan', rollout.storeChange())
+    await stored.catch((error: unknown) => rollout.fail({ ...failureOf(error), outcome: 'stopped' }))
+  }
+
   /** A pause does not delay the plan, because `setMaxUnavailable` needs its pools. */
   private async readPlan(): Promise<void> {
     const { spec, control } = this.rollout
     const options = { summary: 'plan the whole rollout', budgetSeconds: spec.limits.preflightSeconds + SLACK_SECONDS }
     const read = () => step('readPlan', options, { spec })
     control.plan ??= withSteering(await this.rollout.whileAdmitted('takeDown', read), control.steeringPlan)
-    // Plans from older versions of noderoll have no `warnings`.
-    control.warn(control.plan.warnings ?? [])
-    this.rollout.workloads.inherit(control.plan.untried ?? [])
+    control.warn(control.plan.warnings)
   }
 
   private failPlanning(error: unknown): null {
@@ -135,6 +167,7 @@ class Scheduler {
         const input = { ...rollout.fleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
         const next = await step('chooseNodes', { summary, budgetSeconds }, input)
         control.look(next.view)
+        rollout.isRepairing = control.settling?.hasFailed === true && next.kind !== 'done'
         return next
       })
     } catch (error) {
@@ -152,6 +185,8 @@ class Scheduler {
       return
     }
     control.begin(batch)
+    // The baselines are then stored during the preflight. Each node waits for this write, and reports its failure.
+    rollout.storeChange().catch(() => undefined)
     for (const cohort of cohortsOf(batch, rollout))
       for (const node of cohort.batch.nodes) this.roll(new RollingNode(node, cohort, rollout)).catch(this.bug.reject)
   }
@@ -170,9 +205,15 @@ class Scheduler {
     control.countTurn(end === 'done' ? turnKindOf(node.job.node) : 'none', node.job.node)
   }
 
-  private hold(held: Held): Promise<void> {
-    const { ended } = this
-    return waitOnHold(this.rollout, held, () => this.ended > ended || isHistoryLong(this.inProgress))
+  private async hold(held: Held): Promise<void> {
+    const { ended, rollout } = this
+    const { approvals } = rollout.control.steering
+    // A hold can be long, and a terminate must not lose an approval. The next node repeats a write that has failed.
+    await rollout.untilStored().catch((error: unknown) => {
+      if (!(error instanceof ActivityFailure || error instanceof Withdrawn)) throw error
+    })
+    const hasNews = (): boolean => this.ended > ended || rollout.control.steering.approvals !== approvals
+    await waitOnHold(rollout, held, () => hasNews() || isHistoryLong(this.inProgress))
   }
 
   /** `endedBefore` is the count that the last choice knew. Nodes that ended during that choice free their slots too. */

@@ -1,6 +1,6 @@
 import type { VerifyJob } from '../api/verify-activities.js'
-import type { BatchNode } from '../core/batch.js'
-import type { Peers, SpareTurn } from '../core/new-node.js'
+import type { BatchNode } from '../core/choice/batch.js'
+import type { Peers, SpareTurn } from '../core/groups/new-node.js'
 import type { Control } from './control.js'
 import { SharedSteps } from './shared-steps.js'
 
@@ -38,10 +38,11 @@ export class Spares {
   }
 
   async verifyOnce(spare: VerifyJob, verify: () => Promise<unknown>): Promise<void> {
-    const { machineId, group = '' } = spare.node
+    const { machineId, pool, group = '' } = spare.node
     if (this.verifiedIn(group).includes(machineId)) return
     const record = (): void => {
       this.control.groups[group]?.verified.push(machineId)
+      this.control.changeLog.add({ kind: 'touched', pool, machineId })
       this.free = [...this.free, spare]
     }
     await this.verifications.run(machineId, () => verify().then(record))

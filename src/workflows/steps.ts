@@ -1,9 +1,9 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/common'
 import { ActivityCancellationType, proxyActivities } from '@temporalio/workflow'
-import type { Activities } from '../api/all-activities.js'
+import type { Activities } from '../api/activities.js'
 import { rootOf, saidAt } from '../api/failures.js'
 import { HEARTBEAT_SECONDS, LONGEST_BACKOFF_SECONDS, type WorkLimit } from '../api/timing.js'
-import { LONGEST_RETRY_AFTER_SECONDS } from '../core/retry-after.js'
+import { LONGEST_RETRY_AFTER_SECONDS } from '../core/time/pauses.js'
 
 /** Time limit of a step with a few requests. It is long enough for a short outage of the API server. */
 const SHORT_SECONDS = 300

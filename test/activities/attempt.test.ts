@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { MockActivityEnvironment } from '@temporalio/testing'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Attempt, attempting } from '../../src/activities/run/attempt.js'
-import { KubernetesApi } from '../../src/providers/kubernetes/api.js'
+import { KubernetesApi } from '../../src/providers/kubernetes/client/api.js'
 import { SimulatedMachines } from '../../src/providers/simulated/machines.js'
 import { json, type StandIn, standIn, writeKubeconfig } from '../support/kubernetes/stand-in.js'
 

@@ -245,6 +245,35 @@ rollout: true
     })
   })
 
+  it('accept reaches the cluster as its last rollout did, or with --file, and is not listed as a rollout', async () => {
+    await begin()
+    const accept = (...args: string[]) => noderoll('accept', cluster, '5f3a9c1e', '--reason', 'not in use', ...args)
+
+    const withoutRollout = await accept()
+    const withFile = await accept('--file', file, '--by', 'ada', '-o', 'json')
+    await noderoll('start', '--file', file, '--watch')
+    const withoutFile = await accept()
+
+    expect(withoutRollout).toMatchObject({ code: 6, stderr: expect.stringContaining('name its spec with --file') })
+    expect(JSON.parse(withFile.stdout)).toMatchObject({
+      cluster,
+      accepted: { id: '5f3a9c1e', by: 'ada', reason: 'not in use' },
+    })
+    expect(withoutFile).toMatchObject({ code: 0, stderr: '' })
+    expect(withoutFile.stdout).toContain(`${cluster}: tester accepted failure 5f3a9c1e`)
+    expect(JSON.parse((await noderoll('list', cluster, '-o', 'json')).stdout)).toHaveLength(1)
+  })
+
+  it('accept exits with 2 for the spec of another cluster or an empty reason, and with 3 for an unknown id', async () => {
+    await begin({ acceptFailure: refusing('SettingsRefused', 'no open failure has the id 1') })
+    const accept = (name: string, reason: string) => noderoll('accept', name, '1', '--reason', reason, '-f', file)
+
+    expect(await accept('other', 'why')).toMatchObject({ code: 2, stderr: expect.stringContaining('not for other') })
+    expect(await accept(cluster, ' ')).toMatchObject({ code: 2, stderr: expect.stringContaining('reason') })
+    expect(worker.calls).toEqual([])
+    expect(await accept(cluster, 'why')).toMatchObject({ code: 3, stderr: 'noderoll: no open failure has the id 1\n' })
+  })
+
   it('CKS-29 plans and starts a rollout of the pools that --pool names, and prints why each pool is in the plan', async () => {
     const asked: unknown[] = []
     const pool = { pool: 'worker', type: 'worker', machines: 2, outOfDate: 2, unavailable: 0 } as const

@@ -108,6 +108,17 @@ describe('escape codes in texts from nodes, pods and providers', () => {
     await expectShown(screen)
   })
 
+  it('noderoll accept prints them as visible text, also in the name and the reason', async () => {
+    worker = await StubWorker.start({ ...temporal, taskQueue })
+    const file = await bed.file('accept.json', stubSpec('prod'))
+    const args = ['accept', 'prod', '5f3a9c1e', '--file', file, '--by', FOREIGN, '--reason', FOREIGN]
+
+    const screen = bed.screen(args, {}, { cols: 300, rows: 40 })
+
+    await expectShown(screen)
+    expect(await screen.ended).toBe(0)
+  })
+
   it('error messages contain them as visible text', async () => {
     const steps = { ...STEPS, checkSettings: refusing('SettingsRefused', FOREIGN) }
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import { describe, expect, it } from 'vitest'
-import { EXIT } from '../../src/cli/exit-codes.js'
+import { EXIT } from '../../src/cli/output/exit-codes.js'
 import { programWithoutActions } from './program.js'
 
 function helpOf(command: Command): string {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Command } from 'commander'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { addJobOptions, readJob } from '../../src/cli/job-options.js'
+import { addJobOptions, readJob } from '../../src/cli/input/job-options.js'
 
 const TARGET = { cluster: 'prod', kubernetes: { context: 'prod' }, machines: { provider: 'ssh', nodes: ['a'] } }
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { linesView } from '../../src/cli/lines-view.js'
-import { createOutput, type Output } from '../../src/cli/output.js'
+import { linesView } from '../../src/cli/output/lines-view.js'
+import { createOutput, type Output } from '../../src/cli/output/output.js'
 import type { Progress } from '../../src/core/progress.js'
 
 const PROGRESS: Progress = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Frame, liveText } from '../../src/cli/live-text.js'
+import { type Frame, liveText } from '../../src/cli/output/live-text.js'
 import type { NodeProgress, Progress } from '../../src/core/progress.js'
 
 const NOW = '2026-11-30T12:00:00.000Z'

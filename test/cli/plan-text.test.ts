@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PlanReport } from '../../src/api/activities.js'
-import { planText } from '../../src/cli/plan.js'
+import { planText, sayAction } from '../../src/cli/plan.js'
+import { FAILED_CHANGE, OPEN_CHANGE } from './open-changes.js'
 
 const plan = (changes: Partial<PlanReport> = {}): PlanReport => ({
   cluster: 'prod',
@@ -56,6 +57,29 @@ describe('the printed plan', () => {
 
     expect([order, expectedSeconds]).toEqual([[], null])
     expect(planText(older as PlanReport)).toBe('prod: 2 nodes\n\nnote: w-3 is not ready')
+  })
+
+  it('shows a failed change and its ways on before the nodes', () => {
+    const order = [{ pool: 'worker', recovery: false, nodeCount: 1, atOnce: 1, nodes: ['w-2: offering small → large'] }]
+
+    expect(planText(plan({ order, nodeCount: 1, openChanges: [FAILED_CHANGE] }))).toMatch(
+      /failure 5f3a9c1e.*Fix the cause first.*noderoll undo.*noderoll accept prod 5f3a9c1e.*w-2: offering/s,
+    )
+  })
+
+  it('announces the checks of an open change, unless the rollout leaves out its pool', () => {
+    const open = plan({ openChanges: [OPEN_CHANGE] })
+    const pools = [
+      { pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 0, rolled: false },
+    ] as const
+
+    expect(planText(open)).toMatch(/^prod: no node to change, but the open change needs its checks\n/)
+    expect(planText({ ...open, pools })).toMatch(/^prod: nothing to do\n/)
+    expect([sayAction(open, true), sayAction(open, false), sayAction({ ...open, pools }, true)]).toEqual([
+      'Check the open change',
+      'Store the settings',
+      'Store the settings',
+    ])
   })
 
   it('is short if there is nothing to do', () => {

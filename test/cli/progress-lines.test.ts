@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { progressLines } from '../../src/cli/lines-view.js'
-import { headline, progressText } from '../../src/cli/progress-text.js'
+import { progressLines } from '../../src/cli/output/lines-view.js'
+import { headline, progressText } from '../../src/cli/output/progress-text.js'
 import type { NodeProgress, Progress } from '../../src/core/progress.js'
 
 const NOW = '2026-11-30T12:00:00.000Z'

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { RolloutResult } from '../../src/api/results.js'
-import { failureText, resultText } from '../../src/cli/result-text.js'
+import { failureText, resultText } from '../../src/cli/output/result-text.js'
+import { ACCEPTANCE, FAILED_CHANGE, FAILURE, OPEN_CHANGE } from './open-changes.js'
 
 const result = (changes: Partial<RolloutResult>): RolloutResult => ({
   cluster: 'prod',
@@ -45,7 +46,7 @@ describe('the printed result of a rollout', () => {
       'the rollout of prod failed',
       '  w-2: the host has a broken disk',
       '  State: it stays cordoned',
-      '  Next: fix the cause, then start the rollout again. It continues with the nodes that are still out of date',
+      '  Next: fix the cause, then start the same rollout again',
     ])
   })
 
@@ -53,11 +54,57 @@ describe('the printed result of a rollout', () => {
     expect(failureText(result({ failed, state: null }))).toContain('then run: noderoll release --file SPEC')
   })
 
-  it('offers the undo after a broken workload, unless the rollout has already undone its change', () => {
-    const broken = failed.map((one) => ({ ...one, type: 'WorkloadsUnhealthy' }))
+  it('warns that the spec repeats a change that the rollout has undone', () => {
+    const openChanges = [{ ...FAILED_CHANGE, isUndone: true }]
 
-    expect(failureText(result({ failed: broken }))).toMatch(/already broken\n.*noderoll undo --file SPEC$/)
-    expect(failureText(result({ failed: broken, undone: { count: 1, names: ['w-1'] } }))).not.toContain('undo')
+    const text = failureText(result({ failed, openChanges, undone: { count: 1, names: ['w-1'] } }))
+
+    expect(text).toContain('The same spec repeats the change')
+    expect(text).not.toContain('undo')
+  })
+
+  it('ends with the three ways on, and repeats neither the failure nor a command', () => {
+    const failure = { ...FAILURE, message: `w-2: ${reason}` }
+    const ended = result({ failed, openChanges: [{ ...FAILED_CHANGE, failure }] })
+
+    expect(`${resultText(ended)}\n\n${failureText(ended)}`.split('\n').slice(2)).toEqual([
+      'open change of pool worker, since 2026-01-02 03:00:00Z',
+      '  failure 5f3a9c1e (WorkloadsUnhealthy)',
+      '  changed: 1 node (w-1)',
+      '  still open: 2 more nodes: w-2, w-3',
+      '',
+      'the rollout of prod failed',
+      '  w-2: the host has a broken disk',
+      '  State: it stays cordoned',
+      '  Next: fix the cause, then start the same rollout again',
+      '  Or go back to the last proven settings:',
+      '    noderoll undo --file SPEC',
+      '  Or live with the failure:',
+      '    noderoll accept prod 5f3a9c1e --reason TEXT',
+    ])
+  })
+
+  it('shows the message of a failure that an earlier rollout has left', () => {
+    expect(resultText(result({ failed, openChanges: [FAILED_CHANGE] }))).toContain(FAILURE.message)
+  })
+
+  it.each(['cancelled', 'done'] as const)('says how to continue a change that stays open after %s', (outcome) => {
+    const text = resultText(result({ outcome, openChanges: [OPEN_CHANGE] }))
+
+    expect(text).toContain('Next: start the same rollout again. It continues at the stored stage')
+    expect(text).not.toContain('accept')
+  })
+
+  it('shows only failed changes if the rollout has only stored settings', () => {
+    const openChanges = [{ ...OPEN_CHANGE, pool: 'batch' }, FAILED_CHANGE]
+
+    expect(resultText(result({ outcome: 'stored', openChanges })).match(/of pool \w+/g)).toEqual(['of pool worker'])
+  })
+
+  it('shows who has accepted a failure, when and why', () => {
+    expect(resultText(result({ outcome: 'done', accepted: [ACCEPTANCE] })).split('\n')[1]).toBe(
+      'ada accepted failure 5f3a9c1e at 2026-01-02 04:00:00Z: not in use',
+    )
   })
 
   it('mentions a skipped node only once', () => {

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parse, stringify } from 'yaml'
+import { makeChangeBad } from '../support/open-change/bad-change.js'
+import { leftOpenBy } from '../support/open-change/ends.js'
 import { addBudget, BUDGETS, runWorkload } from '../support/rollout/batch-pods.js'
 import { RolloutBed } from '../support/rollout/rollout-bed.js'
 import { startTemporal, type TemporalServer } from '../support/temporal/temporal.js'
@@ -17,6 +19,11 @@ const CLUSTER = 'prod-eu'
 async function stockLines(page: string): Promise<string[]> {
   const text = await readFile(new URL(page, ROOT), 'utf8')
   return [...text.matchAll(/^temporal .*$/gm)].map((match) => match[0])
+}
+
+/** Splits a line as a shell does, and leaves out the program. */
+function argumentsOf(line: string): string[] {
+  return [...line.matchAll(/'([^']*)'|(\S+)/g)].map((match) => match[1] ?? match[2] ?? '').slice(1)
 }
 
 /**
@@ -89,8 +96,7 @@ describe('the temporal commands in the docs', () => {
 
     const answered: string[] = []
     for (const line of lines) {
-      const words = [...line.matchAll(/'([^']*)'|(\S+)/g)].map((match) => match[1] ?? match[2] ?? '').slice(1)
-      const { stdout, stderr } = await run(bed.temporalCli, words, { cwd: folder })
+      const { stdout, stderr } = await run(bed.temporalCli, argumentsOf(line), { cwd: folder })
       const [what, answer] = ANSWERS.find(([told]) => line.includes(told)) ?? [
         line,
         /a line that no answer is known for/,
@@ -103,5 +109,25 @@ describe('the temporal commands in the docs', () => {
     expect(answered).toEqual(ANSWERS.map(([what]) => what))
     // Add this rollout to the replay test. Only rollouts that `bed` starts are added automatically.
     await bed.workflows.add(bed.client, `cluster-rollout/${CLUSTER}`)
+  })
+
+  it('CKS-27, CKS-31 accept a failure', { timeout: 120_000 }, async () => {
+    const page = 'docs/open-change.md'
+    const [line = ''] = await stockLines(page)
+    const [, example = ''] = /```json\n(.*?)```/s.exec(await readFile(new URL(page, ROOT), 'utf8')) ?? []
+    const spec = { ...bed.target(), cluster: CLUSTER }
+    makeChangeBad(bed, ({ rootDiskGiB }) => rootDiskGiB === 120, { neverReady: true })
+    const pools = { worker: { rootDiskGiB: 120 } }
+    const end = await bed.roll({ ...spec, pools, nodes: ['w-4'], verify: { timeout: '2s', settle: 0 } })
+    const id = leftOpenBy(end)[0]?.failure?.id
+    const request = { ...JSON.parse(example), spec, id }
+    await writeFile(join(folder, 'accept.json'), JSON.stringify(request))
+
+    const { stdout } = await run(bed.temporalCli ?? 'temporal', argumentsOf(line), { cwd: folder })
+
+    expect(stdout).toMatch(/"nodes":\s*\["w-4"\]/)
+    expect(JSON.parse((await bed.record())?.changes ?? '')).toMatchObject([
+      { failure: null, accepted: { failures: [{ id, by: request.by, reason: request.reason }] } },
+    ])
   })
 })

@@ -1,26 +1,35 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { arrayFromPayloads, defaultPayloadConverter } from '@temporalio/common'
 import { expect, it } from 'vitest'
-import { progressQuery } from '../../src/api/messages.js'
+import { FROZEN_RELEASE } from '../../scripts/freeze.mjs'
 import { stepsOf } from '../support/rollout/batch-history.js'
+import type { RolloutBed } from '../support/rollout/rollout-bed.js'
 import { waitUntil } from '../support/wait.js'
 import { RELEASES } from './releases.js'
-import { beginAndKill, describeUpgrade, doneWith, expectEachResizedOnce, RESIZE, startWorkerOf } from './upgrade-bed.js'
+import {
+  beginAndKill,
+  describeUpgrade,
+  doneWith,
+  expectEachResizedOnce,
+  RESIZE,
+  startWorkerOf,
+  untilPaused,
+} from './upgrade-bed.js'
 
 /** Without a rate limit, most activities stay on the worker of their workflow. With it, any worker can get them. */
 const THROUGH_THE_QUEUE = ['--activities-per-second', '50']
-
-async function untilPaused(handle: WorkflowHandle): Promise<void> {
-  await waitUntil(async () => (await handle.query(progressQuery)).phase === 'paused', {
-    for: 'the pause',
-    everyMs: 500,
-  })
-}
 
 async function untilWorkflowTaskFails(handle: WorkflowHandle): Promise<void> {
   const hasFailed = async () =>
     (await handle.fetchHistory()).events?.some((one) => one.workflowTaskFailedEventAttributes)
   await waitUntil(hasFailed, { for: 'a failed workflow task' })
+}
+
+async function expectNoStepInCopy({ client, taskQueue }: RolloutBed, args: unknown[]): Promise<void> {
+  const copy = await client.workflow.start('clusterRollout', { taskQueue, workflowId: 'copy', args })
+  await untilWorkflowTaskFails(copy)
+  expect(await stepsOf(copy)).toEqual([])
+  await copy.terminate()
 }
 
 for (const release of RELEASES) {
@@ -56,17 +65,13 @@ for (const release of RELEASES) {
 
       const old = await startWorkerOf(bed, release)
       await handle.signal('resume')
-      // The old worker could also have received the first task of the continued run. This copy of the run shows that case.
+      await untilWorkflowTaskFails(handle)
+      // The old worker could also have received the first task of the continued run. This copy of the run shows that
+      // case. The frozen release can read its own state: it goes on, and hands the rollout over again later.
       const args = arrayFromPayloads(defaultPayloadConverter, started?.input?.payloads)
-      const copy = await bed.client.workflow.start('clusterRollout', {
-        taskQueue: bed.taskQueue,
-        workflowId: 'copy',
-        args,
-      })
-      await Promise.all([handle, copy].map(untilWorkflowTaskFails))
+      if (release !== FROZEN_RELEASE) await expectNoStepInCopy(bed, args)
 
-      expect([bed.acts(), await stepsOf(copy)]).toEqual([acts, []])
-      await copy.terminate()
+      expect(bed.acts()).toEqual(acts)
       await old.end('SIGKILL')
       await bed.startWorker()
       expect(await bed.endOf(handle)).toMatchObject(doneWith(3))

@@ -1,13 +1,15 @@
 import { pathToFileURL } from 'node:url'
 import { expect, it } from 'vitest'
-import { NO_SETTINGS } from '../../src/core/model.js'
-import * as current from '../../src/providers/kubernetes/record-data.js'
+import { newChange } from '../../src/core/change/change.js'
+import { NO_SETTINGS } from '../../src/core/model/pool.js'
+import * as current from '../../src/providers/kubernetes/records/record-data.js'
 import { aRecord, LARGE } from '../support/builders.js'
 import { installRelease, isInHistory, RELEASES } from './releases.js'
 
 const RECORD = aRecord({
   pools: { worker: { type: 'worker', select: { kind: 'rest' }, settings: LARGE } },
   poolOrder: ['worker'],
+  changes: [newChange('worker', 'settings', '2026-01-02')],
   unverified: ['workers/7'],
   peers: { workers: { taints: [], daemonSets: [{ namespace: 'kube-system', name: 'csi' }] } },
   lastChange: { rollout: 'a', at: '2026-01-02', pools: { worker: { from: NO_SETTINGS, to: LARGE } }, models: {} },

@@ -8,8 +8,10 @@ import type { Installation } from '../support/rollout/command-worker.js'
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 
 /** The commits of all releases, oldest first. README.md describes how to add one. */
-export const RELEASES = ['5122eb5', '28dbdbb5'] as const
+export const RELEASES = ['5122eb5', '28dbdbb5', 'd6cf829c'] as const
 export type Release = (typeof RELEASES)[number]
+
+export const LAST_RELEASE: Release = 'd6cf829c'
 
 /** False in a shallow clone and in a source archive. */
 export function isInHistory(release: Release): Promise<boolean> {

@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { isSameRollout, parseHolder } from '../../src/core/holder.js'
-import { readNode } from '../../src/providers/kubernetes/node-record.js'
-import { type Data, dataOf, recordOf } from '../../src/providers/kubernetes/record-data.js'
+import { readNode } from '../../src/providers/kubernetes/nodes/node-record.js'
+import { type Data, dataOf, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
 import { RELEASES } from './releases.js'
 
 interface Fixture {
   /** What the release wrote to the ConfigMap, the Lease and the Nodes. */
   readonly stored: { data: Data; lease: { holderIdentity: string }; annotations: readonly Data[] }
   /** What the release itself read from these objects. */
-  readonly read: { record: object; marks: object[] }
+  readonly read: { record: object; marks: object[]; noticeMarks?: object[] }
 }
 
 const FOLDER = new URL('fixtures/', import.meta.url)
@@ -25,7 +25,7 @@ describe.each(files)('the objects in %s', (file) => {
 
     expect(record).toMatchObject(read.record)
     expect(recordOf(written, file)).toMatchObject(read.record)
-    expect(written.version).toBe(stored.data.version)
+    expect(written.version).toBe(stored.data.version ?? '1')
   })
 
   it('contain the same marks as for the release', () => {
@@ -35,6 +35,7 @@ describe.each(files)('the objects in %s', (file) => {
 
     expect(nodes).not.toEqual([])
     expect(nodes.map(({ marks }) => marks)).toMatchObject(read.marks)
+    expect(nodes.flatMap(({ noticeMark }) => noticeMark ?? [])).toMatchObject(read.noticeMarks ?? [])
   })
 })
 

@@ -9,8 +9,9 @@ import { typeSurface } from './type-surface.js'
 /** Lists everything in a checkout that other programs can depend on, one fact a line. */
 export async function surfaceOf(root: string): Promise<string[]> {
   const load = (name: string) => import(join(root, 'src', `${name}.ts`))
-  const { EXIT } = await load('cli/exit-codes')
-  const { MACHINES, CONTROL_PLANES } = await load('worker/providers')
+  const { EXIT } = await load('cli/output/exit-codes')
+  const hasTable = existsSync(join(root, 'src/providers/table.ts'))
+  const { MACHINES, CONTROL_PLANES } = await load(hasTable ? 'providers/table' : 'worker/providers')
   const messages = Object.values<{ type?: string; name?: string }>(await load('api/messages'))
   const chart = join(root, 'deploy/values.yaml')
   const lines = [

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { WorkflowHandle } from '@temporalio/client'
 import { beforeEach, expect, onTestFinished } from 'vitest'
 import { parseAllDocuments } from 'yaml'
+import { progressQuery } from '../../src/api/messages.js'
 import type { RolloutRequest } from '../../src/spec/schema.js'
 import { isCordoned } from '../support/rollout/batch-nodes.js'
 import { type CommandWorker, startCommandWorker } from '../support/rollout/command-worker.js'
@@ -11,6 +12,7 @@ import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { marksOf, type RolloutBed } from '../support/rollout/rollout-bed.js'
 import { compiled } from '../support/run/compiled.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
+import { waitUntil } from '../support/wait.js'
 import { installRelease, isInHistory, type Release, ROOT } from './releases.js'
 
 const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
@@ -63,6 +65,12 @@ function identityOf({ pid }: CommandWorker): string {
   return `${pid}@${hostname()}`
 }
 
+/** Kills a worker, and lets the next worker continue at once. */
+export async function killWorker(bed: RolloutBed, worker: CommandWorker): Promise<void> {
+  await worker.end('SIGKILL')
+  await bed.workflows.continueWithout(identityOf(worker))
+}
+
 /** Starts a rollout on a worker of the release. Resolves after `arrange` has used its argument to kill this worker. */
 export async function beginAndKill(
   bed: RolloutBed,
@@ -77,6 +85,13 @@ export async function beginAndKill(
   expect(earlyEnd, 'the end of the rollout before the kill').toBeUndefined()
   await bed.workflows.continueWithout(identityOf(worker))
   return handle
+}
+
+export async function untilPaused(handle: WorkflowHandle): Promise<void> {
+  await waitUntil(async () => (await handle.query(progressQuery)).phase === 'paused', {
+    for: 'the pause',
+    everyMs: 500,
+  })
 }
 
 export async function expectReleased(bed: RolloutBed): Promise<void> {

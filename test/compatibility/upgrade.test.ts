@@ -71,22 +71,43 @@ for (const release of RELEASES) {
   })
 }
 
-describeUpgrade('the current worker with scale sets of the release', '28dbdbb5', (bed) => {
-  const azure = new ScaleSetBed(bed)
+// The first release had no scale sets.
+for (const release of RELEASES.slice(1)) {
+  describeUpgrade('the current worker with scale sets of the release', release, (bed) => {
+    const azure = new ScaleSetBed(bed)
 
-  it.each([
-    ['updateScaleSet', {}, ['workers/2', 'workers/3']],
-    ['reimageInstances', { inPlace: 'reimage' }, ['workers/0', 'workers/1']],
-  ] as const)('CKS-24, K3 finishes a rollout whose worker was killed at %s', async (call, options, instances) => {
-    await azure.startScaleSets({ workers: { capacity: 2 } })
-    useNewImage(azure)
-    const spec = azure.spec({ ...PATIENT, pools: { worker: {} }, machines: { ...azure.spec().machines, ...options } })
-    const handle = await beginAndKill(bed, '28dbdbb5', spec, (kill) => azure.arm.onRequest({ call }, kill))
+    it.each([
+      ['updateScaleSet', {}, ['workers/2', 'workers/3']],
+      ['reimageInstances', { inPlace: 'reimage' }, ['workers/0', 'workers/1']],
+    ] as const)('CKS-24, K3 finishes a rollout whose worker was killed at %s', async (call, options, instances) => {
+      await azure.startScaleSets({ workers: { capacity: 2 } })
+      useNewImage(azure)
+      const spec = azure.spec({ ...PATIENT, pools: { worker: {} }, machines: { ...azure.spec().machines, ...options } })
+      const handle = await beginAndKill(bed, release, spec, (kill) => azure.arm.onRequest({ call }, kill))
 
-    await bed.startWorker()
+      await bed.startWorker()
 
-    expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
-    expect([azure.capacity(), azure.machines(), azure.protectedMachines()]).toEqual([2, instances, []])
-    await expectReleased(bed)
+      expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
+      expect([azure.capacity(), azure.machines(), azure.protectedMachines()]).toEqual([2, instances, []])
+      await expectReleased(bed)
+    })
+
+    it('CKS-18 leaves no instance unverified if the worker was killed at the last deletion', async () => {
+      await azure.startScaleSets({ workers: { capacity: 2 } })
+      useNewImage(azure)
+      const handle = await beginAndKill(bed, release, azure.spec({ ...PATIENT, pools: { worker: {} } }), (kill) =>
+        azure.arm.onRequest({ call: 'deleteInstances', vm: 'workers_1' }, kill),
+      )
+
+      await bed.startWorker()
+
+      expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
+      expect([azure.capacity(), azure.machines(), azure.protectedMachines()]).toEqual([
+        2,
+        ['workers/2', 'workers/3'],
+        [],
+      ])
+      expect(await bed.record()).not.toHaveProperty('unverified')
+    })
   })
-})
+}

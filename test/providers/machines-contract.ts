@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../src/core/model.js'
+import type { Machine } from '../../src/core/model/machine.js'
 import type { Deadline } from '../../src/ports/deadline.js'
 import { PortError, type PortErrorKind } from '../../src/ports/errors.js'
-import type { Machines, Operation, OperationState, ResizableMachines } from '../../src/ports/machines.js'
+import type { Machines, Operation, OperationState, Power, Resize } from '../../src/ports/machines.js'
+import { aChange } from '../support/builders.js'
 import { deadline } from '../support/deadline.js'
 import { whileCollecting } from '../support/garbage.js'
 import { waitUntil } from '../support/wait.js'
@@ -23,7 +24,7 @@ interface AnyMachinesUnderTest {
 
 export interface MachinesUnderTest extends AnyMachinesUnderTest {
   /** The provider to test. The root disk of its machine can grow. */
-  readonly machines: ResizableMachines
+  readonly machines: Machines & Power & Resize
   /** An offering that the machine does not have. `otherSize` is the capacity of this offering. */
   readonly otherOffering: string
   readonly otherSize: { readonly cpu: number; readonly memoryMiB: number }
@@ -49,7 +50,7 @@ export function anyMachinesContract(
   describe(`machines contract: ${name}`, () => {
     it('returns the same data for a machine in the list and on its own', () =>
       using(async ({ machines, id }) => {
-        const listed = await machines.list(signal())
+        const listed = (await machines.list(signal())).machines
 
         const found = listed.find((machine) => machine.id === id)
         expect(found).toEqual(await machines.get(id, signal()))
@@ -186,8 +187,8 @@ export function machinesContract(name: string, create: () => Promise<MachinesUnd
         const fit = { offering: otherOffering, rootDiskGiB: size + 1, affinityGroups: null }
         const unfit = { offering: 'no-such-offering', rootDiskGiB: size - 1, affinityGroups: null }
 
-        expect(await machines.refusals(machine, fit, signal())).toEqual([])
-        expect(await machines.refusals(machine, unfit, signal())).toEqual([
+        expect(await machines.refusals(aChange(machine, fit), signal())).toEqual([])
+        expect(await machines.refusals(aChange(machine, unfit), signal())).toEqual([
           expect.stringContaining('no-such-offering'),
           expect.stringContaining('shrink'),
         ])
@@ -217,7 +218,9 @@ export function affinityContract(name: string, create: () => Promise<GroupedMach
         const machine = await theMachine(machines, id)
         const wants = { offering: null, rootDiskGiB: null, affinityGroups: [otherGroup, dedicatedGroup] }
 
-        expect(await machines.refusals(machine, wants, signal())).toEqual([expect.stringContaining(dedicatedGroup)])
+        expect(await machines.refusals(aChange(machine, wants), signal())).toEqual([
+          expect.stringContaining(dedicatedGroup),
+        ])
       }))
 
     it('refuses an affinity group that does not exist, and names the group', () =>
@@ -225,7 +228,9 @@ export function affinityContract(name: string, create: () => Promise<GroupedMach
         const machine = await theMachine(machines, id)
         const wants = { offering: null, rootDiskGiB: null, affinityGroups: ['no-such-group'] }
 
-        expect(await machines.refusals(machine, wants, signal())).toEqual([expect.stringContaining('no-such-group')])
+        expect(await machines.refusals(aChange(machine, wants), signal())).toEqual([
+          expect.stringContaining('no-such-group'),
+        ])
       }))
 
     it('CKS-17 refuses to change the affinity groups of a running machine', () =>

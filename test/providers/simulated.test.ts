@@ -4,6 +4,7 @@ import type { FaultEffect } from '../../simulation/cloud/faults.js'
 import { PortError } from '../../src/ports/errors.js'
 import { SimulatedMachines } from '../../src/providers/simulated/machines.js'
 import { simulatedOptions } from '../../src/providers/simulated/schema.js'
+import { aChange } from '../support/builders.js'
 import {
   affinityContract,
   ended,
@@ -66,7 +67,7 @@ describe('simulated machines', () => {
   it('returns only the machines of its own cluster', async () => {
     const other = cloud.addMachine({ cluster: 'green', name: 'g-1', type: 'worker' })
 
-    const listed = await machines.list(signal())
+    const listed = (await machines.list(signal())).machines
 
     expect(listed.map((machine) => machine.name)).toEqual(['w-1'])
     expect(await machines.get(other.id, signal())).toBeNull()
@@ -83,8 +84,7 @@ describe('simulated machines', () => {
     const machine = await theMachine(machines, id)
 
     const reasons = await machines.refusals(
-      machine,
-      { offering: null, rootDiskGiB: 60, affinityGroups: ['nowhere'] },
+      aChange(machine, { offering: null, rootDiskGiB: 60, affinityGroups: ['nowhere'] }),
       signal(),
     )
 
@@ -99,8 +99,8 @@ describe('simulated machines', () => {
     const wants = { offering: 'large', rootDiskGiB: null, affinityGroups: null }
     cloud.faults.add({ call: 'offerings', count: 1, effect: { kind: 'status', status: 503 } })
 
-    expect(await kindOf(machines.refusals(machine, wants, signal()))).toBe('unreachable')
-    expect(await machines.refusals(machine, wants, signal())).toEqual([])
+    expect(await kindOf(machines.refusals(aChange(machine, wants), signal()))).toBe('unreachable')
+    expect(await machines.refusals(aChange(machine, wants), signal())).toEqual([])
   })
 
   it('CKS-26 applies new affinity groups only when the machine starts', async () => {

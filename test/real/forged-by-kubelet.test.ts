@@ -10,9 +10,9 @@ import type { Cluster } from '../../src/ports/cluster.js'
 import type { World } from '../../src/ports/connections.js'
 import type { Machines } from '../../src/ports/machines.js'
 import { httpEndpoints } from '../../src/providers/endpoints/endpoints.js'
-import { KubernetesApi } from '../../src/providers/kubernetes/api.js'
+import { KubernetesApi } from '../../src/providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../src/providers/kubernetes/cluster.js'
-import { kubernetesRecords } from '../../src/providers/kubernetes/records.js'
+import { kubernetesRecords } from '../../src/providers/kubernetes/records/records.js'
 import { aMachine, anAttempt } from '../support/builders.js'
 import { grantNoderoll, NODES, patient } from '../support/kubernetes/bed.js'
 import { type ControlPlane, startControlPlane } from '../support/kubernetes/control-plane.js'
@@ -150,7 +150,7 @@ function mirrorPod(node: string, uid: string) {
 function worldOf(cluster: Cluster, records: ReturnType<typeof kubernetesRecords>): World {
   const running = ['w-1', 'c-1'].map((name) => aMachine(name, { providerId: null }))
   const machines = {
-    list: async () => running,
+    list: async () => ({ machines: running, groups: [] }),
     get: async (id) => running.find((machine) => machine.id === id) ?? null,
   } satisfies Partial<Machines> as unknown as Machines
   return {

@@ -14,6 +14,7 @@ import { CODES } from '../support/azure/error-codes.js'
 import { restartHere } from '../support/azure/restart-here.js'
 import { jobFor, runner, steps, worldOf } from '../support/azure/saga.js'
 import { addVm, GROUP, machinesOn, REGION, startArm } from '../support/azure/stand-in.js'
+import { aChange } from '../support/builders.js'
 
 vi.mock('../../src/workflows/steps.js', async () => {
   const { stepHere } = await import('../support/azure/saga.js')
@@ -70,9 +71,9 @@ describe('the simulated Azure Resource Manager, checked with tools from Microsof
     for (const [at, kind] of kinds.entries()) addVm(arm, `k-${at}`, kind)
     const machines = machinesOn(arm)
     const wants = { offering: 'Standard_D4s_v3', rootDiskGiB: 100, affinityGroups: ['ppg-a'] }
-    for (const machine of await machines.list(signal())) {
-      await machines.refusals(machine, wants, signal())
-      await machines.together([{ machine, type: 'worker', wants }], signal())
+    for (const machine of (await machines.list(signal())).machines) {
+      await machines.refusals(aChange(machine, wants), signal())
+      await machines.together([aChange(machine, wants)], signal())
     }
     for (const [at, { effect, where }] of CODES.entries()) {
       const name = `w-${at}`

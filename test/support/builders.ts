@@ -1,26 +1,32 @@
-import type { Baseline, Batch, BatchJob, BatchNode, How } from '../../src/core/batch.js'
+import type { Baseline, Batch, BatchJob, BatchNode, How } from '../../src/core/choice/batch.js'
+import type { RolloutFacts } from '../../src/core/choice/work.js'
+import { needOf } from '../../src/core/goals/need.js'
+import type { Difference } from '../../src/core/model/difference.js'
+import type { EtcdMember, EtcdView } from '../../src/core/model/etcd.js'
 import {
   type AffinityGroup,
-  type AttemptMark,
-  type EtcdMember,
-  type EtcdView,
-  type FailureMark,
+  type GroupFacts,
+  type HostFacts,
   type Machine,
   type MachineType,
+  reportedBehind,
+  usualStrategy,
+} from '../../src/core/model/machine.js'
+import {
+  type AttemptMark,
+  type FailureMark,
   type Marks,
-  type Member,
   NO_MARKS,
-  NO_SETTINGS,
-  type NodeRecord,
-  nameOf,
-  type PoolSettings,
   type QuarantineMark,
-} from '../../src/core/model.js'
+} from '../../src/core/model/marks.js'
+import { type Member, nameOf, type PooledMachine } from '../../src/core/model/member.js'
+import type { NodeRecord } from '../../src/core/model/node.js'
+import { NO_SETTINGS, type PoolSettings } from '../../src/core/model/pool.js'
 import type { PodRecord } from '../../src/core/pods.js'
+import { type EffectivePool, settingsOfPool } from '../../src/core/pools/settings.js'
 import { type ClusterRecord, EMPTY_RECORD } from '../../src/core/record.js'
-import type { EffectivePool } from '../../src/core/settings.js'
 import type { DrainPolicy } from '../../src/core/spec.js'
-import type { RolloutFacts } from '../../src/core/work.js'
+import type { MachineChange, MachineWants } from '../../src/ports/machines.js'
 
 /** Returns a healthy, running machine with the offering `small`. */
 export function aMachine(name: string, overrides: Partial<Machine> = {}): Machine {
@@ -37,6 +43,36 @@ export function aMachine(name: string, overrides: Partial<Machine> = {}): Machin
     cpu: 2,
     memoryMiB: 4096,
     ...overrides,
+  }
+}
+
+export const OLD_IMAGE: Difference = { kind: 'imageVersion', has: '1', wants: '2' }
+export const OLD_KUBELET: Difference = { kind: 'service', name: 'kubelet', why: 'new' }
+
+/** Returns the facts of a machine that has the model of the group `workers`, and that noderoll would replace. */
+export function inGroup(overrides: Partial<GroupFacts> = {}): GroupFacts {
+  return { id: 'workers', updatesBy: 'replace', behind: [], ...overrides }
+}
+
+/** Returns the facts of a worker host that runs the release. */
+export function onHost(overrides: Partial<HostFacts> = {}): HostFacts {
+  const release = { behind: [], needsDrain: true, isUnconfirmed: false, versions: [] }
+  return { address: '192.0.2.1', role: 'worker', serial: [1], ...release, ...overrides }
+}
+
+/** Returns the change that a provider checks. By default, it changes no setting. */
+export function aChange(
+  machine: Machine,
+  wants: Partial<MachineWants> = {},
+  type: MachineType = 'worker',
+): MachineChange {
+  const nothing = { offering: null, rootDiskGiB: null, affinityGroups: null }
+  return {
+    machine,
+    type,
+    strategy: usualStrategy(machine),
+    behind: reportedBehind(machine),
+    wants: { ...nothing, ...wants },
   }
 }
 
@@ -81,26 +117,32 @@ interface MemberOverrides {
 
 /** Returns an up-to-date, healthy worker node of the pool `worker`. */
 export function aWorker(name: string, overrides: MemberOverrides = {}): Member {
-  return memberOf('worker', name, overrides)
+  return aMember('worker', name, overrides)
 }
 
 /** Returns an up-to-date, healthy control-plane node of the pool `control`. */
 export function aControl(name: string, overrides: MemberOverrides = {}): Member {
-  return memberOf('control', name, overrides)
+  return aMember('control', name, overrides)
 }
 
 /** Returns an external etcd machine of the pool `etcd`. It has no Node object. */
 export function anEtcd(name: string, overrides: MemberOverrides = {}): Member {
-  return memberOf('etcd', name, { node: null, ...overrides })
+  return aMember('etcd', name, { node: null, ...overrides })
 }
 
-function memberOf(type: MachineType, name: string, { pool, machine, node }: MemberOverrides): Member {
-  return {
+export function aMember(type: MachineType, name: string, { pool, machine, node }: MemberOverrides = {}): Member {
+  return withNeed({
     pool: pool ?? type,
     type,
     machine: aMachine(name, machine),
     node: node === null ? null : aNode(name, { controlPlane: type === 'control', ...node }),
-  }
+  })
+}
+
+/** Compares the machine with the settings of its pool, if `pools` contains the pool. */
+export function withNeed(member: PooledMachine, pools: readonly EffectivePool[] = []): Member {
+  const { machine, pool } = member
+  return { ...member, need: needOf(machine, settingsOfPool(pools, pool), reportedBehind(machine)) }
 }
 
 /** Returns `count` machines that differ only in their names, such as `w-1` and `w-2`. */
@@ -135,12 +177,11 @@ export function aPool(name: string, overrides: Partial<EffectivePool> = {}): Eff
 /** Returns the input for planning a rollout of these machines. All their pools require the offering `large`. */
 export function someFacts(members: readonly Member[], overrides: Partial<RolloutFacts> = {}): RolloutFacts {
   const names = [...new Set(members.map((member) => member.pool))]
+  const typeOf = (name: string) => members.find((member) => member.pool === name)?.type ?? 'worker'
+  const { pools = names.map((name) => aPool(name, { type: typeOf(name), settings: LARGE })) } = overrides
   return {
-    pools: names.map((name) => {
-      const type = members.find((member) => member.pool === name)?.type ?? 'worker'
-      return aPool(name, { type, settings: LARGE })
-    }),
-    members,
+    pools,
+    members: members.map((member) => withNeed(member, pools)),
     outsiders: [],
     skippedPools: {},
     startStopped: true,

@@ -1,4 +1,4 @@
-import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/batch.js'
+import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/choice/batch.js'
 import {
   isHopeless,
   type NodePods,
@@ -6,7 +6,7 @@ import {
   sharedBudgets,
   usersOf,
   withoutSharedBudgets,
-} from '../../core/disruption-budgets.js'
+} from '../../core/drain/disruption-budgets.js'
 import { startsFirst } from '../../core/drain/start-first.js'
 import type { BudgetRecord } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'

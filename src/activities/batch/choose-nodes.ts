@@ -1,13 +1,15 @@
 import type { RolloutActivities } from '../../api/activities.js'
 import type { Choice } from '../../api/workloads.js'
-import type { Batch } from '../../core/batch.js'
-import { nextBatch as decide, type NextBatch } from '../../core/next-batch.js'
+import type { Batch } from '../../core/choice/batch.js'
+import { nextBatch as decide, type NextBatch } from '../../core/choice/next-batch.js'
+import type { RolloutFacts } from '../../core/choice/work.js'
 import { bounded } from '../../core/progress.js'
-import type { RolloutFacts } from '../../core/work.js'
+import { baselinesInForce } from '../../core/workloads/baselines.js'
 import { type ReadNodes, readFacts } from '../cluster/facts.js'
 import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
+import { runningChanges } from '../workloads/changed-facts.js'
 import { type WorkloadCheck, workloadCheck } from '../workloads/workload-check.js'
 import { budgetCheck, budgetReader, type ReadBudgets } from './budgets.js'
 
@@ -57,8 +59,9 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     ...(running === undefined ? {} : { running }),
   }
   const readBudgets = budgetReader(step)
+  const baselines = baselinesInForce(runningChanges(facts), facts.members, spec)
   const workloads =
-    input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets))
+    input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets, baselines))
   const { next, notes } = await withinBudgets(input, step, known, readBudgets, workloads)
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view

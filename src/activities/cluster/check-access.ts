@@ -1,8 +1,8 @@
+import { EVICT, neededPermissions, type RecordKind, sayMissing, toCreate } from '../../core/access/permissions.js'
+import { outOfDate } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
-import { EVICT, neededPermissions, type RecordKind, sayMissing, toCreate } from '../../core/permissions.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
-import { outOfDate } from '../../core/work.js'
 import type { LeaseRecord, Versioned } from '../../ports/records.js'
 import type { Step } from '../run/define-step.js'
 import type { ClusterFacts } from './facts.js'
@@ -38,7 +38,7 @@ export async function checkAccess(
     )
   }
   const changing = outOfDate({ ...facts, only: spec.only })
-  const drained = new Set(changing.flatMap(({ node, machine }) => (node && !machine.keepsPods ? [node.name] : [])))
+  const drained = new Set(changing.flatMap(({ node, need }) => (node && need.drains ? [node.name] : [])))
   for (const need of neededPermissions(spec, drained.size > 0)) {
     const isRequired = need.otherwise === undefined
     if (!isRequired && which === 'required') continue

@@ -1,9 +1,9 @@
 import { failure } from '../../api/failures.js'
-import { cannotProve, type SettingsVerdict } from '../../core/check-settings.js'
+import { jobRefusals } from '../../core/goals/job.js'
 import { isSameRollout } from '../../core/holder.js'
-import { jobRefusals } from '../../core/jobs/job.js'
-import { scopeRefusals } from '../../core/jobs/pool-scope.js'
-import { versionRefusals } from '../../core/oldest-kubernetes.js'
+import { cannotProve, type SettingsVerdict } from '../../core/pools/check-settings.js'
+import { scopeRefusals } from '../../core/pools/pool-scope.js'
+import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { dataRefusals } from '../data/data-loss.js'
 import { startFirstRefusals } from '../drain/check-start-first.js'
@@ -49,7 +49,7 @@ export async function allRefusals(
     ...versionRefusals(await step.connections.cluster.serverVersion(step.attempt.signal)),
     ...notThisCluster(spec.target, facts),
     ...jobRefusals(facts, spec, step.holder),
-    ...scopeRefusals(facts, spec),
+    ...scopeRefusals(facts, facts.record.value, spec),
     ...verdict.problems.map(sayProblem),
     ...withoutEtcd(spec.target, facts),
     ...(spec.rollout ? cannotProve({ ...facts, only: spec.only }) : []),

@@ -1,8 +1,10 @@
+import type { AcceptJob } from '../../api/changes.js'
 import { failure } from '../../api/failures.js'
 import type { WorkLimit } from '../../api/timing.js'
 import { endpointsOfNotify } from '../../core/monitoring/notification.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { World } from '../../ports/connections.js'
+import { parseAcceptance } from '../../spec/acceptance.js'
 import { parseRollout, parseTarget, targetIn } from '../../spec/parse.js'
 import type { Parsed } from '../../spec/read.js'
 import { sayProblems } from '../../spec/say-problems.js'
@@ -47,4 +49,19 @@ function valid<T extends Pick<RolloutSpec, 'target' | 'notify'>>(world: World, r
   const problems = parsed.ok ? ofTarget : [...parsed.problems, ...ofTarget]
   const count = problems.length === 1 ? '1 mistake' : `${problems.length} mistakes`
   throw failure('InvalidSpec', `The spec has ${count}. Nothing was changed. ${sayProblems(problems)}`, problems)
+}
+
+/** Checks the request of the workflow `acceptFailure`. */
+export function checkAcceptance(world: World) {
+  return ({ request }: { request: unknown }, limit?: WorkLimit): Promise<AcceptJob> => {
+    const check = async (): Promise<AcceptJob> => {
+      const parsed = parseAcceptance(request)
+      const target = parsed.ok ? targetIn(parsed.value.spec) : null
+      if (!parsed.ok || target === null)
+        return valid(world, null, { ok: false, problems: parsed.ok ? [] : parsed.problems })
+      const { id, by, reason } = parsed.value
+      return valid(world, null, { ok: true, value: { target, id, by, reason } })
+    }
+    return attempting('', check, limit)
+  }
 }

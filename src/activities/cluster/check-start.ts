@@ -1,5 +1,4 @@
-import { jobWarnings } from '../../core/jobs/job.js'
-import { scopeWarnings } from '../../core/jobs/pool-scope.js'
+import { jobWarnings } from '../../core/goals/job.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { Step } from '../run/define-step.js'
 import { type Access, checkAccess } from './check-access.js'
@@ -16,7 +15,7 @@ export async function checkStart(step: Step, spec: RolloutSpec, facts: ClusterFa
   const { refusals, warnings, missingRecords } = await checkAccess(step, spec, facts, lease, 'all')
   return {
     refusals: [...(isLocked ? [busy(lease.value).message] : []), ...refusals],
-    warnings: [...scopeWarnings(facts, spec), ...jobWarnings(facts, spec), ...warnings],
+    warnings: [...jobWarnings(facts, spec), ...warnings],
     missingRecords,
   }
 }

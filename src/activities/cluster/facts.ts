@@ -1,26 +1,32 @@
 import type { PoolReport } from '../../api/activities.js'
-import { withKnownBootstrap } from '../../core/bootstrap.js'
-import { withAcceptedOffering } from '../../core/group-model.js'
-import { whyUnhealthy } from '../../core/health.js'
-import { askedPools, type JobFacts, withJob, withoutRemovedPools } from '../../core/jobs/job.js'
+import { type Change, isInSight } from '../../core/change/change.js'
+import { changesOf, createdMachines } from '../../core/change/migration.js'
+import { countPools } from '../../core/choice/next-batch.js'
+import type { GoalFacts } from '../../core/goals/goal.js'
+import { assessJob, withoutRemovedPools } from '../../core/goals/job.js'
+import { goalOf } from '../../core/goals/table.js'
 import { type Membership, membership } from '../../core/membership.js'
-import type { EtcdView, Machine, NodeRecord, PoolSpec } from '../../core/model.js'
-import { countPools } from '../../core/next-batch.js'
-import { withOutdatedSpares } from '../../core/outdated-spares.js'
-import { addedMachines, type ClusterRecord } from '../../core/record.js'
-import { type EffectivePool, effectivePools, poolsInForce, withRolePools } from '../../core/settings.js'
-import type { Job } from '../../core/spec.js'
+import type { EtcdView } from '../../core/model/etcd.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { PoolSpec } from '../../core/model/pool.js'
+import { effectivePools, poolsInForce, withRolePools } from '../../core/pools/settings.js'
+import type { ClusterRecord } from '../../core/record.js'
+import { whyUnhealthy } from '../../core/safety/health.js'
+import type { MachineGroup } from '../../ports/machines.js'
 import type { Versioned } from '../../ports/records.js'
 import type { Step } from '../run/define-step.js'
 import { readRebootSignals } from './reboot-signals.js'
 
 /** The state of the whole cluster: nodes, machines, pools and the data that noderoll stored. */
-export interface ClusterFacts extends Membership, Pick<JobFacts, 'signals'> {
+export interface ClusterFacts extends GoalFacts, Pick<Membership, 'unclaimed' | 'problems'> {
   readonly record: Versioned<ClusterRecord>
+  /** The open changes of scale sets that this spec does not list. */
+  readonly hiddenChanges: readonly Change[]
   readonly identity: string
   readonly nodes: readonly NodeRecord[]
   readonly machines: readonly Machine[]
-  readonly pools: readonly EffectivePool[]
+  readonly machineGroups: readonly MachineGroup[]
 }
 
 /**
@@ -40,35 +46,44 @@ export async function readFacts(
   const { records, cluster, machines: provider } = step.connections
   const { signal } = step.attempt
   const nodesNow = () => (readNodes === 'now' ? cluster.nodes(signal) : cluster.recentNodes(signal))
-  const [record, identity, first, listed] = await Promise.all([
+  const [record, identity, first, { machines, groups: machineGroups }] = await Promise.all([
     records.read(signal),
     cluster.identity(signal),
     nodesNow().then((nodes) => ({ nodes, at: performance.now() })),
     provider.list(signal),
   ])
   const nodes = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
-  const machines = listed.map((machine) => withKnownBootstrap(machine, record.value.bootstrap))
   const { spec = {} } = step
   const signals = await readRebootSignals(step, machines)
-  const facts = { ...factsOf(specPools, spec.job ?? {}, { record, identity, nodes, machines }), signals }
-  const ofJob = { ...facts, ...withJob(facts, spec) }
-  return { ...ofJob, members: withOutdatedSpares(ofJob.members, record.value, spec.only) }
-}
-
-function factsOf(
-  specPools: readonly PoolSpec[],
-  job: Job,
-  { record, identity, nodes, machines }: Pick<ClusterFacts, 'record' | 'identity' | 'nodes' | 'machines'>,
-): Omit<ClusterFacts, 'signals'> {
-  const stored = withoutRemovedPools(record.value, job)
-  const asked = withRolePools(askedPools(specPools, job, stored), machines)
-  const found = membership(poolsInForce(asked, stored), nodes, machines, addedMachines(record.value.groups, machines))
+  const stored = withoutRemovedPools(record.value, spec.job ?? {})
+  const asked = withRolePools(goalOf(spec).askedPools(specPools, stored), machines)
+  const poolsOfGroups = new Map(stored.changes?.flatMap(({ groups, pool }) => groups.map((id) => [id, pool] as const)))
+  const found = membership(
+    poolsInForce(asked, stored),
+    nodes,
+    machines,
+    createdMachines(stored, machines),
+    poolsOfGroups,
+  )
   const pools = effectivePools(asked, stored, found.members)
-  const members = found.members.map((member) => {
-    const offerings = pools.find(({ name }) => name === member.pool)?.settings.offerings ?? null
-    return { ...member, machine: withAcceptedOffering(member.machine, offerings) }
-  })
-  return { ...found, members, record, identity, nodes, machines, pools }
+  const nowMs = Date.now()
+  const all = changesOf(stored, found.members, nowMs)
+  const changes = all.filter((change) => isInSight(change, machineGroups))
+  const hiddenChanges = all.filter((change) => !changes.includes(change))
+  const facts = {
+    ...found,
+    record,
+    identity,
+    nodes,
+    machines,
+    machineGroups,
+    pools,
+    signals,
+    changes,
+    hiddenChanges,
+    nowMs,
+  }
+  return { ...facts, ...assessJob(facts, spec) }
 }
 
 /** Returns the machine count and the stored settings of each pool (CKS-06). */

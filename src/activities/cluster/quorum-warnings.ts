@@ -1,8 +1,8 @@
-import { takesDown } from '../../core/batch.js'
-import { nameOf } from '../../core/model.js'
-import { toBatch } from '../../core/next-batch.js'
-import { quorumHoldups } from '../../core/preflight.js'
-import type { RolloutFacts, Work } from '../../core/work.js'
+import { takesDown } from '../../core/choice/batch.js'
+import { toBatch } from '../../core/choice/next-batch.js'
+import type { RolloutFacts, Work } from '../../core/choice/work.js'
+import { nameOf } from '../../core/model/member.js'
+import { quorumHoldups } from '../../core/safety/preflight.js'
 import { withQuorum } from '../batch/preflight-batch.js'
 import type { Step } from '../run/define-step.js'
 

@@ -1,18 +1,21 @@
-import type { PlannedGroup } from '../../api/activities.js'
-import { START_POSITION, takesDown } from '../../core/batch.js'
-import { poolScope } from '../../core/jobs/pool-scope.js'
-import { nameOf } from '../../core/model.js'
-import { countPools } from '../../core/next-batch.js'
-import { expectedSeconds, type PlanGroup, planRollout, whyInPlan } from '../../core/plan.js'
-import { inBatches } from '../../core/plan-batches.js'
+import type { PlannedGroup, PlanReport } from '../../api/activities.js'
+import { reachedBy } from '../../core/change/reach.js'
+import { showChanges } from '../../core/change/view.js'
+import { START_POSITION, takesDown } from '../../core/choice/batch.js'
+import { countPools } from '../../core/choice/next-batch.js'
+import { expectedSeconds, type PlanGroup, planRollout, whyInPlan } from '../../core/choice/plan.js'
+import { inBatches } from '../../core/choice/plan-batches.js'
+import { goalOf } from '../../core/goals/table.js'
+import { nameOf } from '../../core/model/member.js'
+import { poolScope } from '../../core/pools/pool-scope.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
-import { unprovenMachines } from '../../core/record.js'
 import { budgetsInPlan } from '../batch/budgets.js'
+import { withinOwnPools } from '../change/own-pools.js'
 import { checkData } from '../data/data-loss.js'
 import { startFirstWarnings } from '../drain/check-start-first.js'
+import type { Step } from '../run/define-step.js'
 import { defineStep } from '../run/define-step.js'
 import { readImpact } from '../workloads/read-impact.js'
-import { untriedNodes } from '../workloads/untried-nodes.js'
 import { allRefusals } from './check-settings.js'
 import { checkStart, HAS_STARTED } from './check-start.js'
 import { readFacts } from './facts.js'
@@ -26,15 +29,19 @@ const ONLY_STORED =
 /** Plans the whole rollout, assuming that every node succeeds. Changes nothing and needs no Lease. */
 export const readPlan = defineStep<'readPlan'>(
   { does: 'plan the rollout of', refusedAs: 'SettingsRefused' },
-  async ({ spec, beforeStart }, step) => {
-    const facts = await readFacts(step, spec.pools, 'recent')
+  async ({ spec: asked, beforeStart }, step) => {
+    const {
+      spec,
+      facts,
+      warnings: skipped,
+    } = await withinOwnPools(step, asked, await readFacts(step, asked.pools, 'recent'))
     const start = beforeStart ? await checkStart(step, spec, facts) : HAS_STARTED
     const verdict = await settingsVerdict(step, facts, spec)
     const rollout = await rolloutFacts(step, spec, facts, spec.rollout ? verdict : undefined)
     const plan = planRollout(rollout, START_POSITION)
     const works = plan.groups.flatMap((group) => group.works)
-    const drained = works.flatMap(({ how, member: { node, machine } }) =>
-      node !== null && takesDown({ how }) && !machine.keepsPods ? [node.name] : [],
+    const drained = works.flatMap(({ how, member: { node, need } }) =>
+      node !== null && takesDown({ how }) && need.drains ? [node.name] : [],
     )
     const budgets = await budgetsInPlan(step, drained, spec.drain)
     const data = await checkData(step, spec, facts, works)
@@ -42,7 +49,6 @@ export const readPlan = defineStep<'readPlan'>(
     const workloads = await readImpact(step, spec, facts, works)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
-    const untried = beforeStart || drained.length === 0 ? [] : await untriedNodes(step, spec, facts, pools)
     const order = named(plan.groups)
     return {
       cluster: spec.target.cluster,
@@ -68,6 +74,7 @@ export const readPlan = defineStep<'readPlan'>(
       ]),
       warnings: bounded([
         ...start.warnings,
+        ...skipped,
         ...(await quorumWarnings(step, rollout, works)),
         ...workloads.warnings,
         ...data.warnings,
@@ -75,15 +82,23 @@ export const readPlan = defineStep<'readPlan'>(
         ...budgets.warnings,
       ]),
       impact: workloads.impact,
-      ...(untried.length > 0 && { untried: bounded(untried) }),
-      ...(unprovenMachines(facts.record.value, facts.machines).length > 0 && { hasUnverified: true as const }),
+      ...(beforeStart && facts.changes.length > 0 && (await openChangesOf(step))),
+      ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
+        hasUnverified: true as const,
+      }),
       refusals: bounded([...start.refusals, ...(await allRefusals(step, spec, facts, verdict))]),
       ...(start.missingRecords.length > 0 && { missingRecords: start.missingRecords }),
-      scope: poolScope(facts, spec.job?.undo ? [] : spec.pools),
+      scope: poolScope(facts, goalOf(spec).askedPools(spec.pools, facts.record.value)),
       pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
     }
   },
 )
+
+/** An open change lacks what its stored settings need, whatever this spec asks for. */
+async function openChangesOf(step: Step): Promise<Pick<PlanReport, 'openChanges'>> {
+  const { changes, members } = await readFacts({ ...step, spec: undefined }, [], 'recent')
+  return showChanges(changes, members)
+}
 
 /** Lists at most 100 nodes in total, to keep the result small. */
 function named(groups: readonly PlanGroup[]): PlannedGroup[] {

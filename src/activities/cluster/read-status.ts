@@ -1,11 +1,11 @@
-import { poolScope } from '../../core/jobs/pool-scope.js'
-import { differs } from '../../core/jobs/selection.js'
+import { showChanges } from '../../core/change/view.js'
+import { compareNames } from '../../core/choice/order.js'
 import { whyMarked } from '../../core/marks/marked-nodes.js'
-import { nameOf } from '../../core/model.js'
-import { compareNames } from '../../core/order.js'
+import { isOutOfDate, nameOf } from '../../core/model/member.js'
+import { poolScope } from '../../core/pools/pool-scope.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
 import type { ClusterState } from '../../core/record.js'
-import { releaseDecisions } from '../../core/release.js'
+import { releaseDecisions } from '../../core/safety/release.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type ClusterFacts, readFacts, reportPools, whyNotHealthy } from './facts.js'
 import { isGone } from './take-lease.js'
@@ -38,6 +38,10 @@ export const readStatus = defineStep<'readStatus'>(
         why: whyMarked(node, decision, working),
       })),
       scope: poolScope(facts, []),
+      ...showChanges(
+        [...facts.hiddenChanges.filter(({ failure }) => failure !== null), ...facts.changes],
+        facts.members,
+      ),
       problems: bounded(notThisCluster(target, facts)),
       nextPage: Math.max(marked.length, ...pools.map(({ outOfDate }) => outOfDate)) > end ? page + 1 : null,
     }
@@ -53,7 +57,7 @@ async function stateOf(step: Step, facts: ClusterFacts, working: string | null):
 
 function outOfDateNodes(facts: ClusterFacts, name: string): string[] {
   return facts.members
-    .filter((member) => member.pool === name && differs(member, facts.pools))
+    .filter((member) => member.pool === name && isOutOfDate(member))
     .map(nameOf)
     .sort(compareNames)
 }

@@ -1,15 +1,20 @@
 import { log } from '@temporalio/activity'
 import type { Released, ReleaseInput } from '../../api/activities.js'
-import { bootstrapToStore } from '../../core/bootstrap.js'
-import { capacityOf } from '../../core/health.js'
+import { isInSight } from '../../core/change/change.js'
+import { changesOf } from '../../core/change/migration.js'
+import { showChanges } from '../../core/change/view.js'
+import { comparedWith } from '../../core/goals/need.js'
+import { bootstrapToStore } from '../../core/groups/bootstrap.js'
+import { emptyGroupWarnings, keptModelWarnings } from '../../core/groups/model-changes.js'
 import { isSameRollout } from '../../core/holder.js'
 import { clearMarksChange } from '../../core/marks/marks.js'
 import { backToQuarantineChange } from '../../core/marks/quarantine.js'
-import { emptyGroupWarnings, keptModelWarnings } from '../../core/model-changes.js'
+import { settingsOfPool } from '../../core/pools/settings.js'
 import { bounded, sayNames } from '../../core/progress.js'
 import { type Capacity, type ClusterRecord, isAnothers } from '../../core/record.js'
-import { endRecord, isUnfinished, leftCordoned, releaseDecision, releaseDecisions } from '../../core/release.js'
-import { listedGroups } from '../../ports/grouped-machines.js'
+import { capacityOf } from '../../core/safety/health.js'
+import { endRecord, isUnfinished, leftCordoned, releaseDecision, releaseDecisions } from '../../core/safety/release.js'
+import { conclude, earlierVerdict, withLastEvents } from '../change/conclude.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { normal } from '../node/node-events.js'
@@ -32,27 +37,36 @@ export const release = defineStep<'release', 'needsLease'>(
     if (!isSameRollout(lease.value.holder, holder)) {
       const { stored, report } = await look(step, input)
       // Another rollout may have overwritten the stored `lastError`. Report the error of this rollout, if it is known.
-      return report(input.outcome === null ? stored : { ...stored, lastError: input.outcome.lastError })
+      if (input.outcome === null) return report(stored)
+      return { ...report({ ...stored, lastError: input.outcome.lastError }), verdict: earlierVerdict(stored, input) }
     }
     const found = await readFacts(step, [], 'now')
+    await updateRecord(step, (now) => (isAnothers(now, holder) ? now : withLastEvents(now, input, found, holder)))
     const uncordoned = await uncordonSafeNodes(step, found, input.startupTaints)
     const untidy = found.nodes.filter((node) => backToQuarantineChange(node) !== null)
     await allEnded(
       untidy.map(({ name }) => changeNode(step, name, (node) => ({ change: backToQuarantineChange(node) }))),
     )
-    const surplus = [...bounded(await reattachAll(step)), ...(await releaseStrategies(step, input))]
+    const surplus = [...bounded(await reattachAll(step)), ...(await releaseStrategies(step))]
     const { facts, ended, report } = await look(step, input)
-    const groups = listedGroups(connections.machines)
+    const groups = facts.machineGroups
     surplus.push(
       ...emptyGroupWarnings(groups, facts),
       ...(input.outcome?.lastError ? keptModelWarnings(groups, facts) : []),
     )
     // Another rollout may have taken the Lease in the meantime. Do not overwrite the data of that rollout.
-    const record = await updateRecord(step, (now) =>
-      isAnothers(now, holder) ? now : { ...ended(now), ...bootstrapToStore(facts.machines, now.bootstrap) },
-    )
+    let verdict = earlierVerdict(facts.record.value, input)
+    const record = await updateRecord(step, (now) => {
+      if (isAnothers(now, holder)) return now
+      const concluded = conclude(now, input, { facts, before: found.machines, holder })
+      // An earlier attempt of this step may have stored the verdict.
+      if (now.rollout !== null) verdict = concluded.verdict
+      const outcome =
+        now.rollout === null ? input.outcome && { ...input.outcome, clearLastError: false } : concluded.outcome
+      return { ...ended(concluded.record, outcome), ...bootstrapToStore(facts.machines, now.bootstrap) }
+    })
     await freeLease(step)
-    return { ...report(record, uncordoned), ...(surplus.length === 0 ? {} : { surplus }) }
+    return { ...report(record, uncordoned), ...(surplus.length > 0 && { surplus }), ...(input.outcome && { verdict }) }
   },
 )
 
@@ -110,7 +124,7 @@ async function look(step: Step, { outcome, startupTaints }: ReleaseInput) {
     facts,
     decided,
     stored,
-    ended: (record: ClusterRecord) => endRecord(record, unhealthy, capacity, outcome),
+    ended: (record: ClusterRecord, how = outcome) => endRecord(record, unhealthy, capacity, how),
     report: (record: ClusterRecord, uncordoned: readonly string[] = []): Released => ({
       state: record.state ?? 'Alert',
       capacity: record.capacity,
@@ -119,6 +133,10 @@ async function look(step: Step, { outcome, startupTaints }: ReleaseInput) {
       unhealthy: bounded(unhealthy),
       pools: reportPools(facts),
       lastError: record.lastError,
+      ...showChanges(
+        changesOf(record, facts.members, facts.nowMs).filter((one) => isInSight(one, facts.machineGroups)),
+        facts.members,
+      ),
     }),
   }
 }
@@ -126,10 +144,9 @@ async function look(step: Step, { outcome, startupTaints }: ReleaseInput) {
 /** The rollout has stored the settings of its spec. They count even if another client has changed a group's model. */
 function withStoredSettings(facts: ClusterFacts): ClusterFacts {
   const stored = facts.record.value.pools
-  return {
-    ...facts,
-    pools: facts.pools.map((pool) => ({ ...pool, settings: stored[pool.name]?.settings ?? pool.settings })),
-  }
+  const pools = facts.pools.map((pool) => ({ ...pool, settings: stored[pool.name]?.settings ?? pool.settings }))
+  const members = facts.members.map((member) => comparedWith(member, settingsOfPool(pools, member.pool)))
+  return { ...facts, pools, members }
 }
 
 function countCapacity({ members }: ClusterFacts): Capacity | null {

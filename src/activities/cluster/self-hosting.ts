@@ -1,6 +1,6 @@
-import { type SelfHosting, selfHostingProblems } from '../../core/self-hosting.js'
+import { outOfDate } from '../../core/choice/work.js'
+import { type SelfHosting, selfHostingProblems } from '../../core/safety/self-hosting.js'
 import type { RolloutSpec } from '../../core/spec.js'
-import { outOfDate } from '../../core/work.js'
 import type { Step } from '../run/define-step.js'
 import type { ClusterFacts } from './facts.js'
 import { sayProblem } from './this-cluster.js'

@@ -1,20 +1,18 @@
+import { modelChange } from '../../core/groups/group-model.js'
+import { emptyGroupWarnings, sharedModelProblems } from '../../core/groups/model-changes.js'
+import { isOutOfDate, type Member } from '../../core/model/member.js'
 import {
   asksAnything,
   checkSettings,
   dedicatedGroups,
   type SettingsVerdict,
   settingsToAsk,
-} from '../../core/check-settings.js'
-import { modelChange } from '../../core/group-model.js'
-import type { Member } from '../../core/model.js'
-import { emptyGroupWarnings, sharedModelProblems } from '../../core/model-changes.js'
-import { cannotLoseANode } from '../../core/quorum.js'
-import type { EffectivePool } from '../../core/settings.js'
+} from '../../core/pools/check-settings.js'
+import type { EffectivePool } from '../../core/pools/settings.js'
+import { cannotLoseANode } from '../../core/safety/quorum.js'
 import { isIncluded, isRolled, type RolloutSpec } from '../../core/spec.js'
-import { differences } from '../../core/strategies/rules.js'
-import { listedGroups } from '../../ports/grouped-machines.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import type { MachineChange } from '../../ports/machines.js'
+import type { MachineChange, MachineWants } from '../../ports/machines.js'
 import type { Step } from '../run/define-step.js'
 import type { ClusterFacts } from './facts.js'
 
@@ -33,7 +31,7 @@ export async function settingsVerdict(
   { rollout, only }: Pick<RolloutSpec, 'rollout' | 'only'>,
 ): Promise<SettingsVerdict & { readonly warnings: readonly string[] }> {
   const { pools, members, outsiders } = facts
-  const groups = listedGroups(machines)
+  const groups = facts.machineGroups
   const refusals: Record<string, readonly string[]> = {}
   const refuse = (id: string, reasons: readonly string[]) => {
     if (reasons.length > 0) refusals[id] = [...new Set([...(refusals[id] ?? []), ...reasons])]
@@ -42,13 +40,14 @@ export async function settingsVerdict(
   const changing = members.flatMap((member): Changing[] => {
     const pool = pools.find(({ name }) => name === member.pool)
     if (pool === undefined || (!isRolled(only, pool.name) && !asksAnything(pool))) return []
-    const model = groups.find(({ id }) => id === member.machine.group)?.model
+    const model = groups.find(({ id }) => id === member.machine.group?.id)?.model
     const isNewModel = model !== undefined && modelChange(pool.asked, model) !== null
     // A skipped node must not block the others.
     if (member.whySkipped !== undefined && !isNewModel) return []
-    return isNewModel || differences(member.machine, pool.settings).length > 0 ? [{ member, pool }] : []
+    return isNewModel || isOutOfDate(member) ? [{ member, pool }] : []
   })
-  const check = async ({ member: { machine }, pool }: Changing) => {
+  const check = async ({ member, pool }: Changing) => {
+    const { machine } = member
     // If the spec sets, for example, only the VM size of a pool, ignore the pool's stored disk size. The provider could
     // refuse the stored disk size and so block the new VM size (CKS-04).
     const sizeCounts = rollout && isRolled(only, pool.name) && (pool.asked.rootDiskGiB !== null || !asksAnything(pool))
@@ -56,7 +55,7 @@ export async function settingsVerdict(
     const { imageVersion } = pool.settings
     for (const offering of pool.settings.offerings ?? [null]) {
       const wants = { offering, rootDiskGiB: sizeCounts ? rootDiskGiB : null, affinityGroups, imageVersion }
-      refuse(machine.id, await machines.refusals(machine, wants, signal))
+      refuse(machine.id, await machines.refusals(changeOf(member, wants), signal))
     }
   }
   await inParallel(changing, REQUESTS_AT_ONCE, check)
@@ -81,10 +80,14 @@ export async function settingsVerdict(
   }
 }
 
-function changeAt(place: number, { member: { machine, type }, pool }: Changing): MachineChange {
+function changeAt(place: number, { member, pool }: Changing): MachineChange {
   const { offerings, rootDiskGiB, affinityGroups } = pool.settings
   // A machine keeps its offering (VM size) if the settings of the pool contain this offering.
-  const keeps = offerings === null || offerings.includes(machine.offering)
+  const keeps = offerings === null || offerings.includes(member.machine.offering)
   const offering = keeps ? null : (offerings[place] ?? offerings.at(-1) ?? null)
-  return { machine, type, wants: { offering, rootDiskGiB, affinityGroups } }
+  return changeOf(member, { offering, rootDiskGiB, affinityGroups })
+}
+
+function changeOf({ machine, type, need: { strategy, behind } }: Member, wants: MachineWants): MachineChange {
+  return { machine, type, strategy, behind, wants }
 }

@@ -1,21 +1,15 @@
 import { failure } from '../../api/failures.js'
-import { bootstrapToStore } from '../../core/bootstrap.js'
-import { asksAnything } from '../../core/check-settings.js'
-import { modelChange } from '../../core/group-model.js'
-import { jobRefusals, jobWarnings } from '../../core/jobs/job.js'
-import { lastChangeOf } from '../../core/jobs/last-change.js'
-import { scopeWarnings } from '../../core/jobs/pool-scope.js'
-import { rebootToStore } from '../../core/jobs/reboot.js'
-import { begunJob } from '../../core/jobs/selection.js'
-import { wayBack } from '../../core/jobs/undo.js'
+import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
+import { begunJob } from '../../core/goals/selection.js'
+import { goalOf } from '../../core/goals/table.js'
+import { bootstrapToStore } from '../../core/groups/bootstrap.js'
+import { modelChange } from '../../core/groups/group-model.js'
 import { bounded, sayReasons } from '../../core/progress.js'
-import { type ClusterRecord, isAnothers, type LastChange } from '../../core/record.js'
-import { poolsToStore } from '../../core/settings.js'
+import { isAnothers } from '../../core/record.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { portErrorKind } from '../../ports/errors.js'
-import { grouped, listedGroups } from '../../ports/grouped-machines.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import type { Operation } from '../../ports/machines.js'
+import { capabilityOf, type Operation } from '../../ports/machines.js'
 import { defineStep, type LeaseStep, leaseLost } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
 import { type ClusterFacts, readFacts } from './facts.js'
@@ -38,6 +32,7 @@ export const storeSettings = defineStep<'storeJob', 'needsLease'>(
     await step.mustHoldLease()
     const facts = await readFacts(step, spec.pools, 'now')
     const { job } = spec
+    const goal = goalOf(spec)
     refuseIfAny([...notThisCluster(spec.target, facts), ...jobRefusals(facts, spec, step.holder)])
     await updateRecord(step, (record) => {
       // Another rollout may have taken the Lease after `mustHoldLease`. Do not overwrite its data.
@@ -47,59 +42,35 @@ export const storeSettings = defineStep<'storeJob', 'needsLease'>(
         ...record,
         cluster,
         identity: facts.identity,
-        ...settingsToStore(step, spec, facts, record),
+        ...goal.recordAtStart(facts, spec, { rollout: step.holder, at: new Date().toISOString() }),
         ...bootstrapToStore(facts.machines, record.bootstrap),
       }
     })
-    await writeModels(step, facts, job?.undo && facts.record.value.lastChange)
-    const warnings = bounded([...scopeWarnings(facts, spec), ...jobWarnings(facts, spec)])
+    await writeModels(step, spec, facts)
+    const warnings = bounded(jobWarnings(facts, spec))
     return {
-      prepares: step.connections.machines.prepare !== undefined && !job?.reboot,
+      prepares: step.connections.machines.services !== undefined && goal.installsRelease,
       ...(warnings.length > 0 && { warnings }),
       ...(job && { job: begunJob(job, facts, spec.only) }),
     }
   },
 )
 
-/** Returns the pools, and what a later rollout needs to undo or continue this one. */
-function settingsToStore(
-  { holder, connections }: LeaseStep,
-  spec: RolloutSpec,
-  facts: ClusterFacts,
-  { lastChange: stored, reboot }: ClusterRecord,
-): Partial<ClusterRecord> {
-  if (spec.job?.reboot) {
-    const unchanged = facts.pools.map((pool) => ({ ...pool, settings: pool.previous }))
-    return { ...poolsToStore(unchanged), reboot: rebootToStore(facts, spec, reboot, holder) }
-  }
-  const by = { rollout: holder, at: new Date().toISOString() }
-  const lastChange = spec.job?.undo
-    ? stored && { ...stored, isUndone: true }
-    : lastChangeOf(facts, listedGroups(connections.machines), stored, by)
-  return { ...poolsToStore(facts.pools), ...(lastChange && { lastChange }) }
-}
-
 /**
  * Changes the models of machine groups, such as Azure scale sets, to the settings in the spec. Existing machines do not
  * change until noderoll rolls them (VMSS-01).
  */
-async function writeModels(
-  step: LeaseStep,
-  { pools, members }: ClusterFacts,
-  undone: LastChange | undefined,
-): Promise<void> {
-  const groups = new Set(members.flatMap(({ machine }) => machine.group ?? []))
+async function writeModels(step: LeaseStep, spec: RolloutSpec, facts: ClusterFacts): Promise<void> {
+  const groups = new Set(facts.members.flatMap(({ machine }) => machine.group?.id ?? []))
   await inParallel([...groups], MODELS_AT_ONCE, async (id) => {
-    const change = undone?.models[id]
-    if (change !== undefined) return await writeModel(step, id, wayBack(change))
-    for (const { name, asked } of pools.filter(asksAnything))
-      if (members.some(({ pool, machine }) => pool === name && machine.group === id)) await writeModel(step, id, asked)
+    for (const settings of goalOf(spec).modelSettings(facts, spec, id)) await writeModel(step, id, settings)
   })
 }
 
 async function writeModel(step: LeaseStep, id: string, asked: Parameters<typeof modelChange>[0]): Promise<void> {
   const { connections, attempt } = step
-  const machines = grouped(connections.machines)
+  const { machines } = connections
+  const groups = capabilityOf(machines, 'groups')
   const fail = (why: readonly string[]) =>
     failure('SettingsRefused', `the model of ${id} did not change within ${LONGEST_SECONDS} s: ${sayReasons(why)}`)
   let operation: Operation = null
@@ -109,7 +80,7 @@ async function writeModel(step: LeaseStep, id: string, asked: Parameters<typeof 
     look: async (): Promise<Seen<true>> => {
       const state = operation === null ? null : await machines.operation(operation, attempt.signal)
       if (state?.kind === 'running') return { why: [`the provider is changing the model of ${id}`] }
-      const group = await machines.group(id, attempt.signal)
+      const group = await groups.group(id, attempt.signal)
       if (group.operation !== null) return { why: [`the provider is changing ${id}: ${group.operation}`] }
       const change = modelChange(asked, group.model)
       if (change === null) return { done: true }
@@ -124,7 +95,7 @@ async function writeModel(step: LeaseStep, id: string, asked: Parameters<typeof 
       await step.mustHoldLease()
       attempt.mayStillAct()
       try {
-        operation = await machines.setModel(group, change, attempt.signal)
+        operation = await groups.setModel(group, change, attempt.signal)
         sent++
       } catch (error) {
         if (portErrorKind(error) !== 'conflict') throw error

@@ -1,5 +1,5 @@
 import { failure } from '../../api/failures.js'
-import type { Problem } from '../../core/model.js'
+import type { Problem } from '../../core/model/problem.js'
 import { saidOnce } from '../../core/said-once.js'
 import type { Target } from '../../core/spec.js'
 import type { ClusterFacts } from './facts.js'

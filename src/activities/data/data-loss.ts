@@ -1,6 +1,7 @@
 import { failure } from '../../api/failures.js'
-import { type BatchNode, batchNodeName, START_POSITION } from '../../core/batch.js'
-import type { SettingsVerdict } from '../../core/check-settings.js'
+import { type BatchNode, batchNodeName, START_POSITION } from '../../core/choice/batch.js'
+import { planRollout } from '../../core/choice/plan.js'
+import type { Work } from '../../core/choice/work.js'
 import {
   type DataVerdict,
   dataVerdict,
@@ -10,13 +11,12 @@ import {
 } from '../../core/data/data-loss.js'
 import { hasUnknownNode, type VolumeHost, volumesOn } from '../../core/data/local-volumes.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
-import { type Member, nameOf } from '../../core/model.js'
-import { planRollout } from '../../core/plan.js'
+import { type Member, nameOf } from '../../core/model/member.js'
 import type { PodRecord } from '../../core/pods.js'
-import { hasDedicatedEtcd, runsEtcd } from '../../core/quorum.js'
+import type { SettingsVerdict } from '../../core/pools/check-settings.js'
+import { hasDedicatedEtcd, runsEtcd } from '../../core/safety/quorum.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isErased } from '../../core/strategies/rules.js'
-import type { Work } from '../../core/work.js'
 import { PortError } from '../../ports/errors.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
@@ -29,7 +29,7 @@ export async function dataRefusals(
   { skippedPools }: SettingsVerdict,
 ): Promise<readonly string[]> {
   const { rollout, only, startStopped } = spec
-  if (!rollout || !facts.members.some(({ machine }) => isErased(machine))) return []
+  if (!rollout || !facts.members.some(({ need }) => isErased(need))) return []
   const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
   return (
     await checkData(

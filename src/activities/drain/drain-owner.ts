@@ -1,6 +1,6 @@
 import type { Returning } from '../../core/drain/returning.js'
 import type { Transition } from '../../core/marks/transition.js'
-import type { NodeRecord } from '../../core/model.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/pods.js'
 
 /** The batch of a rollout, or the notice, for which a node is drained. */

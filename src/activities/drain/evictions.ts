@@ -1,4 +1,4 @@
-import { selectsPod } from '../../core/disruption-budgets.js'
+import { selectsPod } from '../../core/drain/disruption-budgets.js'
 import type { Standing } from '../../core/drain/standing.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'

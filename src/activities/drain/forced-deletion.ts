@@ -1,6 +1,6 @@
 import { claimForce, podToForce } from '../../core/drain/force.js'
 import type { PodStanding } from '../../core/drain/standing.js'
-import type { NodeRecord } from '../../core/model.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import type { Forced } from '../../core/record.js'
 import type { DrainPolicy } from '../../core/spec.js'

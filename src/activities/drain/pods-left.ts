@@ -1,6 +1,6 @@
 import { daemonSetOf, type PodsLeft, silentSeconds, sortPods } from '../../core/drain/filters.js'
 import { type Returning, returningOf } from '../../core/drain/returning.js'
-import type { NodeRecord } from '../../core/model.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
 import type { Cluster } from '../../ports/cluster.js'

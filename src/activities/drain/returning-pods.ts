@@ -1,7 +1,7 @@
-import { selectsPod } from '../../core/disruption-budgets.js'
+import { selectsPod } from '../../core/drain/disruption-budgets.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
 import { ownerOf, sayProtectedReturn, toleratesCordon } from '../../core/drain/returning.js'
-import type { NodeRecord } from '../../core/model.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import type { Step } from '../run/define-step.js'
 import type { DrainOwner } from './drain-owner.js'
 

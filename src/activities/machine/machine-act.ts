@@ -1,6 +1,6 @@
 import { failure } from '../../api/failures.js'
-import { type BatchNode, batchNodeName } from '../../core/batch.js'
-import { type Machine, sayPower } from '../../core/model.js'
+import { type BatchNode, batchNodeName } from '../../core/choice/batch.js'
+import { type Machine, sayPower } from '../../core/model/machine.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import type { Machines, Operation } from '../../ports/machines.js'

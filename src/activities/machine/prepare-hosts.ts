@@ -13,7 +13,7 @@ export const prepareHosts = defineStep<'prepareHosts', 'needsLease'>(
       limit: timeLimit(spec.limits.machineSeconds, 'machineTimeout', 'Unreachable', 'not all hosts were ready'),
       look: async () => {
         await step.mustHoldLease()
-        await connections.machines.prepare?.(attempt.signal, async (why) => {
+        await connections.machines.services?.prepare(attempt.signal, async (why) => {
           attempt.mayStillAct()
           await attempt.waitsFor(why)
         })

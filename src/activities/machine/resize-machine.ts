@@ -1,11 +1,9 @@
 import type { NodeJob } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
-import { isInGroups, recordedGroups } from '../../core/affinity-groups.js'
-import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/batch.js'
-import { sayBootstrap } from '../../core/group-model.js'
-import { hasOffering } from '../../core/model.js'
-import { renewable } from '../../ports/grouped-machines.js'
-import { type MachineWants, resizable } from '../../ports/machines.js'
+import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/choice/batch.js'
+import { hasOffering, reportedBehind } from '../../core/model/machine.js'
+import { isInGroups, recordedGroups } from '../../core/pools/affinity-groups.js'
+import { capabilityOf, type MachineWants } from '../../ports/machines.js'
 import { type NodeEvent, normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { waitFor } from '../run/wait.js'
@@ -51,7 +49,7 @@ export async function changeSettings(step: Step, node: BatchNode, wants: Machine
       act: `offering ${offering}`,
       does: `change ${name} to offering ${offering}`,
       done: (now) => hasOffering(now, offering),
-      send: (signal) => resizable(machines).setOffering(machineId, offering, signal),
+      send: (signal) => capabilityOf(machines, 'resize').setOffering(machineId, offering, signal),
     })
   }
   if (sizeGiB !== null) {
@@ -59,7 +57,7 @@ export async function changeSettings(step: Step, node: BatchNode, wants: Machine
       act: `root disk ${sizeGiB} GiB`,
       does: `grow the root disk of ${name} to ${sizeGiB} GiB`,
       done: ({ rootDiskGiB }) => rootDiskGiB !== null && rootDiskGiB >= sizeGiB,
-      send: (signal) => resizable(machines).growRootDisk(machineId, sizeGiB, signal),
+      send: (signal) => capabilityOf(machines, 'resize').growRootDisk(machineId, sizeGiB, signal),
     })
   }
   if (groups !== null) {
@@ -68,7 +66,7 @@ export async function changeSettings(step: Step, node: BatchNode, wants: Machine
       act: `affinity groups ${list}`,
       does: `set the affinity groups of ${name} to ${list}`,
       done: (now) => isInGroups(now, groups),
-      send: (signal) => resizable(machines).setAffinityGroups(machineId, groups, signal),
+      send: (signal) => capabilityOf(machines, 'resize').setAffinityGroups(machineId, groups, signal),
     })
   }
 }
@@ -78,16 +76,16 @@ async function advanceModel({ connections, attempt }: Step, node: BatchNode, off
   const offerings = offeringsToTry(node)
   const place = offerings.indexOf(offering)
   if (offering === null || place < 1) return
-  const machines = renewable(connections.machines)
+  const groups = capabilityOf(connections.machines, 'groups')
   await waitFor<true>(attempt, {
     limit: null,
     look: async () => {
-      const group = await machines.group(node.group ?? '', attempt.signal)
+      const group = await groups.group(node.group ?? '', attempt.signal)
       const why = [`the model of ${group.id} is changing to ${offering}`]
       if (group.operation !== null) return { why }
       if (!offerings.slice(0, place).includes(group.model.offering)) return { done: true }
       attempt.mayStillAct()
-      await machines.setModel(group, { offering }, attempt.signal)
+      await groups.setModel(group, { offering }, attempt.signal)
       return { why }
     },
   })
@@ -97,19 +95,19 @@ async function advanceModel({ connections, attempt }: Step, node: BatchNode, off
 async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
   const { connections, attempt } = step
   const { machineId, strategy, how } = node
-  const machines = renewable(connections.machines)
+  const { machines } = connections
   const isRepeated = !attempt.isFirst
   const before = await machines.get(machineId, attempt.signal)
   // Only the ConfigMap shows whether the bootstrap data is really old. If it is, noderoll rolls the node after its start.
-  const differs = before?.behind?.some((text) => text !== sayBootstrap(before.bootstrap ?? ''))
+  const differs = before?.group?.behind.some(({ kind }) => kind !== 'bootstrap')
   if (how !== 'roll' && !baseline.foundMarked && !isRepeated && !differs) return
   const name = batchNodeName(node)
   await changeStopped(step, node, {
     act: 'model',
     does: `update ${name} to the model of its group`,
     // After this request, `behind` may still contain the image, because only `reimage` changes the image.
-    done: ({ behind = [] }, isComplete) => isComplete || behind.length === 0,
-    send: (signal) => machines.applyModel(machineId, signal),
+    done: (machine, isComplete) => isComplete || reportedBehind(machine).length === 0,
+    send: (signal) => capabilityOf(machines, 'renew').applyModel(machineId, signal),
   })
   if (strategy !== 'reimage') return
   await changeStopped(step, node, {
@@ -118,7 +116,7 @@ async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
     // The provider starts the machine after the reimage. If a retry finds the machine running, an earlier attempt has
     // already reimaged it.
     done: ({ power }, isComplete) => isComplete || (isRepeated && power === 'running'),
-    send: (signal) => machines.reimage(machineId, signal),
+    send: (signal) => capabilityOf(machines, 'renew').reimage(machineId, signal),
   })
 }
 

@@ -1,7 +1,7 @@
 import type { NodeJob, Started } from '../../api/activities.js'
-import { batchNodeName } from '../../core/batch.js'
+import { batchNodeName } from '../../core/choice/batch.js'
 import { PortError } from '../../ports/errors.js'
-import { restartable } from '../../ports/machines.js'
+import { capabilityOf } from '../../ports/machines.js'
 import { type NodeEvent, normal, warning } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { ensureMachine } from './machine-act.js'
@@ -31,7 +31,7 @@ export function ensureStarted(step: Step, { node }: NodeJob): Promise<Started> {
     does: `start ${batchNodeName(node)}`,
     done: ({ power }) => power === 'running',
     ready: ({ power }) => power === 'stopped',
-    send: (signal) => restartable(step.connections.machines).start(node.machineId, signal),
+    send: (signal) => capabilityOf(step.connections.machines, 'power').start(node.machineId, signal),
   })
   return unlessNoCapacity(started)
 }

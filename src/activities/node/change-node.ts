@@ -1,6 +1,6 @@
 import { failure } from '../../api/failures.js'
 import type { Refused, Writer } from '../../core/marks/transition.js'
-import type { NodeChange, NodeRecord } from '../../core/model.js'
+import type { NodeChange, NodeRecord } from '../../core/model/node.js'
 import { portErrorKind } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 

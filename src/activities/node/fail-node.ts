@@ -1,5 +1,5 @@
 import { markFailed } from '../../core/marks/outcome.js'
-import type { Machine } from '../../core/model.js'
+import type { Machine } from '../../core/model/machine.js'
 import { defineStep } from '../run/define-step.js'
 import { changeNode, writerOf } from './change-node.js'
 import { joinedNode } from './my-node.js'
@@ -11,14 +11,16 @@ export const failNode = defineStep<'failNode'>(
   async (input, step) => {
     const { reason } = input
     const { machines } = step.connections
-    const machine = sayMachine(await machines.get(input.node.machineId, step.attempt.signal))
+    const found = await machines.get(input.node.machineId, step.attempt.signal)
+    const machine = sayMachine(found)
+    const state = { machine, power: found?.power ?? null }
     const name = await joinedNode(step, input)
-    if (name === null) return { machine }
+    if (name === null) return state
     const failed = { step: input.step, reason, machine }
     const marked = await changeNode(step, name, (node) => markFailed(node, input, failed, writerOf(step)))
     const event = warning('NoderollFailed', `The step ${input.step} failed. Machine: ${machine}. Reason: ${reason}`)
     if (marked !== null && marked.decision.kind !== 'refused') step.tell(marked.node, event)
-    return { machine }
+    return state
   },
 )
 

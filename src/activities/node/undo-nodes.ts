@@ -1,5 +1,5 @@
 import type { NodeJob } from '../../api/activities.js'
-import { batchNodeName } from '../../core/batch.js'
+import { batchNodeName } from '../../core/choice/batch.js'
 import { type Undo, undo, undoMachine } from '../../core/marks/undo.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { allEnded, changeNode } from './change-node.js'

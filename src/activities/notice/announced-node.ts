@@ -1,5 +1,5 @@
 import type { NoticeJob } from '../../api/notices.js'
-import type { NodeChange, NodeRecord } from '../../core/model.js'
+import type { NodeChange, NodeRecord } from '../../core/model/node.js'
 import { changeNode } from '../node/change-node.js'
 import type { NodeEvent } from '../node/node-events.js'
 import type { Step } from '../run/define-step.js'

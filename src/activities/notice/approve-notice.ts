@@ -1,5 +1,5 @@
 import type { NoticeApproval } from '../../api/notices.js'
-import type { NodeRecord } from '../../core/model.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import { LEAD_SECONDS } from '../../core/notices/notice.js'
 import { approvalChange, markedNotice } from '../../core/notices/notice-mark.js'
 import { batchOfNotice, isOfControlPlane, whyControlPlaneNeeds } from '../../core/notices/notice-quorum.js'

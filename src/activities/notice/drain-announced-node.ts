@@ -1,7 +1,7 @@
 import { failedOf, failure } from '../../api/failures.js'
 import { type Returning, withLastEvictions } from '../../core/drain/returning.js'
 import { NOTHING } from '../../core/marks/transition.js'
-import type { NodeRecord } from '../../core/model.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import { graceWithin, isTooLateToDrain, policyForNotice } from '../../core/notices/notice-drain.js'
 import { cordonForNotice } from '../../core/notices/notice-mark.js'
 import { currentNotice } from '../../core/notices/notice-state.js'

@@ -17,6 +17,6 @@ export const restoreServices = defineStep<'restoreServices'>(
     const { connections, attempt } = step
     await revertAll(job, step, ({ isUnconfirmed }) => isUnconfirmed)
     const machine = await connections.machines.get(job.node.machineId, attempt.signal)
-    return { isUpdated: machine?.power === 'running' && machine.behind?.length === 0 }
+    return { isUpdated: machine?.power === 'running' && machine.host?.behind.length === 0 }
   },
 )

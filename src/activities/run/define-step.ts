@@ -1,12 +1,11 @@
 import { activityInfo, log } from '@temporalio/activity'
 import { ApplicationFailure, CancelledFailure } from '@temporalio/common'
-import type { NodeJob, WithSpec } from '../../api/activities.js'
-import type { Activities } from '../../api/all-activities.js'
+import type { Activities, NodeJob, WithSpec } from '../../api/activities.js'
 import { type FailureType, failure, notYet } from '../../api/failures.js'
 import type { WorkLimit } from '../../api/timing.js'
-import { type Batch, batchNodeName } from '../../core/batch.js'
+import { type Batch, batchNodeName } from '../../core/choice/batch.js'
 import { isSameRollout, sayHolder } from '../../core/holder.js'
-import { type Step as ShownStep, sayNames } from '../../core/progress.js'
+import { type NodeStep, sayNames } from '../../core/progress.js'
 import type { JobSpec } from '../../core/spec.js'
 import type { Connections, World } from '../../ports/connections.js'
 import { PortError } from '../../ports/errors.js'
@@ -39,7 +38,7 @@ interface StepRules<I, O> {
   /** The failure type for a refused request, if a retry cannot help. */
   readonly refusedAs: FailureType
   /** Name of the step in `noderoll progress` and in logs. If set, the worker logs the end of the step for each node. */
-  readonly logAs?: ShownStep
+  readonly logAs?: NodeStep
   /** The Kubernetes Events of a step that works on a single node. */
   readonly events?: {
     /** The Event for the start of the step. Only the first attempt creates it. */
@@ -131,7 +130,7 @@ export function leaseLost(holder: string | null): ApplicationFailure {
 }
 
 /** Logs one line for each node of a step. `end` is one result for all nodes, or a list with one for each node. */
-function logEnds(step: ShownStep, cluster: string, nodes: readonly string[], end: unknown, given?: string): void {
+function logEnds(step: NodeStep, cluster: string, nodes: readonly string[], end: unknown, given?: string): void {
   const seconds = Math.round((Date.now() - activityInfo().scheduledTimestampMs) / 100) / 10
   for (const [index, node] of nodes.entries()) {
     const one: { kind?: string; why?: string } = (Array.isArray(end) ? end[index] : end) ?? {}

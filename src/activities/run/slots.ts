@@ -1,45 +1,17 @@
 import { ApplicationFailure } from '@temporalio/common'
 import type { NodeJob, RolloutActivities } from '../../api/activities.js'
+import { ACTIVITIES, type ActivityRow } from '../../core/steps.js'
 import { postpone } from './postpone.js'
 
 export const DEFAULT_SLOTS = 100
 export const MOST_SLOTS = 5_000
 
-/**
- * These steps need no slot. They run while a node is out of service, or they end a rollout. The drains of other
- * clusters must never keep a machine off.
- */
-const NEED_NO_SLOT: readonly string[] = [
-  'stopMachine',
-  'resizeMachine',
-  'startMachine',
-  'restoreMachine',
-  'removeMachine',
-  'rebootHost',
-  'checkRebootSignal',
-  'recordReboot',
-  'addMachine',
-  'findSpares',
-  'installServices',
-  'confirmServices',
-  'revertServices',
-  'updateServices',
-  'restoreServices',
-  'verifyHealth',
-  'verifyNode',
-  'uncordonNode',
-  'reattachPods',
-  'undoNodes',
-  'quarantineNode',
-  'failNode',
-  'callHook',
-  'letGo',
-  'release',
-] satisfies (keyof RolloutActivities)[]
+/** The type makes the compiler demand a row for each activity. */
+const ROWS: Readonly<Record<keyof RolloutActivities, ActivityRow>> = ACTIVITIES
 
 type Activity = (input: Partial<NodeJob>, ...rest: unknown[]) => Promise<unknown>
 
-/** Lets at most `slots` of the other steps run at the same time in this worker. More steps wait in the task queue. */
+/** Lets at most `slots` steps that need a slot run at the same time in this worker. More steps wait in the task queue. */
 export function withSlots(activities: RolloutActivities, slots: number): RolloutActivities {
   let used = 0
   const inSlot =
@@ -53,7 +25,7 @@ export function withSlots(activities: RolloutActivities, slots: number): Rollout
         used--
       }
     }
-  const limited = Object.entries(activities).filter(([name]) => !NEED_NO_SLOT.includes(name))
+  const limited = Object.entries(activities).filter(([name]) => ROWS[name as keyof RolloutActivities].needsSlot)
   return { ...activities, ...Object.fromEntries(limited.map(([name, activity]) => [name, inSlot(activity)])) }
 }
 

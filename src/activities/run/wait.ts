@@ -1,6 +1,6 @@
 import { type FailureType, failure } from '../../api/failures.js'
-import { pauseBeforeCheck } from '../../core/check-pause.js'
 import { sayReasons } from '../../core/progress.js'
+import { pauseBeforeCheck } from '../../core/time/pauses.js'
 import type { Watching } from '../../ports/cluster.js'
 import { isTemporary } from '../../ports/errors.js'
 import type { Attempt } from './attempt.js'

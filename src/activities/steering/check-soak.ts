@@ -1,8 +1,9 @@
 import type { SoakReport } from '../../core/admission/soak.js'
-import { nameOf } from '../../core/model.js'
+import { nameOf } from '../../core/model/member.js'
 import type { PodRecord } from '../../core/pods.js'
 import { bounded } from '../../core/progress.js'
-import { brokenNodes, changedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
+import { withFirstBaselines } from '../../core/workloads/baselines.js'
+import { brokenNodes, isStaying, sinceByName } from '../../core/workloads/changed-nodes.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { type Circumstances, judgeWorkload } from '../../core/workloads/verdict.js'
 import {
@@ -14,8 +15,8 @@ import {
   workloadPolicy,
 } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import { readFacts } from '../cluster/facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
+import { type ChangedFacts, readChanged } from '../workloads/changed-facts.js'
 import { READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from '../workloads/workload-reader.js'
 
 /** A check reads the pods of this many of the latest changed nodes. */
@@ -28,27 +29,38 @@ type Harm = SoakReport['harmed']
 export const checkSoak = defineStep<'checkSoak'>(
   { does: 'check the changed nodes of', refusedAs: 'SoakFailed' },
   async ({ spec, workloads, changes, pool }, step) => {
-    const cached = changedNodes(await readFacts(step, spec.pools, 'recent'), changes)
+    const cached = await readChanged(step, spec, changes, 'recent')
     // The cache of this worker can be older than the last verification.
-    const isWhole = brokenNodes(cached).length === 0
-    const changed = isWhole ? cached : changedNodes(await readFacts(step, spec.pools, 'now'), changes)
+    const facts = whyBroken(cached, pool).length === 0 ? cached : await readChanged(step, spec, changes, 'now')
+    const { changed, waiting, unchanged } = facts
     const reader = new WorkloadReader(step, spec)
     const names = changed.flatMap(({ member }) => (member.pool === pool ? nameOf(member) : [])).slice(-MOST_NODES)
     const pods = (await inParallel(names, READS_AT_ONCE, reader.podsOn)).flat()
     const hasPods = pods.some((pod) => isServing(pod) && !pod.mirror && !isDaemonSet(workloadOf(pod) ?? ''))
-    const ofNodes = { brokenNodes: bounded(brokenNodes(changed)), hasPods }
-    if (workloadPolicy(spec).recovery === 'ignore') return { ...ofNodes, harmed: [] }
+    const ofNodes = { brokenNodes: bounded(whyBroken(facts, pool)), hasPods }
+    const disturbed = withFirstBaselines(facts.baselines, workloads)
+    if (workloadPolicy(spec).recovery === 'ignore' && disturbed.length === 0) return { ...ofNodes, harmed: [] }
 
-    const around: Circumstances = { nowMs: reader.nowMs, changed: sinceByName(changed), inProgress: new Set() }
+    const inProgress = new Set(spec.settles ? waiting.map(nameOf) : [])
+    const around: Circumstances = { nowMs: reader.nowMs, changed: sinceByName(changed), inProgress, unchanged }
     const suspects = names.filter((name) => pods.some((pod) => pod.nodeName === name && isFailing(pod)))
     const present = (await inParallel(suspects, 1, (name) => reader.workloadsOn(name))).flat()
     const harmed = [
       ...(await inParallel(present, READS_AT_ONCE, (one) => harmOnNode(one, reader, step, around))),
-      ...(await inParallel(workloads, READS_AT_ONCE, (one) => harmOfDisturbed(one, reader, around))),
+      ...(await inParallel(disturbed, READS_AT_ONCE, (one) => harmOfDisturbed(one, reader, around))),
     ].flat()
     return { ...ofNodes, harmed: bounded([...new Map(harmed.map((one) => [one.id, one])).values()]) }
   },
 )
+
+/** A soak that has no node to watch proves nothing. */
+function whyBroken({ changed }: ChangedFacts, pool: string): string[] {
+  const members = changed.map(({ member }) => member)
+  if (members.some((member) => member.pool === pool && isStaying(member))) return brokenNodes(members)
+  return [
+    'its changed nodes are gone, or another tool is taking them down. Find that tool; the next rollout repeats the stage',
+  ]
+}
 
 function isFailing(pod: PodRecord): boolean {
   return !pod.ready && !pod.terminating

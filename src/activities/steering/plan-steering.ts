@@ -1,11 +1,17 @@
-import { START_POSITION, takesDown } from '../../core/batch.js'
-import type { EndpointUse } from '../../core/endpoints.js'
-import { planRollout } from '../../core/plan.js'
+import type { EndpointUse } from '../../core/access/endpoints.js'
+import { hasWayBack } from '../../core/change/change.js'
+import { inheritanceOf } from '../../core/change/inheritance.js'
+import { withOpened } from '../../core/change/opening.js'
+import { inheritedRules } from '../../core/change/rules.js'
+import { START_POSITION, takesDown } from '../../core/choice/batch.js'
+import { planRollout } from '../../core/choice/plan.js'
+import type { RolloutFacts } from '../../core/choice/work.js'
+import { goalOf } from '../../core/goals/table.js'
 import { estimateEndMs, type PoolWork } from '../../core/steering/estimate.js'
 import { steeringNotes, windowRefusals } from '../../core/steering/plan-notes.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/steering/policy.js'
 import { START_STATE } from '../../core/steering/state.js'
-import type { RolloutFacts } from '../../core/work.js'
+import { withinOwnPools } from '../change/own-pools.js'
 import { readFacts } from '../cluster/facts.js'
 import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { sayProblem } from '../cluster/this-cluster.js'
@@ -16,15 +22,23 @@ import { readGates } from './read-gates.js'
 const NO_UNDO_OF_HOSTS =
   'onSoakFailure: noderoll cannot undo a release of hosts; write stop, and after a failure roll out the old release'
 
+const NO_WAY_BACK = 'onSoakFailure: noderoll cannot undo this change, because it knows no earlier settings'
+/** Stands for the rollout that the plan describes. */
+const PLANNER = 'plan'
+
 export const planSteering = defineStep<'planSteering'>(
   { does: 'plan the stages of', refusedAs: 'SettingsRefused' },
-  async ({ spec, nowMs }, step) => {
-    const { steering: policy = NO_STEERING } = spec
+  async ({ spec: asked, nowMs }, step) => {
     const { endpoints } = step.world
-    const facts = await readFacts(step, spec.pools, 'recent')
+    const { spec, facts } = await withinOwnPools(step, asked, await readFacts(step, asked.pools, 'recent'))
+    const opened = withOpened({ holder: PLANNER, spec, goal: goalOf(spec), facts }).filter(
+      ({ rollout }) => rollout !== null,
+    )
+    const policy = inheritedRules(opened, spec) ?? spec.steering ?? NO_STEERING
+    const { steering: inherited } = inheritanceOf(opened, facts.members)
     const works = workOfPools(await rolloutFacts(step, spec, facts))
     const calendar = policy.windows.length === 0 ? null : calendarOf(policy.windows, nowMs)
-    const state = { ...START_STATE, calendar, recordedSeconds: facts.record.value.nodeSeconds }
+    const state = { ...START_STATE, ...inherited, calendar, recordedSeconds: facts.record.value.nodeSeconds }
     const unknownEndpoints = endpoints.check(endpointsIn(policy)).map(sayProblem)
     const gates = unknownEndpoints.length > 0 ? [] : await readGates(endpoints, policy.gates, step.attempt.signal)
     const endMs = works.length === 0 ? null : estimateEndMs(policy, state, works, nowMs)
@@ -35,9 +49,14 @@ export const planSteering = defineStep<'planSteering'>(
         ...steeringNotes(policy, state, works, nowMs),
         ...gates.flatMap(({ verdict, why }) => (verdict === 'pass' ? why : [])),
       ],
-      warnings: gates.flatMap(({ verdict, why, isRefused }) =>
-        verdict === 'pass' || isRefused ? [] : `${why}. No node begins until this gate passes`,
-      ),
+      warnings: [
+        ...(policy.onSoakFailure === 'undo' && !hasHosts && works.length > 0 && !opened.some(hasWayBack)
+          ? [NO_WAY_BACK]
+          : []),
+        ...gates.flatMap(({ verdict, why, isRefused }) =>
+          verdict === 'pass' || isRefused ? [] : `${why}. No node begins until this gate passes`,
+        ),
+      ],
       refusals: [
         ...unknownEndpoints,
         ...(policy.onSoakFailure === 'undo' && hasHosts ? [NO_UNDO_OF_HOSTS] : []),

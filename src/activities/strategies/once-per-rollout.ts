@@ -1,4 +1,3 @@
-import type { ReleaseInput } from '../../api/activities.js'
 import type { ClusterRecord } from '../../core/record.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { ClusterFacts } from '../cluster/facts.js'
@@ -11,7 +10,7 @@ import { hostRefusals } from './services/host-refusals.js'
 interface OncePerRollout {
   refuse?(step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<string[]>
   begin?(step: LeaseStep, record: ClusterRecord): Promise<void>
-  release?(step: LeaseStep, input: ReleaseInput): Promise<string[]>
+  release?(step: LeaseStep): Promise<string[]>
 }
 
 /** A strategy that only has steps for single nodes is not in this list. */
@@ -32,8 +31,8 @@ export async function beginStrategies(step: LeaseStep, record: ClusterRecord): P
 }
 
 /** Cleans up at the end of a rollout. Returns a sentence for each thing that an administrator must finish. */
-export async function releaseStrategies(step: LeaseStep, input: ReleaseInput): Promise<string[]> {
+export async function releaseStrategies(step: LeaseStep): Promise<string[]> {
   const left: string[] = []
-  for (const { release } of STRATEGIES) left.push(...((await release?.(step, input)) ?? []))
+  for (const { release } of STRATEGIES) left.push(...((await release?.(step)) ?? []))
   return left
 }

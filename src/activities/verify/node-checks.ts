@@ -1,11 +1,12 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
-import { serverName } from '../../core/batch.js'
+import { serverName } from '../../core/choice/batch.js'
+import { missingDaemonSets, type Peers, whyNoNewPods } from '../../core/groups/new-node.js'
 import { isSameRollout } from '../../core/holder.js'
-import type { Machine, NodeRecord } from '../../core/model.js'
-import { missingDaemonSets, type Peers, whyNoNewPods } from '../../core/new-node.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import { criticalPodsNotReady, type PodRecord } from '../../core/pods.js'
+import { whyNotBack } from '../../core/safety/verify.js'
 import { rulesOf } from '../../core/strategies/rules.js'
-import { whyNotBack } from '../../core/verify.js'
 import { whyStillStuck } from '../../core/workloads/verdict.js'
 import type { Step } from '../run/define-step.js'
 
@@ -30,15 +31,14 @@ export async function checkNode(
   ])
   const expected = {
     settings,
+    strategy: job.strategy,
     needsNode: needsNode(input),
     name,
     before: baseline.before,
     bootId: baseline.expectNewBoot ? baseline.bootId : null,
     startupTaints: limits.startupTaints,
   }
-  // The strategy of the job decides what proves the change. For a reboot, it differs from that of the provider.
-  const changed = machine && job.strategy ? { ...machine, strategy: job.strategy } : machine
-  const why = whyNotBack(expected, { machine: changed, node, etcd, apiServer })
+  const why = whyNotBack(expected, { machine, node, etcd, apiServer })
   return peers === undefined ? why : [...why, ...whyNoNewPods(machine, node)]
 }
 

@@ -1,14 +1,16 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
-import { nameOf } from '../../core/model.js'
+import { nameOf } from '../../core/model/member.js'
 import { bounded, sayReasons } from '../../core/progress.js'
-import { brokenNodes, type ChangedNode, changedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
+import { withFirstBaselines } from '../../core/workloads/baselines.js'
+import { brokenNodes, type ChangedNode, sinceByName } from '../../core/workloads/changed-nodes.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { type Circumstances, judgeWorkload, provesNode, type Verdict } from '../../core/workloads/verdict.js'
+import type { WorkloadId } from '../../core/workloads/workload.js'
 import { isDaemonSet, lostPods, sayReplicas, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import { readFacts } from '../cluster/facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
+import { type ChangedFacts, readChanged } from './changed-facts.js'
 import { unfitNodes } from './unfit-nodes.js'
 import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
 
@@ -21,7 +23,7 @@ const MOST_PROOF_NODES = 5
 export const awaitWorkloads = defineStep<'awaitWorkloads'>(
   { does: 'check the workloads of', refusedAs: 'WorkloadsUnhealthy' },
   (job, step) => {
-    const wait: Wait = { left: job.workloads, warnings: new Set(), changed: null }
+    const wait: Wait = { left: job.workloads, warnings: new Set(), excused: new Set(), facts: null }
     return waitFor(step.attempt, { limit: null, leastSeconds: 0, look: () => look(job, step, wait) })
   },
 )
@@ -30,7 +32,8 @@ export const awaitWorkloads = defineStep<'awaitWorkloads'>(
 interface Wait {
   left: readonly Disturbed[]
   readonly warnings: Set<string>
-  changed: readonly ChangedNode[] | null
+  readonly excused: Set<WorkloadId>
+  facts: ChangedFacts | null
 }
 
 async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Recovery>> {
@@ -39,35 +42,48 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
   const isLate = step.attempt.sinceScheduledMs() >= timeoutSeconds * 1000
   const isEnd = occasion.kind === 'atEnd'
   // Do not read the machines for each check, because providers limit the rate of requests.
-  if (wait.changed === null || isLate || (isEnd && wait.left.length === 0))
-    wait.changed = changedNodes(await readFacts(step, spec.pools, 'recent'), job.changes)
-  const isCurrent = isLate || wait.left === job.workloads || wait.left.length === 0
+  const isFirst = wait.facts === null
+  if (wait.facts === null || isLate || (isEnd && wait.left.length === 0))
+    wait.facts = await readChanged(step, spec, job.changes, 'recent')
+  const { changed, waiting, baselines, unchanged } = wait.facts
+  const isCurrent = isLate || isFirst || wait.left.length === 0
+  if (isFirst && isEnd) wait.left = withFirstBaselines(baselines, job.workloads)
   const reader = new WorkloadReader(step, spec)
   const around: Circumstances = {
     nowMs: reader.nowMs,
-    changed: sinceByName(wait.changed),
-    inProgress: new Set(job.inProgress),
+    changed: sinceByName(changed),
+    // The machines of an earlier attempt must not block their own repair.
+    inProgress: new Set([...job.inProgress, ...(spec.settles && !isEnd ? waiting.map(nameOf) : [])]),
+    unchanged,
   }
   const judged = await inParallel(wait.left, READS_AT_ONCE, async (one) => ({ one, ...(await judge(one)) }))
-  if (occasion.kind === 'beforeChange' && (await isProven(occasion.pool, wait.changed)))
+  if (occasion.kind === 'beforeChange' && (await isProven(occasion.pool, changed)))
     return { done: { kind: 'proven', warnings: [] } }
   // Before noderoll takes more pods from a workload, it also gives the harm of others time to heal.
   const isAwaited = ({ id }: Disturbed) => occasion.kind === 'beforeNode' && !isLate && !isDaemonSet(id)
   const foreign = judged.filter((found) => found.kind === 'foreign')
   const harmed = judged.filter((found) => found.kind === 'harmed')
-  for (const { one, why } of foreign) if (!isAwaited(one)) wait.warnings.add(why)
+  for (const { one, why } of foreign.filter((found) => !isAwaited(found.one))) {
+    wait.warnings.add(why)
+    wait.excused.add(one.id)
+  }
   for (const warning of reader.warnings) wait.warnings.add(warning)
   const lagging = [...harmed, ...foreign.filter(({ one }) => isAwaited(one))]
   wait.left = lagging.map(({ one }) => one)
-  const why = [...(isEnd ? brokenNodes(wait.changed) : []), ...lagging.map((found) => found.why)]
+  const why = [
+    ...(isEnd
+      ? brokenNodes([...changed.map(({ member }) => member), ...waiting.filter(({ reach }) => reach === 'touched')])
+      : []),
+    ...lagging.map((found) => found.why),
+  ]
   if (why.length === 0)
     return isEnd && !isCurrent
       ? { why, atOnce: true }
-      : { done: { kind: 'recovered', warnings: bounded([...wait.warnings]) } }
+      : { done: { kind: 'recovered', warnings: bounded([...wait.warnings]), excused: [...wait.excused] } }
   if (!isLate) return { why }
   const unfit = await unfitNodes(
     harmed.flatMap(({ pods }) => pods),
-    wait.changed,
+    changed,
     reader,
     around,
   )

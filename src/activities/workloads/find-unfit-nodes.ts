@@ -1,9 +1,9 @@
-import { nameOf } from '../../core/model.js'
-import { changedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
+import { nameOf } from '../../core/model/member.js'
+import { sinceByName } from '../../core/workloads/changed-nodes.js'
 import { missingPods, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import { readFacts } from '../cluster/facts.js'
 import { defineStep } from '../run/define-step.js'
+import { readChanged } from './changed-facts.js'
 import { MOST_UNFIT_NODES, unfitNodes } from './unfit-nodes.js'
 import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
 
@@ -12,7 +12,7 @@ export const findUnfitNodes = defineStep<'findUnfitNodes'>(
   { does: 'check the changed nodes of', refusedAs: 'WorkloadsUnhealthy' },
   async ({ spec, workloads, changes }, step) => {
     const reader = new WorkloadReader(step, spec)
-    const changed = changedNodes(await readFacts(step, spec.pools, 'recent'), changes).slice(-MOST_UNFIT_NODES)
+    const changed = (await readChanged(step, spec, changes, 'recent')).changed.slice(-MOST_UNFIT_NODES)
     const pods = await inParallel(changed, READS_AT_ONCE, ({ member }) => reader.podsOn(nameOf(member)))
     const wereWhole = new Set(workloads.filter((one) => missingPods(one) === 0).map(({ id }) => id))
     // A pod from the last moments of the drain has had no time to start.

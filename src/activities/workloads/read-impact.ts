@@ -1,10 +1,12 @@
-import { takesDown } from '../../core/batch.js'
+import { takesDown } from '../../core/choice/batch.js'
+import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
-import type { Member, NodeRecord, Size } from '../../core/model.js'
+import type { Size } from '../../core/model/machine.js'
+import type { Member } from '../../core/model/member.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isToDelete } from '../../core/strategies/rules.js'
-import type { RolloutFacts, Work } from '../../core/work.js'
 import { type PlannedDrain, planImpact } from '../../core/workloads/impact.js'
 import { APPS_KINDS, byWorkload, partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
@@ -62,8 +64,8 @@ async function plannedDrains(
 ): Promise<Map<string, PlannedDrain>> {
   const drains = new Map<string, PlannedDrain>()
   const sizes = new Map<string, Size | null>()
-  for (const { node, machine, pool: name } of members) {
-    if (node === null || machine.keepsPods) continue
+  for (const { node, machine, need, pool: name } of members) {
+    if (node === null || !need.drains) continue
     const pool = pools.find((one) => one.name === name)
     const offerings = pool?.settings.offerings ?? []
     const newSizes = new Map<string, Size>()
@@ -74,7 +76,7 @@ async function plannedDrains(
       if (size) newSizes.set(offering, size)
     }
     const surge = pool?.limits?.maxSurge
-    const hasSpare = isToDelete({ ...machine, how: 'roll' }) && !(surge && 'count' in surge && surge.count === 0)
+    const hasSpare = isToDelete({ ...need, how: 'roll' }) && !(surge && 'count' in surge && surge.count === 0)
     drains.set(node.name, { hasSpare, size: machine, newSizes })
   }
   return drains

@@ -1,7 +1,7 @@
 import type { UnfitNode } from '../../api/workloads.js'
-import { NO_BASELINE } from '../../core/batch.js'
-import { NO_SETTINGS } from '../../core/model.js'
-import { settingsOfMachine } from '../../core/next-batch.js'
+import { NO_BASELINE } from '../../core/choice/batch.js'
+import { settingsOfMachine } from '../../core/choice/next-batch.js'
+import { NO_SETTINGS } from '../../core/model/pool.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { ChangedNode } from '../../core/workloads/changed-nodes.js'
 import { type Circumstances, isStuckOn, provesNode } from '../../core/workloads/verdict.js'
@@ -24,7 +24,8 @@ export async function unfitNodes(
     const pod = stuck.get(node?.name ?? '')
     if (node === null || pod === undefined || unfit.length === MOST_UNFIT_NODES) continue
     if ((await reader.podsOn(node.name)).some((other) => provesNode(other, around))) continue
-    const { id: machineId, name: machineName, providerId, strategy = 'restart' } = machine
+    const { id: machineId, name: machineName, providerId } = machine
+    const { strategy } = member.need
     const why = `no pod has started on ${node.name} since its change: ${sayUnready(pod)}`
     const kept = { how: 'return', etcdMember: false, why, was: settingsOfMachine(machine), wants: NO_SETTINGS } as const
     unfit.push({

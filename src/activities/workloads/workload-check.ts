@@ -1,9 +1,11 @@
-import { type Batch, type BatchNode, isDrained, type RunningNode, takesDown } from '../../core/batch.js'
-import { selectsPod } from '../../core/disruption-budgets.js'
+import { type Batch, type BatchNode, isDrained, type RunningNode, takesDown } from '../../core/choice/batch.js'
+import { selectsPod } from '../../core/drain/disruption-budgets.js'
 import type { PodRecord } from '../../core/pods.js'
 import { sayNames } from '../../core/progress.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { maySpare } from '../../core/workloads/allowance.js'
+import { hasRelapsed } from '../../core/workloads/baselines.js'
+import type { Disturbed } from '../../core/workloads/ledger.js'
 import {
   type Disturbance,
   isOverdue,
@@ -42,6 +44,7 @@ export async function workloadCheck(
   { inProgress, due, occupied }: Disturbance,
   running: readonly RunningNode[],
   readBudgets: ReadBudgets,
+  baselines: readonly Disturbed[],
 ): Promise<WorkloadCheck> {
   const { timeoutSeconds, maxUnavailable } = workloadPolicy(spec)
   const reader = new WorkloadReader(step, spec)
@@ -51,6 +54,7 @@ export async function workloadCheck(
   for (const [id, [ready, wanted]] of Object.entries(inProgress)) open.set(id, { ready, wanted })
   for (const id of idsOf('recovered')) open.delete(id)
   const awaited = new Set(open.size >= MOST_OPEN ? open.keys() : idsOf('holdsRollout'))
+  const relapsed = new Map<WorkloadId, Disturbed>()
   const isHeld = awaited.size > 0
   const notes = () => (awaited.size === 0 ? [] : [`more nodes wait for the pods of ${sayNames([...awaited])}`])
   return { admit, notes, news }
@@ -99,12 +103,15 @@ export async function workloadCheck(
 
   async function canSpare({ now, pods }: WorkloadOnNode, node: BatchNode, leaving: number): Promise<boolean> {
     const { id } = now
-    if (leaving === 0 && !open.has(id)) return true
+    // A pod that had recovered can crash later. That must not become the state that the next node starts from.
+    const baseline = open.has(id) ? undefined : baselines.find((one) => one.id === id && hasRelapsed(one, now))
+    if (baseline !== undefined) relapsed.set(id, baseline)
+    if (leaving === 0 && !open.has(id) && baseline === undefined) return true
     const budgets = await readBudgets()
     const budget = budgets.find((one) => pods.some((pod) => selectsPod(one, pod))) ?? null
     const taken = { pods: pods.filter(isServing).length, leaving, nodesInProgress: running.length }
     return maySpare(
-      { id, before: open.get(id) ?? now, now, ...taken, budget, isEvicted: isDrained(node) },
+      { id, before: open.get(id) ?? baseline ?? now, now, ...taken, budget, isEvicted: isDrained(node) },
       maxUnavailable,
     )
   }
@@ -115,6 +122,7 @@ export async function workloadCheck(
     return {
       byNode: Object.fromEntries(byNode.filter(([, workloads]) => workloads.length > 0)),
       recovered: idsOf('recovered'),
+      ...(relapsed.size > 0 && { relapsed: [...relapsed.values()] }),
       progressing: idsOf('progressing'),
       awaited: running.length + chosen.length === 0 ? [...awaited] : [],
       warnings: [...reader.warnings],

@@ -35,9 +35,9 @@ export class WorkloadReader {
   readonly warnings = new Set<string>()
   readonly nowMs = Date.now()
   readonly #step: Step
-  readonly #spec: RolloutSpec
+  readonly #spec: RolloutSpec | undefined
 
-  constructor(step: Step, spec: RolloutSpec) {
+  constructor(step: Step, spec?: RolloutSpec) {
     this.#step = step
     this.#spec = spec
   }
@@ -60,10 +60,12 @@ export class WorkloadReader {
 
   /** Returns the workloads that have pods on this node, except those that the spec excludes. */
   async workloadsOn(node: string): Promise<WorkloadOnNode[]> {
-    const { skip } = workloadPolicy(this.#spec)
+    const { skip } = workloadPolicy(this.#spec ?? {})
     const isSkipped = (pod: PodRecord) =>
       skip.some((selector) => selectsPod(selector, pod)) ||
-      (!this.#spec.limits.waitsForCriticalPods && belongsToNode(pod) && CRITICAL_CLASSES.includes(pod.priorityClass))
+      (this.#spec?.limits.waitsForCriticalPods === false &&
+        belongsToNode(pod) &&
+        CRITICAL_CLASSES.includes(pod.priorityClass))
     const groups = byWorkload((await this.podsOn(node)).filter((pod) => !isSkipped(pod)))
     const found = await inParallel([...groups], READS_AT_ONCE, async ([id, pods]) => {
       const workload = await this.workload(id)

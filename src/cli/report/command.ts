@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import { NoderollError } from '../../client/noderoll-error.js'
-import { connected } from '../connected.js'
-import { type RolloutOptions, workflowIdOption } from '../options.js'
+import { type RolloutOptions, workflowIdOption } from '../input/options.js'
+import { connected } from '../session/connected.js'
 import { reportHtml } from './html.js'
 import { reportMarkdown } from './markdown.js'
 

@@ -1,6 +1,6 @@
 import { inMarkdown } from '../../core/printable.js'
 import type { RolloutReport } from '../../core/report/report.js'
-import { paragraphs } from '../layout.js'
+import { paragraphs } from '../output/layout.js'
 import { alertsOf, detailTables, factsOf, problemTables, sayLength, saySource, sayTime, type Table } from './tables.js'
 
 export function reportMarkdown(report: RolloutReport): string {

@@ -1,5 +1,5 @@
 import { type Period, type ReportedStep, type RolloutReport, secondsOf } from '../../core/report/report.js'
-import { sayTimeSpan } from '../../core/time-span.js'
+import { sayTimeSpan } from '../../core/time/time-span.js'
 
 /** The content that the Markdown and the HTML page share. Its texts are not escaped. */
 export interface Table {
@@ -38,13 +38,15 @@ export function saySource({ workflowId, runIds }: RolloutReport): string {
   return `All times are UTC. Source: workflow ${workflowId}, ${runIds.length === 1 ? 'run' : 'runs'} ${runIds.join(', ')}`
 }
 
-export function problemTables({ nodes, steps, warnings }: RolloutReport): Table[] {
+export function problemTables({ nodes, steps, warnings, accepted = [] }: RolloutReport): Table[] {
   const failed = [...nodes, { name: '(rollout)', steps }].flatMap(({ name, steps: own }) =>
     own
       .filter(({ outcome }) => outcome === 'failed')
       .map(({ step, end, note }) => [sayTime(end), name, step, note ?? '']),
   )
+  const decisions = accepted.map(({ at, id, by, reason, failure }) => [sayTime(at), id, by, reason, failure])
   return [
+    { title: 'Accepted failures', head: ['time', 'id', 'by', 'reason', 'failure'], rows: decisions },
     { title: 'Failed steps', head: ['time', 'node', 'step', 'reason'], rows: failed },
     { title: 'Warnings', head: ['warning'], rows: warnings.map((warning) => [warning]) },
   ]

@@ -6,24 +6,16 @@ import {
   type RolloutReport,
   secondsOf,
 } from '../../core/report/report.js'
-import { sayTimeSpan } from '../../core/time-span.js'
+import { ACTIVITIES } from '../../core/steps.js'
+import { sayTimeSpan } from '../../core/time/time-span.js'
 import { html, type Markup, tableMarkup } from './markup.js'
 import { sayLength, sayTime, stepTable } from './tables.js'
 import { type TimeAxis, timeAxis } from './time-axis.js'
 
-/** The colour of each step. All other steps are grey. */
-const COLOURS: Readonly<Record<string, string>> = {
-  drain: 'drain',
-  stop: 'stop',
-  'delete machine': 'stop',
-  resize: 'change',
-  'update services': 'change',
-  start: 'start',
-  reboot: 'start',
-  'add machine': 'start',
-  verify: 'verify',
-  restore: 'restore',
-}
+/** The colour for each name of a step, without the grey ones. */
+const COLOURS: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.values(ACTIVITIES).flatMap(({ name, colour }) => (colour === 'check' ? [] : [[name, colour]])),
+)
 
 const SUCCESSES: readonly string[] = ['done', 'replaced', 'stored', 'added']
 

@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import type { LoadedDataConverter, Payload } from '@temporalio/common'
 import type { RolloutResult } from '../../api/results.js'
-import { type BatchNode, batchNodeName } from '../../core/batch.js'
+import { type BatchNode, batchNodeName } from '../../core/choice/batch.js'
 import { sayReasons } from '../../core/progress.js'
 import { nodeStories, reportedStep } from '../../core/report/node-stories.js'
 import type { RecordedStep, ReportedCommand, ReportedHold, RolloutReport } from '../../core/report/report.js'
@@ -61,7 +61,7 @@ export class HistoryLog {
     const isRunning = this.#outcome === 'running'
     const end = isRunning && now > this.#at ? now : this.#at
     const steps = this.#steps.map((step) => ({ ...step, end: step.end || end }))
-    const { warnings = [], skipped = [], leftCordoned = [] } = this.#result ?? {}
+    const { warnings = [], skipped = [], leftCordoned = [], accepted } = this.#result ?? {}
     return {
       outcome: this.#outcome,
       start: this.#start,
@@ -72,6 +72,7 @@ export class HistoryLog {
         ...skipped.map(({ name, why }) => `skipped ${name}: ${why}`),
         ...warnings,
       ],
+      ...(accepted && { accepted }),
       commands: this.#commands,
       holds: this.#holds.map((hold) => ({ ...hold, end: hold.end || end })),
       nodes: nodeStories(steps, isRunning),
@@ -163,7 +164,8 @@ export class HistoryLog {
 
   #addWait(report: { subject?: unknown; why?: unknown } | undefined): void {
     if (!Array.isArray(report?.why) || report.why.length === 0) return
-    const running = [...this.#running.values()]
+    // This activity runs beside the others, and reports no wait.
+    const running = [...this.#running.values()].filter(({ activity }) => activity !== 'recordChange')
     const step =
       running.findLast(({ nodes }) => nodes.some((node) => batchNodeName(node) === report.subject)) ??
       running.findLast(({ nodes, activity }) => nodes.length === 0 || activity === 'preflightBatch')

@@ -1,7 +1,7 @@
 import { sayReasons } from '../progress.js'
 import type { Gate } from '../steering/policy.js'
 import type { GateReading } from '../steering/state.js'
-import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
+import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
 
 interface Series {
   readonly labels: Readonly<Record<string, string>>
@@ -10,15 +10,16 @@ interface Series {
 
 const LONGEST_LABELS = 200
 
-export const untilGatesPass: AdmissionRule<SteeringFacts> = ({ policy, state, pool }) => {
+export const untilGatesPass: AdmissionRule<SteeringFacts> = ({ policy, state, pool, nowMs, gatedSinceMs = nowMs }) => {
   const open = state.gates.filter(({ verdict }) => verdict !== 'pass')
   if (pool === null || open.length === 0) return YES
-  // Before its first node, the rollout cannot be the cause.
-  const hasChangedNodes = Object.keys(state.measuredSeconds).length > 0
   const stops = ({ name, verdict }: GateReading): boolean =>
     verdict === 'fail' && policy.gates.some((gate) => gate.name === name && gate.onFail === 'stop')
   const why = sayReasons(open.map((gate) => gate.why))
-  return hasChangedNodes && open.some(stops)
+  if (nowMs - gatedSinceMs >= LONGEST_GATE_HOLD_HOURS * 3_600_000)
+    return { kind: 'stop', by: 'gate', why: `${why}, for ${LONGEST_GATE_HOLD_HOURS} h` }
+  // Before its first node, the change cannot be the cause.
+  return state.hasChanged && open.some(stops)
     ? { kind: 'stop', by: 'gate', why }
     : { kind: 'hold', by: 'gate', why, untilMs: null }
 }

@@ -32,6 +32,8 @@ export interface SteeringFacts {
   /** The pool of the node that asks. Null if noderoll has not chosen a node yet. */
   readonly pool: string | null
   readonly nowMs: number
+  /** Since when gates hold the rollout. */
+  readonly gatedSinceMs?: number | undefined
 }
 
 export interface AdmissionFacts {
@@ -44,5 +46,8 @@ export interface AdmissionFacts {
 }
 
 export type AdmissionRule<Facts = AdmissionFacts> = (facts: Facts, intent: Intent) => Admission
+
+/** A gate that never answers must not keep the Lease for ever, because an undo needs it. */
+export const LONGEST_GATE_HOLD_HOURS = 24
 
 export const YES: Admission = { kind: 'yes' }

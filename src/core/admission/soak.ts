@@ -1,7 +1,7 @@
 import { sayReasons } from '../progress.js'
 import { sayStage } from '../steering/stages.js'
 import type { GateReading, Soak } from '../steering/state.js'
-import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
+import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
 
 /** One check of the changed nodes and their workloads. */
 export interface SoakReport {
@@ -30,6 +30,11 @@ export const whileSoaking: AdmissionRule<SteeringFacts> = ({ state, nowMs }) => 
   if (soak === null) return YES
   const stage = sayStage(state, soak.pool)
   if (soak.failure !== null) return { kind: 'stop', by: 'soak', why: `${stage} failed in its soak: ${soak.failure}` }
+  const unknownMs = (soak.checkedAtMs ?? nowMs) - (soak.unknownSinceMs ?? nowMs)
+  if (unknownMs >= LONGEST_GATE_HOLD_HOURS * 3_600_000) {
+    const why = `the soak of ${stage} had no clear result for ${LONGEST_GATE_HOLD_HOURS} h: ${sayReasons(soak.unknown, 3)}`
+    return { kind: 'stop', by: 'gate', why }
+  }
   const open = [...soak.unknown, ...(soak.leftMs > 0 ? [] : soak.harmed.map(({ why }) => why))]
   if (open.length > 0)
     return { kind: 'hold', by: 'soak', why: `the soak of ${stage} is extended: ${sayReasons(open, 3)}`, untilMs: null }
@@ -58,6 +63,7 @@ export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limi
     leftMs: Math.max(0, soak.leftMs - (isObserved ? sinceCheckMs : 0)),
     checkedAtMs: nowMs,
     unknown,
+    ...(unknown.length > 0 && { unknownSinceMs: soak.unknownSinceMs ?? nowMs }),
     harmed,
     sawPods: soak.sawPods || seen?.hasPods === true,
     failure: failures.length === 0 ? null : sayReasons(failures),

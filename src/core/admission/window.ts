@@ -1,4 +1,4 @@
-import { USUAL_NODE_SECONDS } from '../node-times.js'
+import { USUAL_NODE_SECONDS } from '../choice/node-times.js'
 import type { SteeringPolicy } from '../steering/policy.js'
 import { currentStage } from '../steering/stages.js'
 import type { Calendar, Span, SteeringState } from '../steering/state.js'

@@ -1,8 +1,8 @@
+import type { Work } from '../choice/work.js'
 import type { VolumeRecord } from '../drain/volumes.js'
 import { sayNames } from '../progress.js'
 import type { AcceptedLoss } from '../spec.js'
 import { isErased } from '../strategies/rules.js'
-import type { Work } from '../work.js'
 import { sayVolume } from './local-volumes.js'
 
 const NO_LOSS: AcceptedLoss = { volumes: [], storageClasses: [], etcdMembers: false }
@@ -21,7 +21,7 @@ export interface DataVerdict {
 
 /** Also true for a stopped machine that is up to date: a retry cannot know whether it still needs the reimage. */
 export function erasesDisks({ how, member }: Pick<Work, 'how' | 'member'>): boolean {
-  return how !== 'return' && isErased(member.machine)
+  return how !== 'return' && isErased(member.need)
 }
 
 /** Decides whether noderoll may erase the disks of these machines. An accepted loss causes a warning. */

@@ -1,4 +1,4 @@
-import type { NodeChange } from '../model.js'
+import type { NodeChange } from '../model/node.js'
 import type { PodRecord } from '../pods.js'
 import type { PodSelector } from '../spec.js'
 

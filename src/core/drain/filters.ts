@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../model.js'
+import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, podName, selectsLabels } from '../pods.js'
 import type { DrainPolicy, PodSelector } from '../spec.js'
 import { isDetached } from './detached.js'

@@ -1,5 +1,6 @@
 import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
-import type { AttemptMark, NodeChange, NodeRecord } from '../model.js'
+import type { AttemptMark } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
 import { type PodRecord, podName, tolerates } from '../pods.js'
 
 /** noderoll cannot read a much longer annotation. */

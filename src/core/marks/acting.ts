@@ -1,5 +1,6 @@
-import type { BatchJob } from '../batch.js'
-import { isMarked, type NodeRecord } from '../model.js'
+import type { BatchJob } from '../choice/batch.js'
+import { isMarked } from '../model/marks.js'
+import type { NodeRecord } from '../model/node.js'
 import { rulesOf } from '../strategies/rules.js'
 import { actingAnnotation, attemptAnnotation, MARK_KEYS } from './marks.js'
 import { NOTHING, ownMark, type Transition, type Writer } from './transition.js'

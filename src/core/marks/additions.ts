@@ -1,4 +1,5 @@
-import type { Added, NodeRecord } from '../model.js'
+import type { Added } from '../model/marks.js'
+import type { NodeRecord } from '../model/node.js'
 
 export const NOTHING_ADDED: Added = { labels: {}, annotations: {} }
 

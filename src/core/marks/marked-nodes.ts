@@ -1,6 +1,6 @@
 import { isSameRollout } from '../holder.js'
-import type { NodeRecord } from '../model.js'
-import type { ReleaseDecision } from '../release.js'
+import type { NodeRecord } from '../model/node.js'
+import type { ReleaseDecision } from '../safety/release.js'
 
 /** Explains why a node has noderoll's annotations. `working` is the running rollout, or null. */
 export function whyMarked(

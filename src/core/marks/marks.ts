@@ -1,4 +1,5 @@
-import type { ActingMark, Added, AttemptMark, FailureMark, NodeChange, NodeRecord, QuarantineMark } from '../model.js'
+import type { ActingMark, Added, AttemptMark, FailureMark, QuarantineMark } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
 import { handOverToNotice } from '../notices/hand-over.js'
 import { NOTHING_ADDED, priors } from './additions.js'
 

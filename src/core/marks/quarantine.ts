@@ -1,5 +1,6 @@
 import { isSameRollout } from '../holder.js'
-import type { AttemptMark, NodeChange, NodeRecord, QuarantineMark } from '../model.js'
+import type { AttemptMark, QuarantineMark } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
 import { NOTHING_ADDED, priors } from './additions.js'
 import { attemptAnnotation, MARK_KEYS, ownCordonMark, quarantineAnnotation } from './marks.js'
 import { LONGEST_REASON, NOTHING, type Transition } from './transition.js'

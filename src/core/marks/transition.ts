@@ -1,6 +1,7 @@
-import type { BatchJob, BatchNode } from '../batch.js'
-import type { AttemptMark, NodeChange, NodeRecord } from '../model.js'
-import { isSameMachine } from '../verify.js'
+import type { BatchJob, BatchNode } from '../choice/batch.js'
+import type { AttemptMark } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
+import { isSameMachine } from '../safety/verify.js'
 
 export type Refused = { readonly kind: 'refused'; readonly why: string }
 

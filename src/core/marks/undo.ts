@@ -1,6 +1,8 @@
-import type { BatchJob, BatchNode } from '../batch.js'
-import { isMarked, type Machine, type NodeChange, type NodeRecord, sayPower } from '../model.js'
-import { rulesOf } from '../strategies/rules.js'
+import type { BatchJob, BatchNode } from '../choice/batch.js'
+import { type Machine, sayPower } from '../model/machine.js'
+import { isMarked } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
+import { usualRules } from '../strategies/rules.js'
 import { clearMarksChange } from './marks.js'
 import { backToQuarantineChange } from './quarantine.js'
 
@@ -44,7 +46,7 @@ export function undo(node: NodeRecord, { token, baseline }: BatchJob): Undo {
 /** Like `undo`, for a machine without a Node. Only the state of the machine shows whether its change has begun. */
 export function undoMachine(machine: Machine | null, node: BatchNode): Omit<Undo, 'change'> {
   if (machine === null) return { kind: 'left', why: 'its machine no longer exists at the provider' }
-  const isUntouched = machine.operation === null && rulesOf(machine).isUntouched(machine, node.was)
+  const isUntouched = machine.operation === null && usualRules(machine).isUntouched(machine, node.was)
   const kind = isUntouched || node.how === 'start' ? 'restored' : 'acted'
   return { kind, why: sayPower('its machine', machine) }
 }

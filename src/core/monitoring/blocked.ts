@@ -1,5 +1,5 @@
 import { isEnded, type Progress, STEP_WORDS, sayReasons } from '../progress.js'
-import { sayTimeSpan } from '../time-span.js'
+import { sayTimeSpan } from '../time/time-span.js'
 import type { Timing } from './timing.js'
 
 /** One cause often blocks many nodes in a row. */

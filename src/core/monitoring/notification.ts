@@ -1,4 +1,4 @@
-import type { EndpointUse } from '../endpoints.js'
+import type { EndpointUse } from '../access/endpoints.js'
 
 export const EVENTS = ['started', 'blocked', 'needsApproval', 'failed', 'cancelled', 'done'] as const
 

@@ -1,5 +1,6 @@
 import type { Hold } from '../admission/hold.js'
-import { isEnded, type Progress, type Step } from '../progress.js'
+import { isEnded, type NodeStep, type Progress } from '../progress.js'
+import { MAY_BE_OFF } from '../steps.js'
 
 /** The upper bounds of the histogram of step durations. Running rollouts carry their counts, so do not change them. */
 export const BUCKET_SECONDS = [1, 5, 15, 30, 60, 120, 300, 600, 1200, 3600] as const
@@ -14,7 +15,7 @@ export interface Durations {
 export interface TimedNode {
   readonly node: string
   readonly pool: string
-  readonly step: Step
+  readonly step: NodeStep
   readonly sinceMs: number
   /** Since when the machine may be off. */
   readonly offSinceMs: number | null
@@ -26,10 +27,8 @@ export interface Timing {
   readonly advancedAtMs: number
   readonly isResting: boolean
   readonly nodes: readonly TimedNode[]
-  readonly durations: Readonly<Partial<Record<Step, Durations>>>
+  readonly durations: Readonly<Partial<Record<NodeStep, Durations>>>
 }
-
-const MAY_BE_OFF: readonly Step[] = ['stop', 'resize', 'start', 'reboot', 'restore']
 
 export function startTiming(nowMs: number): Timing {
   return { advancedAtMs: nowMs, isResting: false, nodes: [], durations: {} }
@@ -62,8 +61,8 @@ export function withProgress(
   return { advancedAtMs: hasAdvanced ? nowMs : before.advancedAtMs, isResting, nodes, durations }
 }
 
-function offSince(beforeMs: number | null, step: Step, nowMs: number): number | null {
-  if (MAY_BE_OFF.includes(step)) return beforeMs ?? nowMs
+function offSince(beforeMs: number | null, step: NodeStep, nowMs: number): number | null {
+  if (MAY_BE_OFF[step]) return beforeMs ?? nowMs
   return step === 'failed' ? beforeMs : null
 }
 

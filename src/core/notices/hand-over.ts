@@ -1,4 +1,5 @@
-import type { Added, NodeChange, NodeRecord, NoticeMark } from '../model.js'
+import type { Added, NoticeMark } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
 import { NOTICE_MARK } from './notice.js'
 
 export function noticeAnnotation(mark: NoticeMark | null): Readonly<Record<string, string | null>> {

@@ -1,6 +1,7 @@
 import { additions, NOTHING_ADDED, priors } from '../marks/additions.js'
 import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
-import { baselineBootId, isMarked, type NodeChange, type NodeRecord } from '../model.js'
+import { baselineBootId, isMarked } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
 import { bothAdded, noticeAnnotation } from './hand-over.js'
 import { LEAD_SECONDS, type MarkedNotice, type Notice, removesMachine } from './notice.js'
 

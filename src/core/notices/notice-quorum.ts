@@ -1,8 +1,10 @@
-import type { Batch } from '../batch.js'
-import { sayReadiness } from '../health.js'
-import { isMarked, NO_SETTINGS, type NodeRecord } from '../model.js'
-import { type PreflightFacts, quorumHoldups } from '../preflight.js'
-import { expectedVoters } from '../quorum.js'
+import type { Batch } from '../choice/batch.js'
+import { isMarked } from '../model/marks.js'
+import type { NodeRecord } from '../model/node.js'
+import { NO_SETTINGS } from '../model/pool.js'
+import { sayReadiness } from '../safety/health.js'
+import { type PreflightFacts, quorumHoldups } from '../safety/preflight.js'
+import { expectedVoters } from '../safety/quorum.js'
 
 export function isOfControlPlane({ controlPlane, etcdRole }: NodeRecord): boolean {
   return controlPlane || etcdRole

@@ -1,6 +1,6 @@
-import { whyUnfitForPods } from '../fit-for-pods.js'
-import { sayReadiness } from '../health.js'
-import type { NodeRecord } from '../model.js'
+import type { NodeRecord } from '../model/node.js'
+import { whyUnfitForPods } from '../safety/fit-for-pods.js'
+import { sayReadiness } from '../safety/health.js'
 import { markedNotice } from './notice-mark.js'
 
 /** False if the notice does not keep the node out of service, for example because an operator has uncordoned it. */

@@ -1,4 +1,4 @@
-import type { NodeRecord } from '../model.js'
+import type { NodeRecord } from '../model/node.js'
 import { NOTICE_CONDITION, type Notice, needsDrain, takesNodeDown } from './notice.js'
 import { markedNotice } from './notice-mark.js'
 

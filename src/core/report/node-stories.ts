@@ -1,34 +1,9 @@
-import { type BatchNode, batchNodeName } from '../batch.js'
+import { type BatchNode, batchNodeName } from '../choice/batch.js'
+import { rowOf } from '../steps.js'
 import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.js'
 
-/** Other activities appear with the words of their name: `addMachine` becomes `add machine`. */
-const STEP_NAMES: Readonly<Record<string, string>> = {
-  preflightBatch: 'preflight',
-  cordonNodes: 'cordon',
-  drainNode: 'drain',
-  drainNodeGently: 'drain',
-  stopMachine: 'stop',
-  resizeMachine: 'resize',
-  startMachine: 'start',
-  removeMachine: 'delete machine',
-  installServices: 'update services',
-  verifyHealth: 'verify',
-  verifyNode: 'verify',
-  uncordonNode: 'uncordon',
-  restoreMachine: 'restore',
-  revertServices: 'restore',
-  restoreServices: 'restore',
-  undoNodes: 'undo cordon',
-  quarantineNode: 'quarantine',
-  failNode: 'mark as failed',
-  rebootHost: 'reboot',
-  callHook: 'hook',
-  nextBatch: 'choose nodes',
-  letGo: 'release',
-}
-
 export function reportedStep({ activity, start, end, outcome, attempts, note }: RecordedStep): ReportedStep {
-  const step = STEP_NAMES[activity] ?? activity.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+  const step = rowOf(activity)?.name ?? activity.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
   return { step, start, end, outcome, attempts, note }
 }
 
@@ -64,7 +39,7 @@ function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: b
   for (const step of steps) {
     const kind = step.outcome === 'done' ? answerFor(node, step.answer) : null
     const back = isRestored || step.isUndo ? 'restored' : 'done'
-    switch (reportedStep(step).step) {
+    switch (rowOf(step.activity)?.name) {
       case 'cordon':
         before = outcome
         isRestored = false

@@ -1,5 +1,6 @@
 import type { Hold } from '../admission/hold.js'
-import type { BatchNode } from '../batch.js'
+import type { Acceptance } from '../change/change.js'
+import type { BatchNode } from '../choice/batch.js'
 
 /** Both are ISO times. If the period has not ended, `end` is the time of the report. */
 export interface Period {
@@ -65,6 +66,8 @@ export interface RolloutReport extends Period {
   readonly outcome: 'running' | 'done' | 'stored' | 'cancelled' | 'failed' | 'terminated'
   readonly error: string | null
   readonly warnings: readonly string[]
+  /** The failures of this change that a person has accepted. Missing if there are none, or if there is no result. */
+  readonly accepted?: readonly Acceptance[]
   readonly nodes: readonly ReportedNode[]
   /** The steps that belong to no node, such as the checks at the start. */
   readonly steps: readonly ReportedStep[]

@@ -1,6 +1,6 @@
 import { usualSeconds } from '../admission/window.js'
 import type { Stage, SteeringPolicy } from './policy.js'
-import { positionIn, sizeOf, stageAt } from './stages.js'
+import { isUnsoaked, positionIn, sizeOf, stageAt } from './stages.js'
 import type { Span, SteeringState } from './state.js'
 
 export interface PoolWork {
@@ -22,10 +22,10 @@ export function stagesLeft(policy: SteeringPolicy, state: SteeringState, work: P
   const position = positionIn(state, work.pool, work.machines)
   const stages: StageWork[] = []
   let left = work.nodes
-  for (let { index, done } = position; left > 0 || (done > 0 && state.unsoaked === work.pool); index++, done = 0) {
+  for (let { index, done } = position; left > 0 || (done > 0 && isUnsoaked(state, work.pool)); index++, done = 0) {
     const stage = stageAt(policy, work.pool, index)
     const nodes = Math.min(left, Math.max(0, sizeOf(stage, position.machines) - done))
-    stages.push({ index, stage, nodes })
+    if (nodes > 0 || isUnsoaked(state, work.pool)) stages.push({ index, stage, nodes })
     left -= nodes
   }
   return stages

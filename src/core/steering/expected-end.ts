@@ -1,6 +1,6 @@
 import type { Hold } from '../admission/hold.js'
-import type { FleetView, Position } from '../batch.js'
-import { unavailableClamp } from '../budget.js'
+import type { FleetView, Position } from '../choice/batch.js'
+import { unavailableClamp } from '../choice/budget.js'
 import { estimateEndMs, type PoolWork } from './estimate.js'
 import type { SteeringPolicy } from './policy.js'
 import type { SteeringState } from './state.js'

@@ -1,16 +1,17 @@
 import { sayMoment } from '../admission/hold.js'
 import { nextFitting, sayNoWindow, usualSeconds } from '../admission/window.js'
 import { counted } from '../progress.js'
-import { sayTimeSpan } from '../time-span.js'
+import { sayTimeSpan } from '../time/time-span.js'
 import { type PoolWork, type StageWork, stagesLeft } from './estimate.js'
 import type { SteeringPolicy } from './policy.js'
+import { stagesOf } from './stages.js'
 import type { SteeringState } from './state.js'
 
 type InPlan = (policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[], nowMs: number) => string[]
 
 /** Describes the stages of each pool, and the next window. */
 export const steeringNotes: InPlan = (policy, state, works, nowMs) => {
-  const staged = works.filter(({ pool }) => (policy.stagesOfPools[pool] ?? policy.stages).length > 0)
+  const staged = works.filter(({ pool }) => stagesOf(policy, pool).length > 0)
   const notes = staged.map((work) => `pool ${work.pool}: ${stagesLeft(policy, state, work).map(sayWork).join('; ')}`)
   const next = nextFitting(state.calendar?.spans ?? [], 0, nowMs)
   return next

@@ -1,4 +1,4 @@
-import type { MaxUnavailable } from '../model.js'
+import type { MaxUnavailable } from '../model/pool.js'
 
 export interface Stage {
   /** Null means all remaining nodes of the pool. */

@@ -1,4 +1,4 @@
-import { type Batch, batchNodeName } from '../batch.js'
+import { type Batch, batchNodeName } from '../choice/batch.js'
 import type { Stage, SteeringPolicy } from './policy.js'
 import type { PoolPosition, SteeringState } from './state.js'
 
@@ -6,12 +6,16 @@ import type { PoolPosition, SteeringState } from './state.js'
 const REST: Stage = { nodes: null, soakSeconds: 0, approval: null, ignoresWindows: false }
 const REMEMBERED_DURATIONS = 9
 
+export function stagesOf(policy: SteeringPolicy, pool: string): readonly Stage[] {
+  return policy.stagesOfPools[pool] ?? policy.stages
+}
+
 export function stageAt(policy: SteeringPolicy, pool: string, index: number): Stage {
-  return (policy.stagesOfPools[pool] ?? policy.stages)[index] ?? REST
+  return stagesOf(policy, pool)[index] ?? REST
 }
 
 export function positionIn(state: SteeringState, pool: string, machines = 0): PoolPosition {
-  return state.pools[pool] ?? { index: 0, done: 0, machines, isApproved: false }
+  return state.pools[pool] ?? { index: 0, done: 0, soaked: 0, machines, isApproved: false }
 }
 
 export function currentStage(policy: SteeringPolicy, state: SteeringState, pool: string): Stage {
@@ -40,23 +44,39 @@ export function withPosition(state: SteeringState, pool: string, changes: Partia
 export function withNodeDone(state: SteeringState, pool: string, seconds: number): SteeringState {
   const latest = [...(state.measuredSeconds[pool] ?? []), Math.ceil(seconds)].slice(-REMEMBERED_DURATIONS)
   const counted = withPosition(state, pool, { done: positionIn(state, pool).done + 1 })
-  return { ...counted, unsoaked: pool, gatesDueMs: 0, measuredSeconds: { ...state.measuredSeconds, [pool]: latest } }
+  return { ...counted, hasChanged: true, gatesDueMs: 0, measuredSeconds: { ...state.measuredSeconds, [pool]: latest } }
 }
 
-/** Begins the soak of the changed nodes, because their stage is full, or because their pool has no next node. */
-export function withStageEnded(policy: SteeringPolicy, state: SteeringState): SteeringState {
-  const { unsoaked: pool } = state
-  if (pool === null || state.soak !== null) return state
-  const leftMs = currentStage(policy, state, pool).soakSeconds * 1000
-  if (leftMs === 0) return withSoakPassed(policy, state, pool)
+export function isUnsoaked(state: SteeringState, pool: string): boolean {
+  const { done, soaked } = positionIn(state, pool)
+  return done > soaked
+}
+
+/** Begins the next soak: that of a full stage, or of a pool for which `hasNoNextNode` is true. */
+export function withStagesEnded(
+  policy: SteeringPolicy,
+  state: SteeringState,
+  hasNoNextNode: (pool: string) => boolean,
+): SteeringState {
+  return Object.keys(state.pools).reduce((now, pool) => {
+    const hasEnded = leftInStage(policy, now, pool) <= 0 || (isUnsoaked(now, pool) && hasNoNextNode(pool))
+    if (now.soak !== null || !hasEnded) return now
+    const seconds = isUnsoaked(now, pool) ? currentStage(policy, now, pool).soakSeconds : 0
+    return seconds === 0 ? withSoakPassed(policy, now, pool) : withSoak(now, pool, seconds)
+  }, state)
+}
+
+export function withSoak(state: SteeringState, pool: string, seconds: number): SteeringState {
+  const leftMs = seconds * 1000
   return { ...state, soak: { pool, leftMs, checkedAtMs: null, unknown: [], harmed: [], sawPods: false, failure: null } }
 }
 
 /** A stage that is not full stays the current one, because noderoll may come back to its pool. */
 export function withSoakPassed(policy: SteeringPolicy, state: SteeringState, pool: string): SteeringState {
-  const soaked = { ...state, soak: null, unsoaked: null }
-  if (leftInStage(policy, state, pool) > 0) return soaked
-  return withPosition(soaked, pool, { index: positionIn(state, pool).index + 1, done: 0, isApproved: false })
+  const { index, done } = positionIn(state, pool)
+  const isFull = leftInStage(policy, state, pool) <= 0
+  const next = isFull ? { index: index + 1, done: 0, soaked: 0, isApproved: false } : { soaked: done }
+  return withPosition({ ...state, soak: null }, pool, next)
 }
 
 export function firstNodesOf(batch: Batch, count: number): Batch {

@@ -10,6 +10,8 @@ export interface PoolPosition {
   readonly index: number
   /** How many nodes of this stage are done. */
   readonly done: number
+  /** How many of these a soak has covered. */
+  readonly soaked: number
   /** The size of the pool when its first node was chosen. */
   readonly machines: number
   readonly isApproved: boolean
@@ -23,6 +25,8 @@ export interface Soak {
   readonly checkedAtMs: number | null
   /** What the last check could not find out. */
   readonly unknown: readonly string[]
+  /** Since when no check has had a clear result. */
+  readonly unknownSinceMs?: number
   /** The workloads that lack pods because of the rollout. */
   readonly harmed: readonly { readonly id: string; readonly why: string; readonly sinceMs: number }[]
   /** True if a check has seen the pod of a workload on a changed node. */
@@ -51,8 +55,10 @@ export interface SteeringState {
   /** The pool of the latest nodes that got a slot. */
   readonly rollingPool: string | null
   readonly pools: Readonly<Record<string, PoolPosition>>
-  /** The pool that has changed nodes since its last soak. */
-  readonly unsoaked: string | null
+  /** Ids of the machines that an earlier rollout began in the current stages. They count when they are done. */
+  readonly unfinished: readonly string[]
+  /** True once a node runs with the change, so that the change can be the cause of a failing gate. */
+  readonly hasChanged: boolean
   readonly soak: Soak | null
   readonly question: { readonly pool: string; readonly stage: string; readonly untilMs: number | null } | null
   readonly approvals: readonly Approval[]
@@ -64,13 +70,16 @@ export interface SteeringState {
   readonly gates: readonly GateReading[]
   /** From this time on, the next node needs a new reading of the gates. */
   readonly gatesDueMs: number
+  /** The gates whose failure a person has accepted. They do not count until they have passed once. */
+  readonly waivedGates: readonly string[]
 }
 
 export const START_STATE: SteeringState = {
   nextPool: null,
   rollingPool: null,
   pools: {},
-  unsoaked: null,
+  unfinished: [],
+  hasChanged: false,
   soak: null,
   question: null,
   approvals: [],
@@ -79,4 +88,5 @@ export const START_STATE: SteeringState = {
   measuredSeconds: {},
   gates: [],
   gatesDueMs: 0,
+  waivedGates: [],
 }

@@ -1,4 +1,5 @@
-import { type Problem, sayPower } from '../model.js'
+import { sayPower } from '../model/machine.js'
+import type { Problem } from '../model/problem.js'
 import { restart } from './restart.js'
 import { services } from './services.js'
 import type { StrategyRules } from './strategy.js'

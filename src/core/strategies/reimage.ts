@@ -1,4 +1,4 @@
-import type { Member } from '../model.js'
+import type { Member } from '../model/member.js'
 import { restart } from './restart.js'
 import type { StrategyRules } from './strategy.js'
 

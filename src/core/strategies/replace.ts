@@ -1,5 +1,7 @@
-import { isBeingDeleted, isMarked, type Member, nameOf, sayPower } from '../model.js'
-import { type Recovery, type RecoveryOptions, sayUnreadable } from '../recovery.js'
+import { isBeingDeleted, sayPower } from '../model/machine.js'
+import { isMarked } from '../model/marks.js'
+import { type Member, nameOf } from '../model/member.js'
+import { type NodeRecovery, type RecoveryOptions, sayUnreadable } from '../safety/recovery.js'
 import { nextReplacements } from './replace/next-replacements.js'
 import { isInService, isOld, mustWaitForSpare, replacePoolNow } from './replace/replace-pool.js'
 import { poolProblems } from './replace/surge-bounds.js'
@@ -12,7 +14,6 @@ export const replace: StrategyRules = {
   countsExactly: true,
   hasNode: (type) => type !== 'etcd',
   hasLimit: (type) => type === 'worker',
-  saysBehind: 'the model of the scale set changes',
   whyUnchanged: () => null,
   // The only change is the deletion of the machine. `undoMachine` has already checked that no deletion is in progress.
   isUntouched: () => true,
@@ -45,7 +46,7 @@ export const replace: StrategyRules = {
 }
 
 /** Out-of-date machines need no recovery, because noderoll replaces them. */
-function recoveryOf(member: Member, { startStopped }: RecoveryOptions): Recovery {
+function recoveryOf(member: Member, { startStopped }: RecoveryOptions): NodeRecovery {
   const { machine, node, type } = member
   if (node !== null && node.marks.unreadable.length > 0) return { kind: 'leave', why: sayUnreadable(node.marks) }
   const isStopped = machine.power === 'stopped'

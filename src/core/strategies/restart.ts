@@ -1,8 +1,8 @@
-import { clampOf, takeWithinBudget, tooManyNow } from '../budget.js'
-import { minAvailableProblems } from '../min-available.js'
-import { NO_SETTINGS } from '../model.js'
-import { recoveryOf } from '../recovery.js'
-import { differences } from './differences.js'
+import { clampOf, takeWithinBudget, tooManyNow } from '../choice/budget.js'
+import { minAvailableProblems } from '../choice/min-available.js'
+import { NO_SETTINGS } from '../model/pool.js'
+import { differences } from '../pools/differences.js'
+import { recoveryOf } from '../safety/recovery.js'
 import type { StrategyRules } from './strategy.js'
 
 /** Stops the machine, changes it and starts it again. Only a new boot id proves the restart (B10). */
@@ -12,7 +12,6 @@ export const restart: StrategyRules = {
   countsExactly: false,
   hasNode: (type) => type !== 'etcd',
   hasLimit: (type) => type === 'worker',
-  saysBehind: 'the model of the scale set changes',
   whyUnchanged: ({ bootId }, before) => {
     if (bootId === null) return 'the boot id of the node is unknown'
     return bootId === before ? 'the node has not restarted: its boot id is the same as before the stop' : null

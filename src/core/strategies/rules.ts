@@ -1,14 +1,15 @@
-import type { BatchNode } from '../batch.js'
-import { bootIdOf, type Machine, type Member, type NodeRecord, type PoolSettings, type StrategyName } from '../model.js'
-import { differences } from './differences.js'
+import type { BatchNode } from '../choice/batch.js'
+import { type Machine, type StrategyName, usualStrategy } from '../model/machine.js'
+import { bootIdOf, type Member } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
+import type { PoolSettings } from '../model/pool.js'
+import { differences } from '../pools/differences.js'
 import { powerCycle, reboot } from './reboot.js'
 import { reimage } from './reimage.js'
 import { replace } from './replace.js'
 import { restart } from './restart.js'
 import { services } from './services.js'
 import type { StrategyRules } from './strategy.js'
-
-export { differences }
 
 /** To add a strategy, add a line here and in `src/workflows/strategies/table.ts`. */
 const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = {
@@ -20,14 +21,19 @@ const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = {
   reboot,
 }
 
-/** The default is `restart`, because some providers and older noderoll versions do not set `strategy`. */
+/** The default is `restart`, because a `BatchNode` can lack `strategy`. */
 export function rulesOf({ strategy = 'restart' }: { readonly strategy?: StrategyName }): StrategyRules {
   return STRATEGIES[strategy]
 }
 
 /** All machines of a pool have the same strategy. */
 export function rulesOfPool(members: readonly Member[], pool: string): StrategyRules {
-  return rulesOf(members.find((member) => member.pool === pool)?.machine ?? {})
+  return rulesOf(members.find((member) => member.pool === pool)?.need ?? {})
+}
+
+/** For a machine that noderoll reads outside of a job, for example in the final cleanup. */
+export function usualRules(machine: Machine): StrategyRules {
+  return STRATEGIES[usualStrategy(machine)]
 }
 
 export function isUpToDate(machine: Machine, settings: PoolSettings, node: NodeRecord | null = null): boolean {
@@ -43,7 +49,7 @@ export function isToDelete(node: Pick<BatchNode, 'strategy' | 'how'>): boolean {
 }
 
 /** True if the change destroys the data on the machine's disks. */
-export function isErased(machine: Pick<Machine, 'strategy'>): boolean {
-  const { act, erasesDisks = false } = rulesOf(machine)
+export function isErased(change: Pick<BatchNode, 'strategy'>): boolean {
+  const { act, erasesDisks = false } = rulesOf(change)
   return act === 'delete' || erasesDisks
 }

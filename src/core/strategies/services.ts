@@ -1,6 +1,7 @@
-import { LARGEST_BATCH, sayLimit } from '../budget.js'
-import { isMarked, type Member, NO_SETTINGS, sayPower } from '../model.js'
-import { differences } from './differences.js'
+import { LARGEST_BATCH, sayLimit } from '../choice/budget.js'
+import { sayPower } from '../model/machine.js'
+import { isMarked } from '../model/marks.js'
+import type { Member } from '../model/member.js'
 import { restart } from './restart.js'
 import { hostsAtOnce } from './services/serial.js'
 import type { StrategyRules } from './strategy.js'
@@ -11,7 +12,6 @@ export const services: StrategyRules = {
   act: 'update',
   hasNode: (type) => type === 'worker',
   hasLimit: () => true,
-  saysBehind: 'these services must change:',
   // The provider compares the running processes with the prepared files. This proves the change without a new boot id.
   whyUnchanged: () => null,
   isUntouched: ({ power, host }) => power === 'running' && host?.isUnconfirmed !== true,
@@ -50,7 +50,7 @@ export const services: StrategyRules = {
     const [first] = pool
     if (first === undefined) return { count: 1, clamped: null }
     const limit = position.maxUnavailable[name]
-    const serial = limit === undefined ? (first.machine.serial ?? [1]) : [sayLimit(limit)]
+    const serial = limit === undefined ? (first.machine.host?.serial ?? [1]) : [sayLimit(limit)]
     const { count, clamped } = hostsAtOnce(first.type, pool.length, pool.filter(isDone).length, serial)
     return { count: Math.min(count, LARGEST_BATCH), clamped }
   },
@@ -61,6 +61,6 @@ export const services: StrategyRules = {
   },
 }
 
-function isDone({ machine, node }: Member): boolean {
-  return differences(machine, NO_SETTINGS).length === 0 && (node === null || !isMarked(node.marks))
+function isDone({ need, node }: Member): boolean {
+  return need.behind.length === 0 && (node === null || !isMarked(node.marks))
 }

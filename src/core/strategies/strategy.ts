@@ -1,8 +1,11 @@
-import type { Batch, MachineSettings, Position } from '../batch.js'
-import type { Clamp, Fleet, TooMany } from '../budget.js'
-import type { Machine, MachineType, Member, NodeRecord, Problem } from '../model.js'
-import type { Recovery, RecoveryOptions } from '../recovery.js'
-import type { EffectivePool } from '../settings.js'
+import type { Batch, MachineSettings, Position } from '../choice/batch.js'
+import type { Clamp, Fleet, TooMany } from '../choice/budget.js'
+import type { Machine, MachineType } from '../model/machine.js'
+import type { Member } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
+import type { Problem } from '../model/problem.js'
+import type { EffectivePool } from '../pools/settings.js'
+import type { NodeRecovery, RecoveryOptions } from '../safety/recovery.js'
 
 /** A node that goes out of service next. */
 export interface Chosen {
@@ -29,14 +32,12 @@ export interface StrategyRules {
   hasNode(type: MachineType): boolean
   /** True if `limitOf` applies to machines of this type. If false, noderoll changes them one at a time. */
   hasLimit(type: MachineType): boolean
-  /** In the plan, these words come before the differences in `Machine.behind`. Example: "these services must change:". */
-  readonly saysBehind: string
   /** Returns why the node has not changed yet, or null if it has changed. `before` is its boot id before the change. */
   whyUnchanged(node: Pick<NodeRecord, 'bootId'>, before: string | null): string | null
   /** True if the change of this machine has not begun. noderoll uses this only for machines without a Node. */
   isUntouched(machine: Machine, was: MachineSettings): boolean
   /** Decides how to recover a node that is stopped, or that an earlier rollout left unfinished. */
-  recoveryOf(member: Member, options: RecoveryOptions): Recovery
+  recoveryOf(member: Member, options: RecoveryOptions): NodeRecovery
   /** Finds fields of a pool that do not fit this strategy. */
   poolProblems(pool: EffectivePool, members: readonly Member[]): Problem[]
   /** Returns how many nodes of a pool may be rolled at the same time. */

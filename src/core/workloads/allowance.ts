@@ -1,4 +1,4 @@
-import type { MaxUnavailable } from '../model.js'
+import type { MaxUnavailable } from '../model/pool.js'
 import type { BudgetRecord } from '../pods.js'
 import { isDaemonSet, lostPods, missingPods, type Replicas, type WorkloadId } from './workload.js'
 

@@ -1,7 +1,9 @@
-import { whyNotReady } from '../health.js'
-import { isBeingDeleted, type Member, NO_SETTINGS, nameOf } from '../model.js'
-import { differences } from '../strategies/rules.js'
-import type { RolloutFacts } from '../work.js'
+import type { Change } from '../change/change.js'
+import { keyOf } from '../change/machine-key.js'
+import { isLeft, reachedBy } from '../change/reach.js'
+import { isBeingDeleted } from '../model/machine.js'
+import { type Member, nameOf, type PooledMachine } from '../model/member.js'
+import { whyNotReady } from '../safety/health.js'
 import type { Changes } from './ledger.js'
 
 export interface ChangedNode {
@@ -9,32 +11,53 @@ export interface ChangedNode {
   readonly sinceMs: number
 }
 
-/** Temporal's clock and the API server's clock may differ by this much. */
-const CLOCK_SKEW_MS = 30_000
+/** The nodes that changes have reached. */
+export interface Reached {
+  /** The nodes that run with the change, the latest last. */
+  readonly changed: readonly ChangedNode[]
+  /** The nodes that still need it, for example because they have the settings of an earlier attempt. */
+  readonly waiting: readonly Member[]
+}
 
-/** Returns the nodes that the rollout has changed or added, the latest change last. */
-export function changedNodes(facts: Pick<RolloutFacts, 'members' | 'pools'>, changes: Changes): ChangedNode[] {
-  const named = new Map(changes.nodes)
-  const addedSinceMs = ({ pool, node, machine }: Member) => {
-    const sinceMs = changes.replacedPools[pool]
-    if (sinceMs === undefined || (node?.createdAtMs ?? 0) < sinceMs - CLOCK_SKEW_MS) return undefined
-    const settings = facts.pools.find(({ name }) => name === pool)?.settings ?? NO_SETTINGS
-    return differences(machine, settings).length === 0 ? sinceMs : undefined
+/** `latest` has more exact times. A new machine that has never been Ready is not a changed node yet. */
+export function reachedNodes(members: readonly Member[], changes: readonly Change[], latest: Changes): Reached {
+  const named = new Map(latest.nodes)
+  const found = new Map<Member, number>()
+  const waiting: Member[] = []
+  for (const change of changes) {
+    const places = new Map(change.touched.map((key, place) => [key, place]))
+    const placeOf = ({ machine }: Member): number => places.get(keyOf(machine.id)) ?? places.size
+    const placed = reachedBy(change, members).map((member) => ({ member, place: placeOf(member) }))
+    for (const { member, place } of placed.sort((a, b) => a.place - b.place)) {
+      if (isLeft(change, member)) waiting.push(member)
+      else if (place < places.size || member.node?.ready === 'ready') found.set(member, Date.parse(change.since))
+    }
   }
-  return facts.members
-    .flatMap((member) => {
-      const sinceMs = named.get(nameOf(member)) ?? addedSinceMs(member)
-      return sinceMs === undefined ? [] : [{ member, sinceMs }]
-    })
-    .sort((a, b) => a.sinceMs - b.sinceMs)
+  for (const member of members) {
+    const sinceMs = named.get(nameOf(member))
+    if (sinceMs !== undefined) found.set(member, sinceMs)
+  }
+  const changed = [...found].map(([member, sinceMs]) => ({ member, sinceMs })).sort((a, b) => a.sinceMs - b.sinceMs)
+  return { changed, waiting }
 }
 
 export function sinceByName(changed: readonly ChangedNode[]): Map<string, number> {
   return new Map(changed.map(({ member, sinceMs }) => [nameOf(member), sinceMs]))
 }
 
-/** A node that another tool takes down, such as an autoscaler, is not broken. */
-export function brokenNodes(changed: readonly ChangedNode[]): string[] {
-  const kept = changed.filter(({ member }) => !isBeingDeleted(member.machine) && !member.node?.busyWith)
-  return kept.flatMap(({ member }) => whyNotReady(member) ?? [])
+/** A node that another tool takes down, such as an autoscaler, proves nothing and is not broken. */
+export function isStaying({ machine, node }: PooledMachine): boolean {
+  return !isBeingDeleted(machine) && !node?.busyWith
+}
+
+export function brokenNodes(members: readonly Member[]): string[] {
+  return members.filter(isStaying).flatMap((member) => whyNotReady(member) ?? [])
+}
+
+/** Such a node stays cordoned until a rollout recovers it, so waiting does not help. */
+export function failedNodes(members: readonly Member[]): string[] {
+  return members.filter(isStaying).flatMap((member) => {
+    const failure = member.node?.marks.failure
+    return failure ? `node ${nameOf(member)} has failed in the step ${failure.step}, and stays cordoned` : []
+  })
 }

@@ -15,46 +15,26 @@ export interface OpenWorkload extends Disturbed {
   readonly inPlace?: true
 }
 
-/** What the rollout has changed, each with a time before the change. */
+/** The latest nodes that the rollout has changed, each with a time before its change. The open change knows all. */
 export interface Changes {
   readonly nodes: readonly (readonly [name: string, sinceMs: number])[]
-  /** Pools whose machines noderoll replaces. All their new, up-to-date nodes count as changed. */
-  readonly replacedPools: Readonly<Record<string, number>>
 }
 
-/** A node that was up to date before this rollout, for example after a trial, but runs no pod. */
-export interface UntriedNode {
-  readonly pool: string
-  readonly name: string
-}
-
-/** What a rollout remembers about workloads. It survives a continue-as-new. */
+/** What a rollout needs to pace its nodes. It survives a continue-as-new. The open change has the baselines. */
 export interface Ledger {
   readonly open: readonly OpenWorkload[]
-  /** The end of the rollout checks these workloads once more. */
-  readonly recovered: readonly Disturbed[]
   readonly changes: Changes
-  /** Nodes of earlier rollouts that must still show that they start pods. */
-  readonly untried?: Changes['nodes']
   /** The tokens of the latest changed nodes. A strategy needs the token to undo a change. */
   readonly tokens: readonly (readonly [name: string, token: string])[]
   /** `proven`: a new pod has started on a changed node of the pool. A pool without a changed node is missing. */
   readonly pools: Readonly<Record<string, 'changed' | 'proven'>>
 }
 
-export const EMPTY_LEDGER: Ledger = {
-  open: [],
-  recovered: [],
-  changes: { nodes: [], replacedPools: {} },
-  tokens: [],
-  pools: {},
-}
+export const EMPTY_LEDGER: Ledger = { open: [], changes: { nodes: [] }, tokens: [], pools: {} }
 
 /** These limits keep each payload far below Temporal's limit of 2 MB. */
 export const MOST_OPEN = 2_000
-const MOST_RECOVERED = 1_000
-const MOST_NODES = 5_000
-export const LATEST_NODES = 100
+const LATEST_NODES = 100
 
 /** What the choice of the next nodes must know. It is part of every choice, so it is as short as possible. */
 export interface Disturbance {
@@ -75,6 +55,8 @@ export interface Disturbs {
 /** What the choice of the next nodes has found out. */
 export interface WorkloadNews extends Disturbs {
   readonly recovered: readonly WorkloadId[]
+  /** The baselines of workloads that had recovered, and have lost pods again. */
+  readonly relapsed?: readonly Disturbed[]
   /** Overdue workloads of which no pod is stuck: later nodes keep disturbing them. */
   readonly progressing: readonly WorkloadId[]
   /** The workloads that keep all nodes from starting. Empty while a node is in progress. */
@@ -100,17 +82,12 @@ export function isOverdue({ dueSinceMs }: OpenWorkload, overdueBeforeMs: number)
 /** An open workload keeps its earlier state. Otherwise, the harm of one node would count as normal for the next. */
 export function withDisturbed(ledger: Ledger, disturbed: readonly Disturbed[]): Ledger {
   const open = new Map([...disturbed, ...ledger.open].map((one) => [one.id, one]))
-  return { ...ledger, open: [...open.values()], recovered: ledger.recovered.filter(({ id }) => !open.has(id)) }
+  return { ...ledger, open: [...open.values()] }
 }
 
 export function withRecovered(ledger: Ledger, ids: readonly WorkloadId[]): Ledger {
   const closed = new Set(ids)
-  const recovered = ledger.open.filter(({ id }) => closed.has(id)).map(({ dueSinceMs, inPlace, ...one }) => one)
-  return {
-    ...ledger,
-    open: ledger.open.filter(({ id }) => !closed.has(id)),
-    recovered: [...ledger.recovered, ...recovered].slice(-MOST_RECOVERED),
-  }
+  return { ...ledger, open: ledger.open.filter(({ id }) => !closed.has(id)) }
 }
 
 export function withOpenChanged(
@@ -121,13 +98,7 @@ export function withOpenChanged(
   return { ...ledger, open: ledger.open.map((one) => (ids.includes(one.id) ? change(one) : one)) }
 }
 
-export function withUntried(ledger: Ledger, nodes: readonly UntriedNode[], nowMs: number): Ledger {
-  const pools = Object.fromEntries(nodes.map(({ pool }) => [pool, 'changed' as const]))
-  const untried = ledger.untried ?? nodes.map(({ name }) => [name, nowMs] as const)
-  return { ...ledger, untried, pools: { ...pools, ...ledger.pools } }
-}
-
-interface Change {
+interface ChangedNow {
   readonly pool: string
   /** Null if a new node replaces the old one. */
   readonly name: string | null
@@ -135,12 +106,14 @@ interface Change {
   readonly sinceMs: number
 }
 
-export function withChange(ledger: Ledger, { pool, name, token, sinceMs }: Change): Ledger {
-  const { nodes, replacedPools } = ledger.changes
-  const changes: Changes =
-    name === null
-      ? { nodes, replacedPools: { [pool]: sinceMs, ...replacedPools } }
-      : { nodes: [...nodes, [name, sinceMs] as const].slice(-MOST_NODES), replacedPools }
-  const tokens = name === null ? ledger.tokens : [...ledger.tokens, [name, token] as const].slice(-LATEST_NODES)
-  return { ...ledger, changes, tokens, pools: { [pool]: 'changed', ...ledger.pools } }
+export function withChange(ledger: Ledger, { pool, name, token, sinceMs }: ChangedNow): Ledger {
+  const pools = { [pool]: 'changed' as const, ...ledger.pools }
+  if (name === null) return { ...ledger, pools }
+  const nodes = [...ledger.changes.nodes, [name, sinceMs] as const].slice(-LATEST_NODES)
+  return {
+    ...ledger,
+    changes: { nodes },
+    tokens: [...ledger.tokens, [name, token] as const].slice(-LATEST_NODES),
+    pools,
+  }
 }

@@ -1,4 +1,5 @@
-import type { NodeRecord, Size } from '../model.js'
+import type { Size } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, type Resources, selectsLabels, tolerates } from '../pods.js'
 import { isDaemonSet, workloadOf } from './workload.js'
 

@@ -6,6 +6,7 @@ import {
   isFinished,
   isServing,
   lostPods,
+  missingPods,
   sayReplicas,
   sayUnready,
   type Workload,
@@ -17,6 +18,8 @@ export interface Circumstances {
   /** The nodes that this rollout has changed or added, each with a time before its change. */
   readonly changed: ReadonlyMap<string, number>
   readonly inProgress: ReadonlySet<string>
+  /** The Ready nodes that no change has reached. Only set for damage that an earlier rollout has left. */
+  readonly unchanged?: ReadonlySet<string> | undefined
 }
 
 export type Verdict =
@@ -36,7 +39,7 @@ export function judgeWorkload(
   before: Disturbed,
   now: Workload,
   unready: readonly PodRecord[],
-  { nowMs, changed, inProgress }: Circumstances,
+  { nowMs, changed, inProgress, unchanged }: Circumstances,
 ): Verdict {
   if (lostPods(before, now) === 0) return { kind: 'recovered' }
   // A pod without a node and without a reason is new: the scheduler has not looked at it yet.
@@ -57,6 +60,11 @@ export function judgeWorkload(
     const reasons = sayReasons(named.map(sayUnready), NAMED_PODS) || now.whyNoPods
     return `${sayReplicas(before.id, now)}: ${reasons ?? 'its controller has not created the missing pods'}`
   }
+  const undisturbed = placed.filter(
+    (pod) => unchanged?.has(pod.nodeName ?? '') && pod.hasStarted && !pods.includes(pod),
+  )
+  if (!isUpdated && undisturbed.length > missingPods(before))
+    return { kind: 'foreign', why: `${say(undisturbed)}. It also fails on nodes without the change` }
   if (pods.length > 0 || (unready.length === 0 && !isUpdated)) return { kind: 'harmed', why: say(pods), pods }
   const cause = isUpdated ? 'Another client updated it during the rollout' : 'The rollout did not disturb these pods'
   return { kind: 'foreign', why: `${say(placed)}. ${cause}` }
@@ -74,7 +82,7 @@ export function provesNode(pod: PodRecord, { nowMs, changed }: Circumstances): b
 }
 
 /** False for a pod that belongs to its node, and for one on the host's network, which needs no network plugin. */
-export function isOrdinary(pod: PodRecord): boolean {
+function isOrdinary(pod: PodRecord): boolean {
   return !pod.hostNetwork && !pod.mirror && !isDaemonSet(workloadOf(pod) ?? '')
 }
 

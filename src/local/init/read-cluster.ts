@@ -3,9 +3,9 @@ import type { KubernetesAccess } from '../../core/spec.js'
 import type { Connections } from '../../ports/connections.js'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'
-import { KubernetesApi } from '../../providers/kubernetes/api.js'
+import { KubernetesApi } from '../../providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../providers/kubernetes/cluster.js'
-import { kubernetesRecords } from '../../providers/kubernetes/records.js'
+import { kubernetesRecords } from '../../providers/kubernetes/records/records.js'
 
 const READ_MS = 120_000
 

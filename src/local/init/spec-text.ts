@@ -1,7 +1,7 @@
 import { stringify } from 'yaml'
+import { settingsOfToday } from '../../core/pools/settings.js'
 import { printableLine } from '../../core/printable.js'
 import { counted, sayNames } from '../../core/progress.js'
-import { settingsOfToday } from '../../core/settings.js'
 import type { Survey, SurveyedPool } from './survey.js'
 
 /** Writes a spec with comments. It describes the machines as they are, so it changes none until the user edits it. */
@@ -43,7 +43,7 @@ function settingLines({ machines }: SurveyedPool): string[] {
   if (machines.length === 0) return comments(['offering: NAME_OF_A_VM_SIZE'])
   const { rootDiskGiB, affinityGroups } = settingsOfToday(machines)
   const offerings = [...new Set(machines.map(({ offering }) => offering))]
-  const [imageVersion, ...otherImages] = new Set(machines.map((machine) => machine.imageVersion))
+  const [imageVersion, ...otherImages] = new Set(machines.map((machine) => machine.group?.imageVersion))
   const hasModel = machines.some(({ group }) => group !== undefined)
   const lines = [
     ...(offerings.length === 1
@@ -54,7 +54,7 @@ function settingLines({ machines }: SurveyedPool): string[] {
   ]
   // The model may follow the latest image. A version in the spec would end that.
   const image = imageVersion !== undefined && otherImages.length === 0 ? comments(fields({ imageVersion })) : []
-  if (!machines.some(({ behind }) => behind?.length)) return [...lines, ...image]
+  if (!machines.some(({ group }) => group?.behind.length)) return [...lines, ...image]
   // These settings would undo the change that the user has made to the model.
   return [
     ...comments(['The model of the scale set is newer than these machines. A rollout applies it.', ...lines]),
@@ -63,7 +63,7 @@ function settingLines({ machines }: SurveyedPool): string[] {
 }
 
 function paceLine({ machines }: SurveyedPool): string {
-  return machines.some(({ strategy }) => strategy === 'replace')
+  return machines.some(({ group }) => group?.updatesBy === 'replace')
     ? '# maxSurge: 1  # new machines at the same time, or a percentage'
     : '# maxUnavailable: 1  # nodes at the same time, or a percentage'
 }

@@ -1,19 +1,18 @@
 import { NoderollError } from '../../client/noderoll-error.js'
-import { guessWorkerPools, isWorkerNode } from '../../core/guess-pools.js'
 import { membership, type PoolSelection } from '../../core/membership.js'
-import type { Machine, NodeRecord } from '../../core/model.js'
-import { poolsInForce } from '../../core/settings.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import { guessWorkerPools, isWorkerNode } from '../../core/pools/guess-pools.js'
+import { poolsInForce } from '../../core/pools/settings.js'
 import type { KubernetesAccess } from '../../core/spec.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import type { Recognized } from '../../ports/recognition.js'
-import { recognizeAzure } from '../../providers/azure/recognize.js'
-import { recognizeCloudStack } from '../../providers/cloudstack/recognize.js'
-import { loadKubeConfig } from '../../providers/kubernetes/kubeconfig.js'
+import { loadKubeConfig } from '../../providers/kubernetes/kubeconfig/kubeconfig.js'
+import type { Recognized } from '../../providers/provider.js'
 import { asSshHosts } from '../../providers/ssh/recognize.js'
+import { MACHINES } from '../../providers/table.js'
 import { sayProblems } from '../../spec/say-problems.js'
-import { MACHINES } from '../../worker/providers.js'
 import { readCluster } from './read-cluster.js'
 
 const MOST_WARNINGS = 5
@@ -63,7 +62,7 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
     }
     const workers = nodes.filter(isWorkerNode)
     const samples = workers.length > 0 ? workers : nodes
-    const cloud = ssh ? null : ((await recognizeAzure(samples, signal)) ?? (await recognizeCloudStack(samples, signal)))
+    const cloud = ssh ? null : await recognizeCloud(samples, signal)
     if (cloud === null) return { ...named, machines: asSshHosts(workers), pools: [], warnings: ssh ? [] : [NO_CLOUD] }
 
     const { machines, failure } = await listMachines(cloud, cluster, signal)
@@ -74,13 +73,22 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
   })
 }
 
+async function recognizeCloud(workers: readonly NodeRecord[], signal: Deadline): Promise<Recognized | null> {
+  for (const { recognize } of Object.values(MACHINES)) {
+    const found = await recognize?.(workers, signal)
+    if (found) return found
+  }
+  return null
+}
+
 async function listMachines(
   cloud: Recognized,
   cluster: Cluster,
   signal: Deadline,
 ): Promise<{ readonly machines: readonly Machine[]; readonly failure: string | null }> {
   try {
-    return { machines: (await MACHINES[cloud.provider]?.make(cloud, cluster).list(signal)) ?? [], failure: null }
+    const open = await MACHINES[cloud.provider]?.load()
+    return { machines: (await open?.(cloud, cluster).list(signal))?.machines ?? [], failure: null }
   } catch (error) {
     if (!(error instanceof PortError)) throw error
     return { machines: [], failure: `the spec lacks today's settings: ${error.message}. Fix this, then add --force` }

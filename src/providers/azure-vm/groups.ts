@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import type { AzureClient } from '../azure/client.js'
 import { groupId, partsOf } from '../azure/ids.js'
+import type { AzureOptions } from '../azure/options.js'
 import { Remembered } from '../azure/remembered.js'
-import type { AzureVmOptions } from './options.js'
 import { availabilitySetAnswer, type PlacementGroup, placementGroupAnswer } from './schema.js'
 
 const SECONDS = 30
@@ -17,12 +17,12 @@ export type AvailabilitySet = z.output<typeof availabilitySetAnswer> & {
 /** Reads proximity placement groups, availability sets and host groups from Azure, and caches the results. */
 export class Groups {
   readonly #client: AzureClient
-  readonly #options: AzureVmOptions
+  readonly #options: AzureOptions
   readonly #placement = new Remembered<PlacementGroup | null>(SECONDS)
   readonly #sets = new Remembered<AvailabilitySet | null>(SECONDS)
   readonly #hosts = new Remembered<boolean>(SECONDS)
 
-  constructor(client: AzureClient, options: AzureVmOptions) {
+  constructor(client: AzureClient, options: AzureOptions) {
     this.#client = client
     this.#options = options
   }

@@ -1,4 +1,4 @@
-import type { Machine } from '../../core/model.js'
+import type { Machine } from '../../core/model/machine.js'
 import { affinityGroupsOf } from '../azure/ids.js'
 import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
 import { operationOf, powerOf } from '../azure/state.js'

@@ -1,17 +1,20 @@
 import type { VirtualMachineUpdate } from '@azure/arm-compute'
-import type { Machine, Size as MachineSize } from '../../core/model.js'
+import type { Machine, Size as MachineSize } from '../../core/model/machine.js'
 import { PortError } from '../../ports/errors.js'
 import type {
+  Listing,
   MachineChange,
-  MachineWants,
+  Machines,
   Operation,
   OperationState,
-  ResizableMachines,
+  Power,
+  Resize,
   Together,
 } from '../../ports/machines.js'
 import { AzureClient } from '../azure/client.js'
 import type { AzureEnvironment } from '../azure/environment.js'
 import { groupId, partsOf } from '../azure/ids.js'
+import type { AzureOptions } from '../azure/options.js'
 import { quotaRefusals, type SizeChange } from '../azure/quotas.js'
 import { Region } from '../azure/region.js'
 import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
@@ -19,7 +22,6 @@ import { azurePowerOf } from '../azure/state.js'
 import { hasTag } from '../azure/tags.js'
 import { Groups } from './groups.js'
 import { toMachine } from './machine.js'
-import type { AzureVmOptions } from './options.js'
 import { refusalsOf } from './refusals.js'
 import type { AzureVm } from './schema.js'
 import { SeenVms } from './seen-vms.js'
@@ -27,14 +29,16 @@ import { diskTypesOf, findOnlyVm, findVm, listVms, type VmAndDisk } from './vms.
 import { sayModelStays, warningsOf } from './warnings.js'
 
 /** The VMs of one resource group. A machine id is the name of a VM, and an operation id is the URL of an operation. */
-export class AzureVmMachines implements ResizableMachines {
-  readonly #options: AzureVmOptions
+export class AzureVmMachines implements Machines, Power, Resize {
+  readonly power: Power = this
+  readonly resize: Resize = this
+  readonly #options: AzureOptions
   readonly #client: AzureClient
   readonly #region: Region
   readonly #groups: Groups
   readonly #lastSeen: SeenVms
 
-  constructor(options: AzureVmOptions, environment: AzureEnvironment) {
+  constructor(options: AzureOptions, environment: AzureEnvironment) {
     this.#options = options
     this.#client = new AzureClient(options, environment)
     this.#lastSeen = new SeenVms(this.#client.pace.refillMs)
@@ -42,10 +46,10 @@ export class AzureVmMachines implements ResizableMachines {
     this.#groups = new Groups(this.#client, options)
   }
 
-  async list(signal: AbortSignal): Promise<Machine[]> {
+  async list(signal: AbortSignal): Promise<Listing> {
     const found = await listVms(this.#client, this.#options.tag, this.#lastSeen, signal)
     const sizes = ({ vm }: VmAndDisk) => this.#region.size(vm.location, vm.hardwareProfile.vmSize, signal)
-    return Promise.all(found.map(async (one) => this.#machine(one, await sizes(one))))
+    return { machines: await Promise.all(found.map(async (one) => this.#machine(one, await sizes(one)))), groups: [] }
   }
 
   async get(id: string, signal: AbortSignal): Promise<Machine | null> {
@@ -57,12 +61,12 @@ export class AzureVmMachines implements ResizableMachines {
     return this.#machine(found, await this.#region.sizeIfKnown(location, hardwareProfile.vmSize, signal))
   }
 
-  async refusals(machine: Machine, wants: MachineWants, signal: AbortSignal): Promise<string[]> {
-    const vm = await this.#seen(machine.id, signal)
+  async refusals(change: MachineChange, signal: AbortSignal): Promise<string[]> {
+    const vm = await this.#seen(change.machine.id, signal)
     const sizes = await this.#region.sizes(vm.location, signal)
     const diskTypes = await diskTypesOf(this.#client, vm, signal)
     const { allowTempDiskChange } = this.#options
-    return refusalsOf({ machine, vm, wants, groups: this.#groups, sizes, diskTypes, allowTempDiskChange }, signal)
+    return refusalsOf({ ...change, vm, groups: this.#groups, sizes, diskTypes, allowTempDiskChange }, signal)
   }
 
   async sizeOf({ id }: Machine, offering: string, signal: AbortSignal): Promise<MachineSize | null> {

@@ -1,13 +1,16 @@
-import type { NamingOptions } from '../../core/access.js'
-import type { MachinesAccess } from '../../core/spec.js'
+import type { Machines } from '../../ports/machines.js'
 import { azureEnvironment, readAzureEnvironment } from '../azure/environment.js'
-import { AzureVmMachines } from './machines.js'
-import { azureVmOptions } from './options.js'
+import { azureOptions } from '../azure/options.js'
+import type { Provider } from '../provider.js'
 
-export const azureVmMachines = {
-  options: azureVmOptions,
-  naming: { subscriptionId: 'azureSubscriptions' } satisfies NamingOptions,
+export const azureVm: Provider<Machines, typeof azureOptions> = {
+  options: azureOptions,
+  naming: { subscriptionId: 'azureSubscriptions' },
   environment: readAzureEnvironment,
-  make: ({ options }: MachinesAccess) =>
-    new AzureVmMachines(azureVmOptions.parse(options), azureEnvironment(process.env)),
+  // This also recognizes scale sets.
+  recognize: async (workers, signal) => (await import('../azure/recognize.js')).recognizeAzure(workers, signal),
+  load: async () => {
+    const { AzureVmMachines } = await import('./machines.js')
+    return ({ options }) => new AzureVmMachines(azureOptions.parse(options), azureEnvironment(process.env))
+  },
 }

@@ -1,5 +1,5 @@
-import type { Machine } from '../../core/model.js'
-import type { MachineWants } from '../../ports/machines.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { MachineChange } from '../../ports/machines.js'
 import { partsOf } from '../azure/ids.js'
 import { osDiskRefusals, sizeRefusals } from '../azure/size-refusals.js'
 import { regionRefusals, type Size } from '../azure/sizes.js'
@@ -8,10 +8,8 @@ import { isEphemeral } from './machine.js'
 import type { AzureVm, PlacementGroup } from './schema.js'
 
 /** The planned settings of one VM, and the data that noderoll needs to check whether the VM can get these settings. */
-export interface Question {
-  readonly machine: Machine
+export interface Question extends MachineChange {
   readonly vm: AzureVm
-  readonly wants: MachineWants
   readonly sizes: ReadonlyMap<string, Size>
   /** Storage types of the VM's OS disk and data disks. */
   readonly diskTypes: readonly string[]
@@ -21,8 +19,8 @@ export interface Question {
 
 /** Returns the reasons why a VM cannot get the planned settings, one sentence each. */
 export async function refusalsOf(question: Question, signal: AbortSignal): Promise<string[]> {
-  const { machine, wants } = question
-  if (machine.strategy === 'powerCycle' && isEphemeral(question.vm))
+  const { machine, wants, strategy } = question
+  if (strategy === 'powerCycle' && isEphemeral(question.vm))
     return ['a VM with an ephemeral OS disk cannot be deallocated; reboot it with the provider ssh']
   return [
     ...(await offeringRefusals(question, signal)),

@@ -1,4 +1,4 @@
-import { sayBootstrap, sayOffering } from '../../core/group-model.js'
+import type { Difference } from '../../core/model/difference.js'
 import { tagOf } from '../azure/tags.js'
 import { imageDifference } from './image.js'
 import type { Instance, ScaleSet } from './schema.js'
@@ -9,8 +9,8 @@ import type { Instance, ScaleSet } from './schema.js'
  */
 export const BOOTSTRAP_TAG = 'noderoll-bootstrap'
 
-export function sizeDifference(has: string, wants: string): string | null {
-  return has.toLowerCase() === wants.toLowerCase() ? null : sayOffering(has, wants)
+export function sizeDifference(has: string, wants: string): Difference | null {
+  return has.toLowerCase() === wants.toLowerCase() ? null : { kind: 'offerings', has, wants: [wants] }
 }
 
 /**
@@ -21,8 +21,8 @@ export function differencesFromModel(
   instance: Instance,
   { sku, tags, virtualMachineProfile }: ScaleSet,
   isInPlace?: boolean,
-): string[] {
-  const differences: string[] = []
+): Difference[] {
+  const differences: Difference[] = []
   const size = sizeDifference(instance.sku.name, sku.name)
   if (size !== null) differences.push(size)
   const has = instance.storageProfile
@@ -31,10 +31,10 @@ export function differencesFromModel(
   if (image !== null) differences.push(image)
   // Azure can omit the disk size, for example for a deallocated instance.
   const [hasGiB, wantsGiB] = [has?.osDisk?.diskSizeGB, wants?.osDisk?.diskSizeGB]
-  if (hasGiB && wantsGiB && hasGiB !== wantsGiB) differences.push(`root disk ${hasGiB} → ${wantsGiB} GiB`)
+  if (hasGiB && wantsGiB && hasGiB !== wantsGiB) differences.push({ kind: 'rootDiskGiB', has: hasGiB, wants: wantsGiB })
   const hash = tagOf(tags, BOOTSTRAP_TAG)
   // An instance can get a newer model without a new OS disk. It has then not run the bootstrap data of that model.
   const isOlder = !isInPlace && Number(instance.timeCreated) < Number(virtualMachineProfile?.timeCreated)
-  if (hash !== undefined && (!instance.latestModelApplied || isOlder)) differences.push(sayBootstrap(hash))
+  if (hash !== undefined && (!instance.latestModelApplied || isOlder)) differences.push({ kind: 'bootstrap', hash })
   return differences
 }

@@ -1,7 +1,7 @@
-import { isOfferingDifference } from '../../core/group-model.js'
-import { type Machine, NO_SETTINGS } from '../../core/model.js'
-import { differences } from '../../core/strategies/rules.js'
-import type { MachineWants } from '../../ports/machines.js'
+import { sayDifferences } from '../../core/model/difference.js'
+import { NO_SETTINGS } from '../../core/model/pool.js'
+import { differences } from '../../core/pools/differences.js'
+import type { MachineChange } from '../../ports/machines.js'
 import { osDiskRefusals, type SizeNeeds, sizeRefusals } from '../azure/size-refusals.js'
 import { regionRefusals, type Size } from '../azure/sizes.js'
 import { sizeDifference } from './behind.js'
@@ -10,11 +10,9 @@ import type { AzureVmssOptions } from './options.js'
 import { type Instance, isFlexible, type ScaleSet } from './schema.js'
 
 /** An instance, its scale set with the current model, and the settings that noderoll would write to this model. */
-export interface PlannedChange extends Pick<AzureVmssOptions, 'inPlace' | 'allowTempDiskChange'> {
-  readonly machine: Machine
+export interface PlannedChange extends MachineChange, Pick<AzureVmssOptions, 'inPlace' | 'allowTempDiskChange'> {
   readonly instance: Instance
   readonly scaleSet: ScaleSet
-  readonly wants: MachineWants
   readonly sizes: ReadonlyMap<string, Size>
 }
 
@@ -23,7 +21,7 @@ export function* changeRefusals(change: PlannedChange): Generator<string> {
   const { machine, scaleSet, wants, sizes, inPlace } = change
   const { name, sku, location, virtualMachineProfile } = scaleSet
   const storage = virtualMachineProfile?.storageProfile
-  if (machine.strategy === 'powerCycle') {
+  if (change.strategy === 'powerCycle') {
     if (isFlexible(scaleSet))
       yield `scale set ${name} has Flexible orchestration, so noderoll cannot stop its instances; set reboot to replace, or machines.provider to azure-vm`
     return
@@ -40,15 +38,15 @@ export function* changeRefusals(change: PlannedChange): Generator<string> {
 }
 
 /** Returns why noderoll cannot change an instance in place (VMSS-04). */
-function* inPlaceRefusals({ machine, scaleSet, wants, inPlace }: PlannedChange): Generator<string> {
+function* inPlaceRefusals({ machine, behind, scaleSet, wants, inPlace }: PlannedChange): Generator<string> {
   const { name, sku, virtualMachineProfile } = scaleSet
   if (isFlexible(scaleSet))
     yield `scale set ${name} has Flexible orchestration, so noderoll can only replace its instances; remove machines.inPlace, or set machines.provider to azure-vm`
   const { offering, rootDiskGiB, imageVersion } = wants
-  const all = differences(machine, { ...NO_SETTINGS, rootDiskGiB, imageVersion }).map(({ text }) => text)
-  const others = all.filter((text) => !isOfferingDifference(text))
+  const all = differences(machine, { ...NO_SETTINGS, rootDiskGiB, imageVersion }, behind)
+  const others = all.filter(({ kind }) => kind !== 'offerings')
   if (inPlace === 'update' && others.length > 0)
-    yield `with machines.inPlace: update, noderoll cannot change ${others.join(', ')}; set machines.inPlace to reimage`
+    yield `with machines.inPlace: update, noderoll cannot change ${sayDifferences(others)}; set machines.inPlace to reimage`
   const isResized = sizeDifference(machine.offering, offering ?? sku.name) !== null
   if (isResized && virtualMachineProfile?.storageProfile?.osDisk?.diffDiskSettings)
     yield `scale set ${name} has ephemeral OS disks, so Azure cannot change the size of its instances; remove machines.inPlace`

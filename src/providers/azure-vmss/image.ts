@@ -1,3 +1,4 @@
+import type { Difference } from '../../core/model/difference.js'
 import type { StorageProfile } from './schema.js'
 
 type ImageReference = NonNullable<StorageProfile>['imageReference']
@@ -13,13 +14,13 @@ interface Image {
  * Returns how the image of an instance differs from the image in the model. Returns null if no difference is known.
  * noderoll cannot compare the versions if the model contains `latest`.
  */
-export function imageDifference(instance: ImageReference, model: ImageReference): string | null {
+export function imageDifference(instance: ImageReference, model: ImageReference): Difference | null {
   const has = imageOf(instance)
   const wants = imageOf(model)
   if (has === null || wants === null) return null
-  if (has.name !== wants.name) return `image ${sayImage(has)} → ${sayImage(wants)}`
+  if (has.name !== wants.name) return { kind: 'imageVersion', has: sayImage(has), wants: sayImage(wants) }
   if (has.version === null || wants.version === null || has.version === wants.version) return null
-  return `image ${has.version} → ${wants.version}`
+  return { kind: 'imageVersion', has: has.version, wants: wants.version }
 }
 
 export function versionOf(reference: ImageReference): string | null {

@@ -1,5 +1,5 @@
-import type { Machine } from '../../core/model.js'
-import type { MachineGroup } from '../../ports/grouped-machines.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { MachineGroup } from '../../ports/machines.js'
 import { affinityGroupsOf } from '../azure/ids.js'
 import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
 import { failureOf, operationOf, powerOf } from '../azure/state.js'
@@ -34,13 +34,15 @@ export function toMachine(
     affinityGroups: affinityGroupsOf(scaleSet, resourceGroup),
     ...cpuAndMemoryOf(size),
     ...(size?.localDisks ? { hasTempDisk: true } : {}),
-    strategy: inPlace === undefined ? 'replace' : STRATEGIES[inPlace],
-    ...(imageVersion === null ? {} : { imageVersion }),
-    group,
-    ...(instance.protectionPolicy?.protectFromScaleIn ? { isProtected: true } : {}),
     ...(failure === undefined ? {} : { failure }),
-    ...(bootstrap === undefined ? {} : { bootstrap }),
-    behind: differencesFromModel(instance, scaleSet, inPlace !== undefined),
+    group: {
+      id: group,
+      updatesBy: inPlace === undefined ? 'replace' : STRATEGIES[inPlace],
+      behind: differencesFromModel(instance, scaleSet, inPlace !== undefined),
+      ...(imageVersion === null ? {} : { imageVersion }),
+      ...(bootstrap === undefined ? {} : { bootstrap }),
+      ...(instance.protectionPolicy?.protectFromScaleIn ? { isProtected: true } : {}),
+    },
   }
 }
 

@@ -1,9 +1,18 @@
-import type { GroupModel } from '../../core/group-model.js'
-import type { Machine, Size as MachineSize } from '../../core/model.js'
+import type { GroupModel } from '../../core/groups/group-model.js'
+import type { Machine, Size as MachineSize } from '../../core/model/machine.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'
-import type { MachineGroup, RenewableMachines } from '../../ports/grouped-machines.js'
-import type { MachineChange, MachineWants, Operation, OperationState, Together } from '../../ports/machines.js'
-import type { ReplaceableMachines } from '../../ports/replaceable-machines.js'
+import type {
+  Groups,
+  Listing,
+  MachineChange,
+  MachineGroup,
+  Machines,
+  Operation,
+  OperationState,
+  Power,
+  Renew,
+  Together,
+} from '../../ports/machines.js'
 import { AzureClient } from '../azure/client.js'
 import type { AzureEnvironment } from '../azure/environment.js'
 import type { SizeChange } from '../azure/quotas.js'
@@ -27,12 +36,15 @@ const POLLS_PER_REFILL = 2
  * The instances of Azure scale sets. A group id is the name of a scale set, and a machine id
  * is `<scale set>/<instance id>`, both in lower case.
  */
-export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines {
+export class AzureVmssMachines implements Machines, Power, Groups, Renew {
+  readonly power: Power = this
+  readonly groups: Groups = this
+  readonly renew: Renew = this
   readonly #options: AzureVmssOptions
   readonly #client: AzureClient
   readonly #scaleSets: ScaleSets
   readonly #region: Region
-  readonly #machines: SharedRead<Machine[]>
+  readonly #machines: SharedRead<Listing>
   /** The scale sets as last listed, by group id. Read a scale set again before a change. */
   #lastSeen = new Map<string, ScaleSet>()
   /** The instances as last listed, by machine id. */
@@ -48,12 +60,8 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
     this.pollPauseMs = this.#client.pace.refillMs / POLLS_PER_REFILL
   }
 
-  list(signal: AbortSignal): Promise<Machine[]> {
+  list(signal: AbortSignal): Promise<Listing> {
     return this.#machines.get(signal)
-  }
-
-  listedGroups(): MachineGroup[] {
-    return [...this.#lastSeen.values()].map(toGroup)
   }
 
   /** Waits before the list begins, so that more callers share it, and all its parts are equally recent. */
@@ -63,7 +71,7 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
       await (isFlexible(scaleSet) ? lists.turn(signal) : resources.untilFree(`${scaleSet.id}/virtualMachines`, signal))
   }
 
-  async #list(signal: AbortSignal): Promise<Machine[]> {
+  async #list(signal: AbortSignal): Promise<Listing> {
     const scaleSets = await this.#scaleSets.list(signal)
     const lists = scaleSets.map(async (scaleSet) => {
       const instances = await this.#scaleSets.instances(scaleSet, signal)
@@ -76,7 +84,7 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
     const found = (await Promise.all(lists)).flat()
     this.#lastSeen = new Map(scaleSets.map((scaleSet) => [scaleSet.name.toLowerCase(), scaleSet]))
     this.#lastInstances = new Map(found.map(({ machine, instance }) => [machine.id, instance]))
-    return found.map(({ machine }) => machine)
+    return { machines: found.map(({ machine }) => machine), groups: scaleSets.map(toGroup) }
   }
 
   async get(id: string, signal: AbortSignal): Promise<Machine | null> {
@@ -91,13 +99,14 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
     return toMachine(instance, scaleSet, size, this.#options)
   }
 
-  async refusals(machine: Machine, wants: MachineWants, signal: AbortSignal): Promise<string[]> {
+  async refusals(change: MachineChange, signal: AbortSignal): Promise<string[]> {
+    const { machine } = change
     const scaleSet = await this.#seen(machine.id, signal)
     const instance = this.#lastInstances.get(machine.id) ?? (await this.#instanceNow(scaleSet, machine.id, signal))
     const sizes = await this.#region.sizes(scaleSet.location, signal)
     return [
       ...scaleSetRefusals(scaleSet, this.#options.externallyManaged),
-      ...(instance === null ? [] : changeRefusals({ ...this.#options, machine, instance, scaleSet, wants, sizes })),
+      ...(instance === null ? [] : changeRefusals({ ...this.#options, ...change, instance, scaleSet, sizes })),
     ]
   }
 
@@ -109,7 +118,7 @@ export class AzureVmssMachines implements ReplaceableMachines, RenewableMachines
   async together(changes: readonly MachineChange[], signal: AbortSignal): Promise<Together> {
     const replacements: SizeChange[] = []
     // A reboot adds no instance and changes no size, so it needs no quota.
-    for (const change of changes.filter(({ machine }) => machine.strategy !== 'powerCycle')) {
+    for (const change of changes.filter(({ strategy }) => strategy !== 'powerCycle')) {
       const { location, sku, virtualMachineProfile } = await this.#seen(change.machine.id, signal)
       const has = await this.#region.size(location, change.machine.offering, signal)
       const wants = await this.#region.size(location, change.wants.offering ?? sku.name, signal)

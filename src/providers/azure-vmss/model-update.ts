@@ -1,5 +1,5 @@
 import type { VirtualMachineScaleSetUpdate } from '@azure/arm-compute'
-import type { GroupModel } from '../../core/group-model.js'
+import type { GroupModel } from '../../core/groups/group-model.js'
 import { withVersion } from './image.js'
 import type { ScaleSet } from './schema.js'
 

@@ -1,13 +1,14 @@
-import type { NamingOptions } from '../../core/access.js'
-import type { MachinesAccess } from '../../core/spec.js'
+import type { Machines } from '../../ports/machines.js'
 import { azureEnvironment, readAzureEnvironment } from '../azure/environment.js'
-import { AzureVmssMachines } from './machines.js'
+import type { Provider } from '../provider.js'
 import { azureVmssOptions } from './options.js'
 
-export const azureVmssMachines = {
+export const azureVmss: Provider<Machines, typeof azureVmssOptions> = {
   options: azureVmssOptions,
-  naming: { subscriptionId: 'azureSubscriptions' } satisfies NamingOptions,
+  naming: { subscriptionId: 'azureSubscriptions' },
   environment: readAzureEnvironment,
-  make: ({ options }: MachinesAccess) =>
-    new AzureVmssMachines(azureVmssOptions.parse(options), azureEnvironment(process.env)),
+  load: async () => {
+    const { AzureVmssMachines } = await import('./machines.js')
+    return ({ options }) => new AzureVmssMachines(azureVmssOptions.parse(options), azureEnvironment(process.env))
+  },
 }

@@ -14,8 +14,9 @@ export async function checkTogether(
 ): Promise<Together> {
   const refusals = await quotaRefusals(replacements, region, signal)
   const warnings: string[] = []
-  for (const [scaleSet, one] of new Map(replacements.map((one) => [one.change.machine.group, one]))) {
-    if (replacements.some(({ change: { machine } }) => machine.group === scaleSet && machine.id in refusals)) continue
+  for (const [scaleSet, one] of new Map(replacements.map((one) => [one.change.machine.group?.id, one]))) {
+    if (replacements.some(({ change: { machine } }) => machine.group?.id === scaleSet && machine.id in refusals))
+      continue
     // The quota must have room for all cores of the additional machine, because the old machine still uses its cores.
     const additional = await quotaRefusals([{ ...one, has: undefined }], region, signal)
     const reasons = Object.values(additional).flat()

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { AffinityGroup } from '../../core/model.js'
+import type { AffinityGroup } from '../../core/model/machine.js'
 import type { AzureOptions } from './options.js'
 import type { reference } from './schema.js'
 

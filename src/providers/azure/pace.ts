@@ -1,4 +1,4 @@
-import { LONGEST_RETRY_AFTER_SECONDS } from '../../core/retry-after.js'
+import { LONGEST_RETRY_AFTER_SECONDS } from '../../core/time/pauses.js'
 import { PortError } from '../../ports/errors.js'
 import { RateLimit } from './rate-limit.js'
 import { ResourceReads } from './resource-reads.js'

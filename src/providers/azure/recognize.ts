@@ -1,5 +1,5 @@
 import { PortError } from '../../ports/errors.js'
-import type { Recognize } from '../../ports/recognition.js'
+import type { Recognize } from '../provider.js'
 import { partsOf } from './ids.js'
 
 /** Recognizes VMs and scale sets by the providerID that Azure's cloud controller writes. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { Size as MachineSize } from '../../core/model.js'
+import type { Size as MachineSize } from '../../core/model/machine.js'
 import type { skuAnswer } from './schema.js'
 
 /** One VM size in one region. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { Machine, PowerState } from '../../core/model.js'
+import type { Machine, PowerState } from '../../core/model/machine.js'
 import { kindOfOutcome } from './errors.js'
 import type { instanceView } from './schema.js'
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import type { Problem } from '../../core/model.js'
+import type { Problem } from '../../core/model/problem.js'
 import { PortError } from '../../ports/errors.js'
 
 /** CloudStack settings of the worker. The API keys are never part of a spec or a workflow history. */

@@ -1,4 +1,4 @@
-import type { AffinityGroup, Machine, MachineType, PowerState } from '../../core/model.js'
+import type { AffinityGroup, Machine, MachineType, PowerState } from '../../core/model/machine.js'
 import type { CksCluster, Group, Vm } from './schema.js'
 
 const POWERS: Readonly<Record<string, PowerState>> = {

@@ -1,13 +1,15 @@
-import type { Machine, Size } from '../../core/model.js'
+import type { Machine, Size } from '../../core/model/machine.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'
 import type {
+  Listing,
   MachineChange,
-  MachineWants,
+  Machines,
   Operation,
   OperationState,
-  ResizableMachines,
+  Power,
+  Resize,
   Together,
 } from '../../ports/machines.js'
 import { type Catalog, catalogOf } from './catalog.js'
@@ -37,7 +39,9 @@ const MOST_IDS = 100
 const IDLE_STATES = ['Running', 'Alert', 'Recovering']
 
 /** The VMs of a cluster that CloudStack's Kubernetes Service has created. The id of a machine is the id of its VM. */
-export class CloudStackMachines implements ResizableMachines {
+export class CloudStackMachines implements Machines, Power, Resize {
+  readonly power: Power = this
+  readonly resize: Resize = this
   readonly #options: CloudStackOptions
   readonly #client: CloudStackClient
   readonly #kubernetes: Pick<Cluster, 'recentNodes'>
@@ -61,14 +65,14 @@ export class CloudStackMachines implements ResizableMachines {
     this.#catalogFor = catalogOf(this.#client, this.#scope)
   }
 
-  async list(signal: Deadline): Promise<Machine[]> {
+  async list(signal: Deadline): Promise<Listing> {
     this.#listed = await this.#cluster(signal)
     this.#providerIds = (await this.#kubernetes.recentNodes(signal)).flatMap(({ providerId }) => providerId ?? [])
     const ids = (this.#listed.virtualmachines ?? []).map(({ id }) => id)
     const vms: Vm[] = []
     for (let at = 0; at < ids.length; at += MOST_IDS)
       vms.push(...(await this.#vms({ ids: ids.slice(at, at + MOST_IDS).join(',') }, signal)))
-    return this.#toMachines(vms, await this.#volumes({}, signal), signal)
+    return { machines: await this.#toMachines(vms, await this.#volumes({}, signal), signal), groups: [] }
   }
 
   async get(id: string, signal: Deadline): Promise<Machine | null> {
@@ -78,7 +82,7 @@ export class CloudStackMachines implements ResizableMachines {
     return machine ?? null
   }
 
-  async refusals(machine: Machine, wants: MachineWants, signal: Deadline): Promise<string[]> {
+  async refusals({ machine, wants }: MachineChange, signal: Deadline): Promise<string[]> {
     const ofCluster = clusterRefusals(await this.#recentCluster(signal))
     return [...ofCluster, ...refusalsOf(machine, wants, await this.#catalog(signal), this.#options)]
   }

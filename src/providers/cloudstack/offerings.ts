@@ -1,4 +1,4 @@
-import type { Machine } from '../../core/model.js'
+import type { Machine } from '../../core/model/machine.js'
 import type { CloudStackOptions, Offering, Vm } from './schema.js'
 
 export type OfferingRules = Pick<CloudStackOptions, 'allowOneWayChange' | 'matchStorageTags'>

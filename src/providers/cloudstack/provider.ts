@@ -1,13 +1,16 @@
-import type { MachinesAccess } from '../../core/spec.js'
-import type { Cluster } from '../../ports/cluster.js'
+import type { Machines } from '../../ports/machines.js'
+import type { Provider } from '../provider.js'
 import { cloudStackEnvironment, readCloudStackEnvironment } from './environment.js'
-import { CloudStackMachines } from './machines.js'
 import { cloudStackOptions } from './schema.js'
 
-export const cloudStackMachines = {
+export const cloudStack: Provider<Machines, typeof cloudStackOptions> = {
   options: cloudStackOptions,
   naming: {},
   environment: readCloudStackEnvironment,
-  make: ({ options }: MachinesAccess, cluster: Cluster) =>
-    new CloudStackMachines(cloudStackOptions.parse(options), cloudStackEnvironment(process.env), cluster),
+  recognize: async (workers, signal) => (await import('./recognize.js')).recognizeCloudStack(workers, signal),
+  load: async () => {
+    const { CloudStackMachines } = await import('./machines.js')
+    return ({ options }, cluster) =>
+      new CloudStackMachines(cloudStackOptions.parse(options), cloudStackEnvironment(process.env), cluster)
+  },
 }

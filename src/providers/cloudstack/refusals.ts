@@ -1,4 +1,4 @@
-import { hasOffering, type Machine } from '../../core/model.js'
+import { hasOffering, type Machine } from '../../core/model/machine.js'
 import type { MachineChange, MachineWants, Together } from '../../ports/machines.js'
 import type { Catalog } from './catalog.js'
 import { toGroup, typeOf } from './machine.js'

@@ -1,5 +1,5 @@
-import { isInGroups } from '../../core/affinity-groups.js'
-import { hasOffering } from '../../core/model.js'
+import { hasOffering } from '../../core/model/machine.js'
+import { isInGroups } from '../../core/pools/affinity-groups.js'
 import type { MachineChange } from '../../ports/machines.js'
 import { findOffering, type OfferingRules, whyNoWayBack } from './offerings.js'
 import type { CksCluster, Offering } from './schema.js'

@@ -1,5 +1,5 @@
-import { type Endpoint, type EndpointUse, endpointProblems, type NamedEndpoints } from '../../core/endpoints.js'
-import type { Problem } from '../../core/model.js'
+import { type Endpoint, type EndpointUse, endpointProblems, type NamedEndpoints } from '../../core/access/endpoints.js'
+import type { Problem } from '../../core/model/problem.js'
 import type { Endpoints } from '../../ports/endpoints.js'
 import { PortError } from '../../ports/errors.js'
 import { queryPost, samplesIn } from './prometheus.js'

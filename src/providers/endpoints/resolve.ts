@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Webhook } from 'standardwebhooks'
-import type { Endpoint, SecretSource } from '../../core/endpoints.js'
+import type { Endpoint, SecretSource } from '../../core/access/endpoints.js'
 import { PortError } from '../../ports/errors.js'
 
 export type Variables = Readonly<Record<string, string | undefined>>

@@ -1,4 +1,4 @@
-import { isLoopback, isPlainAddress } from '../../core/address.js'
+import { isLoopback, isPlainAddress } from '../../core/access/address.js'
 import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'

@@ -1,4 +1,4 @@
-import type { Health } from '../../core/model.js'
+import type { Health } from '../../core/model/etcd.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import type { Addresses } from './addresses.js'

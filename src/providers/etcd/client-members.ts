@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/etcd-view.js'
+import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/safety/etcd-view.js'
 import { PortError } from '../../ports/errors.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { Address, Addresses } from './addresses.js'

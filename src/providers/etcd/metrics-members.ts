@@ -1,4 +1,4 @@
-import { etcdMembers, type SeenMember, viewOf } from '../../core/etcd-view.js'
+import { etcdMembers, type SeenMember, viewOf } from '../../core/safety/etcd-view.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { Address, Addresses } from './addresses.js'
 import type { HttpClient } from './ask.js'

@@ -1,10 +1,10 @@
 import { z } from 'zod'
-import type { Health } from '../../core/model.js'
+import type { Health } from '../../core/model/etcd.js'
 import type { ControlPlanePod, Readyz } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
-import type { KubernetesApi } from './api.js'
-import type { NodeCache } from './node-cache.js'
-import { list, METADATA, objectIn, understood } from './objects.js'
+import type { KubernetesApi } from './client/api.js'
+import { list, METADATA, objectIn, understood } from './client/objects.js'
+import type { NodeCache } from './nodes/node-cache.js'
 
 const READYZ = '/readyz/etcd'
 

@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { partsOf } from '../../core/workloads/workload.js'
 import type { Workloads } from '../../ports/workloads.js'
-import type { KubernetesApi } from './api.js'
-import { objectPath } from './call.js'
-import { isForbiddenByRules, oneLine } from './errors.js'
-import { labelSelector, SELECTOR, selectorText } from './label-selector.js'
-import { LIST, objectIn, PAGE } from './objects.js'
-import { podRecord, readPod } from './pod-record.js'
+import type { KubernetesApi } from './client/api.js'
+import { objectPath } from './client/call.js'
+import { isForbiddenByRules, oneLine } from './client/errors.js'
+import { labelSelector, SELECTOR, selectorText } from './client/label-selector.js'
+import { LIST, objectIn, PAGE } from './client/objects.js'
+import { podRecord, readPod } from './pods/pod-record.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()

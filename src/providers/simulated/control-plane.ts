@@ -1,5 +1,5 @@
-import { etcdMembers, successionOf, viewOf } from '../../core/etcd-view.js'
-import type { EtcdMember, EtcdView, Health } from '../../core/model.js'
+import type { EtcdMember, EtcdView, Health } from '../../core/model/etcd.js'
+import { etcdMembers, successionOf, viewOf } from '../../core/safety/etcd-view.js'
 import { PortError } from '../../ports/errors.js'
 import type { ControlPlane, HandedOver } from '../../ports/etcd.js'
 import { SimulatedClient } from './client.js'

@@ -1,8 +1,16 @@
 import type { z } from 'zod'
-import type { Machine, Size } from '../../core/model.js'
+import type { Machine, Size } from '../../core/model/machine.js'
 import { unlessAborted } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import type { MachineWants, Operation, OperationState, ResizableMachines } from '../../ports/machines.js'
+import type {
+  Listing,
+  MachineChange,
+  Machines,
+  Operation,
+  OperationState,
+  Power,
+  Resize,
+} from '../../ports/machines.js'
 import { SimulatedClient } from './client.js'
 import {
   affinityGroupsAnswer,
@@ -20,7 +28,9 @@ type Choices = z.output<typeof offeringsAnswer> & z.output<typeof affinityGroups
 /** How long to cache the offerings and affinity groups, so that noderoll does not read them again for each machine. */
 const CHOICES_MS = 1_000
 
-export class SimulatedMachines implements ResizableMachines {
+export class SimulatedMachines implements Machines, Power, Resize {
+  readonly power: Power = this
+  readonly resize: Resize = this
   readonly #client: SimulatedClient
   readonly #cluster: string
   readonly #path: string
@@ -32,9 +42,9 @@ export class SimulatedMachines implements ResizableMachines {
     this.#path = `/clusters/${encodeURIComponent(cluster)}`
   }
 
-  async list(signal: AbortSignal): Promise<Machine[]> {
+  async list(signal: AbortSignal): Promise<Listing> {
     const { machines } = await this.#client.call(`${this.#path}/machines`, machinesAnswer, { signal })
-    return machines.map(({ cluster, ...machine }) => machine)
+    return { machines: machines.map(({ cluster, ...machine }) => machine), groups: [] }
   }
 
   async get(id: string, signal: AbortSignal): Promise<Machine | null> {
@@ -49,7 +59,7 @@ export class SimulatedMachines implements ResizableMachines {
     return found === undefined ? null : { cpu: found.cpu ?? null, memoryMiB: found.memoryMiB ?? null }
   }
 
-  async refusals(machine: Machine, wants: MachineWants, signal: AbortSignal): Promise<string[]> {
+  async refusals({ machine, wants }: MachineChange, signal: AbortSignal): Promise<string[]> {
     const { offerings, affinityGroups } = await this.#sharedChoices(signal)
     const reasons: string[] = []
     if (wants.offering !== null && !offerings.some(({ name }) => name === wants.offering))

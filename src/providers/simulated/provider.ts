@@ -1,17 +1,25 @@
-import type { NamingOptions } from '../../core/access.js'
-import type { MachinesAccess } from '../../core/spec.js'
-import { SimulatedControlPlane } from './control-plane.js'
-import { SimulatedMachines } from './machines.js'
+import type { NamingOptions } from '../../core/access/access.js'
+import type { ControlPlane } from '../../ports/etcd.js'
+import type { Machines } from '../../ports/machines.js'
+import type { Provider } from '../provider.js'
 import { simulatedOptions } from './schema.js'
 
-const common = { options: simulatedOptions, naming: { url: 'urls' } satisfies NamingOptions }
+const naming: NamingOptions = { url: 'urls' }
 
-export const simulatedMachines = {
-  ...common,
-  make: ({ options }: MachinesAccess) => new SimulatedMachines(simulatedOptions.parse(options)),
+export const simulatedMachines: Provider<Machines, typeof simulatedOptions> = {
+  options: simulatedOptions,
+  naming,
+  load: async () => {
+    const { SimulatedMachines } = await import('./machines.js')
+    return ({ options }) => new SimulatedMachines(simulatedOptions.parse(options))
+  },
 }
 
-export const simulatedControlPlane = {
-  ...common,
-  make: ({ options }: MachinesAccess) => new SimulatedControlPlane(simulatedOptions.parse(options)),
+export const simulatedControlPlane: Provider<ControlPlane, typeof simulatedOptions> = {
+  options: simulatedOptions,
+  naming,
+  load: async () => {
+    const { SimulatedControlPlane } = await import('./control-plane.js')
+    return ({ options }) => new SimulatedControlPlane(simulatedOptions.parse(options))
+  },
 }

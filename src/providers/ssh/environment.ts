@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
-import type { Problem } from '../../core/model.js'
+import type { Problem } from '../../core/model/problem.js'
 import { PortError } from '../../ports/errors.js'
 import { parseKnownHosts } from './known-hosts.js'
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { mayChangeMinor, whyOtherVersion } from '../../core/strategies/services/version-change.js'
-import type { HostService } from '../../ports/updatable-machines.js'
+import type { HostService } from '../../ports/services.js'
 import { type HostState, isProgramOf, whyBehind } from './host-state.js'
 import type { WantedFile, WantedService } from './wanted-service.js'
 

@@ -1,7 +1,9 @@
-import type { HostFacts, Machine, MachineType } from '../../core/model.js'
+import type { Difference } from '../../core/model/difference.js'
+import type { HostFacts, Machine, MachineType } from '../../core/model/machine.js'
 import type { FoundHost } from './hosts.js'
 import { ROLE_NAMES } from './inventory.js'
 import type { SshOptions } from './options.js'
+import { sha256, type WantedService } from './wanted-service.js'
 
 /** Returns one role of a host as a machine. */
 export function machineOf(found: FoundHost, role: MachineType, options: SshOptions): Machine {
@@ -18,14 +20,10 @@ export function machineOf(found: FoundHost, role: MachineType, options: SshOptio
     affinityGroups: [],
     cpu: null,
     memoryMiB: null,
-    strategy: 'services',
-    role,
-    host: hostFacts(found, role),
-    serial: options[`serial_${ROLE_NAMES[role]}`] ?? options.serial_all,
+    host: hostFacts(found, role, options),
   } as const
   if (error !== undefined) return { ...machine, power: 'unknown', whyUnknown: error.message }
   const own = services.filter(({ wanted }) => wanted.role === role)
-  const behind = own.filter((service) => service.behind.length > 0)
   const onTrial = own.filter(({ isOnTrial }) => isOnTrial)
   const stopped = own.filter(({ unitExists, isRunning }) => unitExists && !isRunning)
   const unfinished = [
@@ -36,20 +34,27 @@ export function machineOf(found: FoundHost, role: MachineType, options: SshOptio
     ...machine,
     power: 'running',
     operation: unfinished.length === 0 ? null : `unfinished update (${unfinished.join(', ')})`,
-    behind: [
-      ...behind.map((service) => `${service.name}: ${service.behind.join(', ')}`),
-      ...onTrial.map((service) => `${service.name}: its update is not verified`),
-    ],
-    ...(role === 'worker' && !behind.some((one) => one.needsDrain || one.restartsPods) ? { keepsPods: true } : {}),
   }
 }
 
-function hostFacts(found: FoundHost, role: MachineType): HostFacts {
+function hostFacts(found: FoundHost, role: MachineType, options: SshOptions): HostFacts {
   const { host, services, unlisted, versions, error, wanted = services.map((one) => one.wanted) } = found
   const listed = wanted.filter((one) => one.role === role)
   const others = [...versions].filter(([name]) => !wanted.some((one) => one.name === name))
+  const own = services.filter((one) => one.wanted.role === role)
+  const outdated = own.filter(({ behind }) => behind.length > 0)
+  const onTrial = own.filter(({ isOnTrial }) => isOnTrial)
+  const mayKeepPods = role === 'worker' && error === undefined
   return {
     address: host.address,
+    role,
+    serial: options[`serial_${ROLE_NAMES[role]}`] ?? options.serial_all,
+    behind: [
+      ...outdated.map(({ name, behind }): Difference => ({ kind: 'service', name, why: behind.join(', ') })),
+      ...onTrial.map(({ name }): Difference => ({ kind: 'service', name, why: 'its update is not verified' })),
+    ],
+    ...(listed.length > 0 && { release: hashOfRelease(listed) }),
+    needsDrain: !mayKeepPods || outdated.some((one) => one.needsDrain || one.restartsPods),
     ...(found.bootId && { bootId: found.bootId }),
     isUnconfirmed: [...services, ...unlisted].some((one) => one.wanted.role === role && one.isUnconfirmed),
     versions: [
@@ -59,4 +64,9 @@ function hostFacts(found: FoundHost, role: MachineType): HostFacts {
     // `prepare` reports refused keys, with their own failure type.
     ...(error?.kind === 'refused' && !error.notAllowed ? { refusal: error.message } : {}),
   }
+}
+
+/** Leaves out the health checks, because another check makes no other release. */
+function hashOfRelease(services: readonly WantedService[]): string {
+  return sha256(JSON.stringify(services.map(({ name, files }) => [name, files]))).slice(0, 12)
 }

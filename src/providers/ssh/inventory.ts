@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { type MachineType, TYPE_ORDER } from '../../core/model.js'
+import { type MachineType, TYPE_ORDER } from '../../core/model/machine.js'
 import { PortError } from '../../ports/errors.js'
 import { groupsIn, type InventoryFiles, readInventoryFiles, varsFoldersIn } from './ansible/files.js'
 import type { Values } from './ansible/groups.js'

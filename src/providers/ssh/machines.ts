@@ -1,12 +1,17 @@
-import type { RebootSignal } from '../../core/jobs/reboot.js'
-import type { Machine, MachineType } from '../../core/model.js'
+import type { Machine, MachineType, RebootSignal } from '../../core/model/machine.js'
 import { printableLine } from '../../core/printable.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import type { MachineChange, OperationState, Together } from '../../ports/machines.js'
-import type { RebootableMachines } from '../../ports/rebootable-machines.js'
-import type { CheckedService, HostService, UpdatableMachines } from '../../ports/updatable-machines.js'
+import type {
+  Listing,
+  MachineChange,
+  Machines,
+  OperatingSystem,
+  OperationState,
+  Together,
+} from '../../ports/machines.js'
+import type { CheckedService, HostService, Services } from '../../ports/services.js'
 import type { SshEnvironment } from './environment.js'
 import type { FoundService } from './found-service.js'
 import { machineOf } from './host-machine.js'
@@ -27,7 +32,9 @@ const HOSTS_AT_ONCE = 50
 const COPIES_AT_ONCE = 10
 
 /** Self-managed hosts. Each role of a host is a machine with an id such as `etcd/cp-1`. */
-export class SshMachines implements UpdatableMachines, RebootableMachines {
+export class SshMachines implements Machines, Services, OperatingSystem {
+  readonly services: Services = this
+  readonly os: OperatingSystem = this
   readonly #options: SshOptions
   readonly #ssh: SshClient
   readonly #hosts: Hosts
@@ -40,10 +47,13 @@ export class SshMachines implements UpdatableMachines, RebootableMachines {
     this.#hosts = new Hosts(this.#ssh)
   }
 
-  async list(signal: Deadline): Promise<Machine[]> {
+  async list(signal: Deadline): Promise<Listing> {
     const [hosts, release] = await Promise.all([readHosts(this.#options), this.#release()])
     this.#last = await inParallel(hosts, HOSTS_AT_ONCE, (host) => this.#readOrWhy(host, release, signal))
-    return this.#last.flatMap((found) => found.host.roles.map((role) => machineOf(found, role, this.#options)))
+    const machines = this.#last.flatMap((found) =>
+      found.host.roles.map((role) => machineOf(found, role, this.#options)),
+    )
+    return { machines, groups: [] }
   }
 
   async get(id: string, signal: Deadline): Promise<Machine | null> {
@@ -100,7 +110,7 @@ export class SshMachines implements UpdatableMachines, RebootableMachines {
     })
   }
 
-  async services(id: string, signal: Deadline): Promise<readonly HostService[]> {
+  async servicesOf(id: string, signal: Deadline): Promise<readonly HostService[]> {
     const { host, services } = await this.#read(await this.#mustHaveHost(id), await this.#release(), signal)
     const own = services.filter(({ wanted }) => wanted.role === roleIn(id))
     for (const service of own) mustBeReady(service, host)

@@ -1,12 +1,14 @@
-import type { NamingOptions } from '../../core/access.js'
-import type { MachinesAccess } from '../../core/spec.js'
+import type { Machines } from '../../ports/machines.js'
+import type { Provider } from '../provider.js'
 import { readSshEnvironment, sshEnvironment } from './environment.js'
-import { SshMachines } from './machines.js'
 import { sshOptions } from './options.js'
 
-export const sshMachines = {
+export const ssh: Provider<Machines, typeof sshOptions> = {
   options: sshOptions,
-  naming: { inventory: 'files', release: 'files' } satisfies NamingOptions,
+  naming: { inventory: 'files', release: 'files' },
   environment: readSshEnvironment,
-  make: ({ options }: MachinesAccess) => new SshMachines(sshOptions.parse(options), sshEnvironment(process.env)),
+  load: async () => {
+    const { SshMachines } = await import('./machines.js')
+    return ({ options }) => new SshMachines(sshOptions.parse(options), sshEnvironment(process.env))
+  },
 }

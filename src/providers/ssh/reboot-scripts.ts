@@ -1,4 +1,4 @@
-import type { RebootSignal } from '../../core/jobs/reboot.js'
+import type { RebootSignal } from '../../core/model/machine.js'
 import { printableLine } from '../../core/printable.js'
 import { UNSUPPORTED } from './host-scripts.js'
 

@@ -1,6 +1,6 @@
 import { isIP, isIPv6 } from 'node:net'
-import type { NodeRecord } from '../../core/model.js'
-import type { Recognized } from '../../ports/recognition.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { Recognized } from '../provider.js'
 
 /** Lists the workers as hosts. Connects to none of them, because the user and the keys are not known yet. */
 export function asSshHosts(workers: readonly NodeRecord[]): Recognized {

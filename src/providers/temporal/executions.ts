@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import type { Connection } from '@temporalio/client'
 import type { NativeConnection } from '@temporalio/worker'
 import type { Holder } from '../../core/holder.js'
-import type { PodPlace } from '../../core/self-hosting.js'
+import type { PodPlace } from '../../core/safety/self-hosting.js'
 import { PortError } from '../../ports/errors.js'
 import type { Executions } from '../../ports/executions.js'
 

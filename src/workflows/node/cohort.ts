@@ -1,7 +1,7 @@
 import { uuid4 } from '@temporalio/workflow'
 import type { Cordoned } from '../../api/activities.js'
 import type { Intent } from '../../core/admission/rule.js'
-import { type Batch, takesDown } from '../../core/batch.js'
+import { type Batch, takesDown } from '../../core/choice/batch.js'
 import { sayBatch } from '../../core/progress.js'
 import type { Rollout } from '../rollout.js'
 import { askAdmission } from '../steering/ask.js'

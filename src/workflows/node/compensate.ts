@@ -28,8 +28,8 @@ export async function compensate(node: RollingNode, strategy: Strategy, error: u
       break
     }
     // This step waits until the provider responds again.
-    const machine = await markFailed(rollout, node.job, { ...failed, message: sayBoth(failed.message, notBack.why) })
-    if (!notBack.isOpen || !machine?.startsWith('stopped')) break
+    const power = await markFailed(rollout, node.job, { ...failed, message: sayBoth(failed.message, notBack.why) })
+    if (!notBack.isOpen || power !== 'stopped') break
   }
   return 'failed'
 }

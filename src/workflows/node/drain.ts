@@ -1,6 +1,6 @@
 import { ActivityFailure } from '@temporalio/common'
 import { CancellationScope } from '@temporalio/workflow'
-import { isDrained } from '../../core/batch.js'
+import { isDrained } from '../../core/choice/batch.js'
 import { SLACK_SECONDS, step, timedStep } from '../steps.js'
 import type { RollingNode } from './rolling-node.js'
 

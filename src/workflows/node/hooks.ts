@@ -1,6 +1,9 @@
 import { uuid4 } from '@temporalio/workflow'
 import type { HookCall } from '../../api/steering.js'
-import { takesDown } from '../../core/batch.js'
+import type { OwedHook } from '../../core/change/change.js'
+import { takesDown } from '../../core/choice/batch.js'
+import { writeAhead } from '../change/write-ahead.js'
+import type { Rollout } from '../rollout.js'
 import { Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import type { NodeEnd, RollingNode } from './rolling-node.js'
@@ -8,13 +11,14 @@ import { asStepOf, failureOf } from './step-failed.js'
 
 /** A rollout that has failed, or was cancelled with --now, waits at most this long for the second hook. */
 const LAST_CALL_SECONDS = 60
-const NOT_REPEATED = 'The next rollout does not repeat this call, so do the work of the hook yourself'
 
 /** Waits until `hooks.beforeDrain` agrees. From here on, the node also gets the second hook. */
 export async function hookBeforeDrain(node: RollingNode): Promise<void> {
   const { rollout } = node
   if (rollout.policy.hooks === null) return
   node.hookId = uuid4()
+  owe(node, callOf(node, 'afterVerify', {}))
+  await writeAhead(node)
   const call = callOf(node, 'beforeDrain', {})
   if (call === null || !takesDown(node.job.node)) return
   node.enter('hook')
@@ -35,14 +39,35 @@ export async function hookAfter(node: RollingNode, end: NodeEnd): Promise<NodeEn
         if (!(error instanceof Withdrawn)) throw error
         return send({ ...call, limitSeconds: Math.min(call.limitSeconds, LAST_CALL_SECONDS) })
       })
+    rollout.control.changeLog.add({ kind: 'hookDone', id: call.id })
   } catch (error) {
-    const found = failureOf(error)
-    const failed = end === 'done' ? { ...found, message: `${found.message}. ${NOT_REPEATED}` } : found
+    const failed = failureOf(error)
+    rollout.control.changeLog.add({ kind: 'hookRefused', id: call.id, result: end })
     if (rollout.admits('takeDown')) rollout.fail({ ...failed, outcome: end === 'done' ? 'givenBack' : 'stopped' })
     else rollout.control.warn([failed.message])
   }
   if (end === 'unchanged' && shown !== undefined) node.enter(shown)
   return end
+}
+
+/** Makes the call that an earlier turn of a node still owes. Its id stays the same. */
+export async function repeatHook(rollout: Rollout, hook: OwedHook): Promise<void> {
+  const { changeLog } = rollout.control
+  const { id, endpoint, limitSeconds, data } = hook
+  try {
+    await send({ hook: 'afterVerify', id, endpoint, limitSeconds, data })
+    changeLog.add({ kind: 'hookDone', id })
+  } catch (error) {
+    rollout.fail({ ...failureOf(error), outcome: 'hookOwed' })
+    changeLog.add({ kind: 'hookRefused', id, result: data.result ?? 'done' })
+  }
+}
+
+function owe({ job, rollout }: RollingNode, call: HookCall | null): void {
+  if (call === null) return
+  const { pool, machineId } = job.node
+  const { id, endpoint, limitSeconds, data } = call
+  rollout.control.changeLog.add({ kind: 'hookOwed', pool, hook: { id, endpoint, limitSeconds, machineId, data } })
 }
 
 function callOf(node: RollingNode, hook: HookCall['hook'], more: Readonly<Record<string, string>>): HookCall | null {

@@ -1,23 +1,24 @@
 import { CancellationScope } from '@temporalio/workflow'
 import type { NodeJob } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
+import type { PowerState } from '../../core/model/machine.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import type { FailedStep } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'
 
-/** Cordons a node, and records its failure on the Node and in the result (K2). Returns the state of its machine. */
-export async function markFailed(rollout: Rollout, job: NodeJob, failed: FailedStep): Promise<string | null> {
+/** Cordons a node, and records its failure on the Node and in the result (K2). Returns the power of its machine. */
+export async function markFailed(rollout: Rollout, job: NodeJob, failed: FailedStep): Promise<PowerState | null> {
   const { node, step: at, message } = failed
   rollout.fail({ ...failed, outcome: 'failed' })
   // Later rollouts need this annotation to know about the failure. So retry for a long time.
   const options = { summary: `${node}: ${at} failed`, budgetSeconds: rollout.spec.limits.releaseSeconds }
   try {
     const input = { ...job, step: at, reason: message }
-    const { machine } = await CancellationScope.nonCancellable(() => step('failNode', options, input))
+    const { machine, power } = await CancellationScope.nonCancellable(() => step('failNode', options, input))
     const hasNode = job.node.node !== null || rulesOf(job.node).hasNode(job.node.type)
     rollout.fail({ ...failed, outcome: 'failed', machine, hasNode })
-    return machine
+    return power
   } catch (error) {
     const why = failedOf(error, `writing the annotation noderoll.io/failure on ${node}`).message
     rollout.fail({ ...failed, message: `${message}; ${why}`, outcome: 'unmarked' })

@@ -1,7 +1,8 @@
 import type { Undone } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
-import { takesDown } from '../../core/batch.js'
-import type { Step } from '../../core/progress.js'
+import { takesDown } from '../../core/choice/batch.js'
+import type { NodeStep } from '../../core/progress.js'
+import { noteUntouched } from '../change/write-ahead.js'
 import { Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import type { Strategy } from '../strategies/strategy.js'
@@ -12,7 +13,7 @@ import { quarantine } from './quarantine.js'
 import type { NodeEnd, RollingNode } from './rolling-node.js'
 import { failureOf, StepFailed } from './step-failed.js'
 
-const SHOWN_AS: Readonly<Record<Undone['kind'], Step>> = {
+const SHOWN_AS: Readonly<Record<Undone['kind'], NodeStep>> = {
   restored: 'putBack',
   quarantined: 'quarantined',
   acted: 'restore',
@@ -65,6 +66,7 @@ async function undo(node: RollingNode): Promise<Undone['kind']> {
     return []
   })
   const kind = undone?.kind ?? (mayBeOff ? 'acted' : 'left')
+  if (kind === 'restored' || kind === 'quarantined') noteUntouched(node)
   node.enter(SHOWN_AS[kind])
   return kind
 }

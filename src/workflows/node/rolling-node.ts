@@ -1,9 +1,9 @@
 import type { NodeJob } from '../../api/activities.js'
 import type { FailureType } from '../../api/failures.js'
 import type { VerifiedNode, VerifyJob } from '../../api/verify-activities.js'
-import { type BatchNode, batchNodeName, NO_BASELINE } from '../../core/batch.js'
-import type { PoolSettings } from '../../core/model.js'
-import type { Step } from '../../core/progress.js'
+import { type BatchNode, batchNodeName, NO_BASELINE } from '../../core/choice/batch.js'
+import type { PoolSettings } from '../../core/model/pool.js'
+import type { NodeStep } from '../../core/progress.js'
 import type { Rollout } from '../rollout.js'
 import type { Cohort } from './cohort.js'
 import { asStepOf, StepFailed } from './step-failed.js'
@@ -30,6 +30,8 @@ export class RollingNode {
   spare: VerifyJob | undefined
   /** The last verification that the Node has passed. Null until then, and for a machine without a Node. */
   passed: { readonly check: VerifyJob; readonly node: VerifiedNode } | null = null
+  /** True once the open change lists the machine. */
+  isNoted = false
   /** Identifies this turn of the node for its hooks. Null until its cordon, and without hooks. */
   hookId: string | null = null
 
@@ -41,18 +43,23 @@ export class RollingNode {
     this.secondsLeft = rollout.spec.limits.batchSeconds
   }
 
+  /** False for a machine without a Node, such as an etcd host. */
+  get hasNode(): boolean {
+    return this.job.node.node !== null
+  }
+
   /** Shows the step in `progress`. */
-  enter(step: Step): void {
+  enter(step: NodeStep): void {
     this.rollout.control.step(this.job, step)
   }
 
   /** Shows the step, and waits for its activity. Throws `StepFailed`. */
-  run<T>(step: Step, activity: Promise<T>): Promise<T> {
+  run<T>(step: NodeStep, activity: Promise<T>): Promise<T> {
     this.enter(step)
     return asStepOf(this.name, step, activity)
   }
 
-  failure(step: Step, type: FailureType, message: string): StepFailed {
+  failure(step: NodeStep, type: FailureType, message: string): StepFailed {
     return new StepFailed({ node: this.name, step, type, message })
   }
 

@@ -4,7 +4,7 @@ import { withQuestion } from '../../core/admission/approval.js'
 import type { Admission } from '../../core/admission/rule.js'
 import { nextCheckMs } from '../../core/admission/soak.js'
 import { isOutdated } from '../../core/admission/window.js'
-import { leftInStage, withStageEnded } from '../../core/steering/stages.js'
+import { withStagesEnded } from '../../core/steering/stages.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'
 import { readGates } from './gates.js'
@@ -36,9 +36,8 @@ export async function askAdmission(rollout: Rollout, intent: 'takeSlot' | 'cordo
 /** Moves from a full stage to its soak, and from there to the approval of the next stage. */
 async function advance(rollout: Rollout): Promise<void> {
   const { control, policy } = rollout
-  const { unsoaked } = control.steering
-  if (unsoaked !== null && leftInStage(policy, control.steering, unsoaked) <= 0)
-    control.steering = withStageEnded(policy, control.steering)
+  // A rollout that settles a change first brings its machines back. The choice of the next nodes shows when it has.
+  if (control.settling === null) control.steering = withStagesEnded(policy, control.steering, () => false)
   const { soak } = control.steering
   if (soak !== null && Date.now() >= nextCheckMs(soak, policy.checkSeconds)) await checkSoak(rollout, soak)
   control.steering = withQuestion(rollout.steeringFacts('takeSlot'), rollout.id.firstRunId)

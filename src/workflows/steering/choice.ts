@@ -1,17 +1,17 @@
 import type { Choice } from '../../api/workloads.js'
-import { takesDown } from '../../core/batch.js'
+import { takesDown } from '../../core/choice/batch.js'
 import {
   firstNodesOf,
   leftInStage,
   positionIn,
   withNodeDone,
   withPosition,
-  withStageEnded,
+  withStagesEnded,
 } from '../../core/steering/stages.js'
+import { isToDelete } from '../../core/strategies/rules.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import type { Rollout } from '../rollout.js'
 import { askAdmission } from './ask.js'
-import { confirmGates } from './gates.js'
 
 /** Asks the admission about a choice. Nodes that only return to service always pass. */
 export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<boolean> {
@@ -20,8 +20,8 @@ export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<bool
   const pool = choice.kind === 'batch' && choice.batch.nodes.some(takesDown) ? choice.batch.pool : null
   control.steering = { ...control.steering, nextPool: pool }
   if (pool === null && choice.kind !== 'done') return true
-  if (pool === null && control.done.count === 0) await confirmGates(rollout)
-  if (pool !== control.steering.unsoaked) control.steering = withStageEnded(policy, control.steering)
+  // While a rollout settles a change, the other nodes of its stages are still to come.
+  control.steering = withStagesEnded(policy, control.steering, (other) => other !== pool && control.settling === null)
   if (pool !== null) {
     const machines = choice.view.counts.find((one) => one.pool === pool)?.machines
     control.steering = withPosition(control.steering, pool, positionIn(control.steering, pool, machines))
@@ -42,7 +42,14 @@ export function withinStage({ control, policy }: Rollout, choice: Choice, inProg
   return { ...choice, batch, workloads: { ...choice.workloads, byNode: Object.fromEntries(kept) } }
 }
 
-export function countInStage({ rollout: { spec, control }, job, chosenAtMs }: RollingNode): void {
-  if (spec.steering === undefined || !takesDown(job.node)) return
-  control.steering = withNodeDone(control.steering, job.node.pool, (Date.now() - chosenAtMs) / 1000)
+export function countInStage({ rollout: { spec, control }, job, chosenAtMs, spare }: RollingNode): void {
+  // A machine that its group did not need leaves no new node for the soak to watch.
+  if (spec.steering !== undefined && isToDelete(job.node) && spare === undefined) {
+    control.changeLog.add({ kind: 'untouched', pool: job.node.pool, machineId: job.node.machineId })
+    return
+  }
+  const { steering } = control
+  const unfinished = steering.unfinished.filter((id) => id !== job.node.machineId)
+  if (spec.steering === undefined || (!takesDown(job.node) && unfinished.length === steering.unfinished.length)) return
+  control.steering = withNodeDone({ ...steering, unfinished }, job.node.pool, (Date.now() - chosenAtMs) / 1000)
 }

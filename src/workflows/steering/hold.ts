@@ -9,7 +9,7 @@ import type { Rollout } from '../rollout.js'
 export async function waitOnHold(rollout: Rollout, held: Held, mustWake: () => boolean): Promise<void> {
   const isOver = (): boolean => {
     const now = rollout.admission('takeSlot')
-    return now.kind !== 'hold' || now.why !== held.why || mustWake()
+    return now.kind !== 'hold' || now.by !== held.by || now.untilMs !== held.untilMs || mustWake()
   }
   const wakeAtMs = askAgainAtMs(rollout, held)
   // Temporal limits a summary to 400 bytes, and the reason can contain the labels of a metric.

@@ -15,7 +15,7 @@ export async function checkSteering(spec: RolloutSpec, control: Control): Promis
   const { plan, state } = await planSteering(spec)
   if (plan.refusals.length > 0)
     throw failure('SettingsRefused', `${plan.refusals.join('. ')}. Nothing was changed`, plan.refusals)
-  control.steering = state
+  control.steering = { ...control.steering, calendar: state.calendar, recordedSeconds: state.recordedSeconds }
   // A running rollout shows its gates in the progress. The warnings of the plan would outlive their cause.
   control.steeringPlan = { ...plan, warnings: [] }
 }

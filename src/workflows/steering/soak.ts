@@ -1,6 +1,6 @@
 import { ActivityFailure } from '@temporalio/common'
 import { failedOf } from '../../api/failures.js'
-import { afterCheck, hasPassed, type SoakCheck } from '../../core/admission/soak.js'
+import { afterCheck, hasPassed, type SoakCheck, type SoakReport } from '../../core/admission/soak.js'
 import { sayStage, withSoakPassed } from '../../core/steering/stages.js'
 import type { Soak } from '../../core/steering/state.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
@@ -25,9 +25,12 @@ export async function checkSoak(rollout: Rollout, before: Soak): Promise<void> {
 }
 
 async function readReport(rollout: Rollout, pool: string, summary: string): Promise<SoakCheck['report']> {
-  const { open, recovered, changes } = rollout.control.ledger
-  const input = { spec: rollout.spec, workloads: [...open, ...recovered], changes, pool }
-  const check = () => step('checkSoak', { summary, budgetSeconds: SLACK_SECONDS }, input)
+  const { open, changes } = rollout.control.ledger
+  const input = { spec: rollout.spec, workloads: open, changes, pool }
+  const check = async (): Promise<SoakReport> => {
+    await rollout.storeChange()
+    return step('checkSoak', { summary, budgetSeconds: SLACK_SECONDS }, input)
+  }
   try {
     // A pause does not interrupt this check, but each kind of cancel does.
     return await rollout.whileAdmitted('takeDown', check, () => rollout.ending.kind === 'done')

@@ -3,7 +3,6 @@ import { CancellationScope } from '@temporalio/workflow'
 import type { RolloutId } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
 import type { RolloutSpec } from '../../core/spec.js'
-import { NO_STEERING } from '../../core/steering/policy.js'
 import { beginUndo } from '../begin.js'
 import type { Control } from '../control.js'
 import type { BatchFailure, Ending } from '../outcome.js'
@@ -17,15 +16,16 @@ export async function rollOrUndo(spec: RolloutSpec, id: RolloutId, control: Cont
   const failures = ending.kind === 'failed' ? ending.failures : []
   const cause = failures.find(({ type }) => type === 'SoakFailed')
   if (cause === undefined || spec.steering?.onSoakFailure !== 'undo') return ending
-  const undo = await CancellationScope.nonCancellable(() => beginUndo(spec, id, control)).catch((error: unknown) => {
-    if (!(error instanceof ActivityFailure)) throw error
-    control.warn([`noderoll could not undo the change: ${failedOf(error, 'the start of the undo').message}`])
-    return null
-  })
+  const undo = await CancellationScope.nonCancellable(() => beginUndo(spec, id, control, cause.message)).catch(
+    (error: unknown) => {
+      if (!(error instanceof ActivityFailure)) throw error
+      control.warn([`noderoll could not undo the change: ${failedOf(error, 'the start of the undo').message}`])
+      return null
+    },
+  )
   if (undo === null)
     return { kind: 'failed', failures: failures.map((one) => (one === cause ? { ...one, outcome: 'notUndone' } : one)) }
-  control.turnBack(cause.message)
-  return rollOrUndo({ ...undo, steering: { ...NO_STEERING, hooks: spec.steering.hooks } }, id, control)
+  return rollOrUndo(undo, id, control)
 }
 
 function afterUndo(message: string, ofUndo: Ending, { cluster, view, done }: Control): Ending {

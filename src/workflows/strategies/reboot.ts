@@ -1,5 +1,5 @@
-import { takesDown } from '../../core/batch.js'
-import { NO_SETTINGS, type PoolSettings } from '../../core/model.js'
+import { takesDown } from '../../core/choice/batch.js'
+import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { takeDown } from '../node/take-down.js'
 import { step } from '../steps.js'
@@ -19,7 +19,7 @@ export const powerCycle: Strategy = {
   },
   toVerify: async (node) => [node.check(ANY_SETTINGS)],
   async confirm(node) {
-    if (node.job.node.node === null) await node.run('verify', step('recordReboot', { summary: node.name }, node.job))
+    if (!node.hasNode) await node.run('verify', step('recordReboot', { summary: node.name }, node.job))
   },
   compensate: restart.compensate,
 }

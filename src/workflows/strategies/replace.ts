@@ -1,6 +1,6 @@
 import { condition } from '@temporalio/workflow'
 import type { VerifyJob } from '../../api/verify-activities.js'
-import { takesDown } from '../../core/batch.js'
+import { takesDown } from '../../core/choice/batch.js'
 import { smallerSurge } from '../../core/strategies/replace/surge-bounds.js'
 import { checkOfNewNode, readPeers } from '../new-nodes.js'
 import type { RollingNode } from '../node/rolling-node.js'
@@ -23,7 +23,7 @@ export const replace: Strategy = {
   },
   takeDown: (node) => takeDown(node, 'removeMachine'),
   async bringUp(node) {
-    if (!node.job.node.surge) await addVerifiedNode(node)
+    if (!node.job.node.surge) node.spare = await addVerifiedNode(node)
   },
   async toVerify(node) {
     if (takesDown(node.job.node)) return []

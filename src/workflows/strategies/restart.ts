@@ -1,6 +1,6 @@
 import type { Started } from '../../api/activities.js'
-import { offeringsToTry } from '../../core/batch.js'
-import { NO_SETTINGS } from '../../core/model.js'
+import { offeringsToTry } from '../../core/choice/batch.js'
+import { NO_SETTINGS } from '../../core/model/pool.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { failureOf, StepFailed } from '../node/step-failed.js'
 import { takeDown } from '../node/take-down.js'

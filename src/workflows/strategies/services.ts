@@ -1,5 +1,5 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
-import { NO_SETTINGS, type PoolSettings } from '../../core/model.js'
+import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { takeDown } from '../node/take-down.js'
 import { type StepOptions, step } from '../steps.js'
@@ -22,7 +22,7 @@ export const services: Strategy = {
 
 function checkOf(node: RollingNode, settings: PoolSettings): VerifyJob {
   const check = node.check(settings)
-  if (node.job.node.node !== null) return { ...check, needsKubeletReport: true }
+  if (node.hasNode) return { ...check, needsKubeletReport: true }
   // Without a Node, only the services can fail, and each has already stayed healthy for its own time.
   return { ...check, limits: { ...check.limits, settleSeconds: 0 } }
 }

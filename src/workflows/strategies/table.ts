@@ -1,5 +1,5 @@
-import type { BatchNode } from '../../core/batch.js'
-import type { StrategyName } from '../../core/model.js'
+import type { BatchNode } from '../../core/choice/batch.js'
+import type { StrategyName } from '../../core/model/machine.js'
 import { powerCycle, reboot } from './reboot.js'
 import { reimage } from './reimage.js'
 import { replace } from './replace.js'

@@ -1,8 +1,10 @@
 import type { Occasion } from '../../api/workloads.js'
-import { isDrained, takesDown } from '../../core/batch.js'
+import { isDrained, takesDown } from '../../core/choice/batch.js'
 import { sayNames } from '../../core/progress.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
+import { writeAhead } from '../change/write-ahead.js'
+import type { Control } from '../control.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { asStepOf, failureOf, StepFailed } from '../node/step-failed.js'
 import type { FailedStep } from '../outcome.js'
@@ -12,14 +14,17 @@ import { SLACK_SECONDS, step } from '../steps.js'
 /** For this time, the choice of a node knows its pods well enough. */
 const FRESH_MS = 30_000
 
-/** Reads the workloads of a cordoned node again if it has waited since its choice, for example for a spare. */
-export async function noteWorkloads({ name, job, rollout, chosenAtMs }: RollingNode): Promise<void> {
+/** Stores the baselines of a cordoned node. Reads them again if the node has waited since its choice, as for a spare. */
+export async function noteWorkloads(node: RollingNode): Promise<void> {
+  const { name, job, rollout, chosenAtMs } = node
   const { spec, workloads } = rollout
   // A spare is a changed node, and gets pods before the first old machine is deleted.
   if (job.node.surge) workloads.changed(job, chosenAtMs)
-  if (!workloads.isOn || !takesDown(job.node) || job.node.node === null || Date.now() - chosenAtMs < FRESH_MS) return
+  if (!workloads.isOn || !takesDown(job.node) || !node.hasNode) return
   const read = () => asStepOf(name, 'drain', step('readWorkloads', { summary: name }, { spec, nodeName: name }))
-  workloads.disturb(await rollout.whileAdmitted('takeDown', read))
+  if (Date.now() - chosenAtMs >= FRESH_MS)
+    workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
+  if (rollout.control.changeLog.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
 }
 
 /** An empty node can pass all checks and start no pod. Until a changed node has started one, waits for evicted pods. */
@@ -33,7 +38,18 @@ export async function awaitEvictedPods({ name, job, rollout }: RollingNode): Pro
   const end = await rollout.whileAdmitted('takeDown', () =>
     waitFor(rollout, name, { kind: 'beforeChange', pool }, evicted),
   )
-  if (end === 'proven') control.ledger = { ...control.ledger, pools: { ...control.ledger.pools, [pool]: 'proven' } }
+  if (end !== 'proven') return
+  control.ledger = { ...control.ledger, pools: { ...control.ledger.pools, [pool]: 'proven' } }
+  control.changeLog.add({ kind: 'ranPod', pool })
+}
+
+/** A trial that leaves its nodes empty has shown less than its "done" suggests. */
+export function warnOfUntriedNodes(control: Control): void {
+  for (const { pool, type } of control.view.counts)
+    if (type === 'worker' && control.ledger.pools[pool] === 'changed')
+      control.warn([
+        `noderoll has not seen a new pod start on a changed node of pool ${pool}. The next rollout checks this before it changes another machine`,
+      ])
 }
 
 /** A budget blocks a drain if the first evicted pods cannot start. If a changed node is the cause, the rollout stops. */
@@ -64,19 +80,15 @@ export async function awaitRecovery(rollout: Rollout, ids: readonly WorkloadId[]
       waitFor(rollout, control.cluster, { kind: 'beforeNode' }, workloads.open(ids)),
     )
     workloads.recovered(ids)
+    // The next choice must not wait again for a workload that this wait has excused.
+    await asStepOf(control.cluster, 'recovery', rollout.storeChange())
   })
 }
 
-/** Fails a rollout that would succeed although a node that it changed, or a workload that it disturbed, is broken. */
-export async function confirmSuccess(rollout: Rollout): Promise<void> {
+/** Throws `StepFailed` if a node that the change has touched, or a workload that it has disturbed, is broken. */
+export async function confirmWorkloads(rollout: Rollout): Promise<void> {
   const { cluster, ledger } = rollout.control
-  const disturbed = [...ledger.open, ...ledger.recovered]
-  const wouldSucceed = (): boolean => rollout.ending.kind === 'done'
-  if (!rollout.workloads.isOn || !wouldSucceed() || disturbed.length + Object.keys(ledger.pools).length === 0) return
-  // A pause does not interrupt this check, but each kind of cancel does.
-  await failRolloutOnError(rollout, () =>
-    rollout.whileAdmitted('takeDown', () => waitFor(rollout, cluster, { kind: 'atEnd' }, disturbed), wouldSucceed),
-  )
+  await waitFor(rollout, cluster, { kind: 'atEnd' }, ledger.open)
 }
 
 /** Throws `StepFailed` if the workloads do not recover. */
@@ -96,6 +108,7 @@ async function waitFor(
     case 'recovered':
     case 'proven':
       control.warn(answer.warnings)
+      if (answer.excused?.length) control.changeLog.add({ kind: 'excused', ids: answer.excused })
       return answer.kind
     case 'broken':
       workloads.foundUnfit(answer.unfit)

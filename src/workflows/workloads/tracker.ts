@@ -1,5 +1,5 @@
 import type { Occasion, RecoveryJob, UnfitNode } from '../../api/workloads.js'
-import { type BatchJob, batchNodeName } from '../../core/batch.js'
+import { type BatchJob, batchNodeName } from '../../core/choice/batch.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import {
@@ -7,14 +7,11 @@ import {
   type Disturbed,
   type Disturbs,
   disturbanceOf,
-  LATEST_NODES,
-  type UntriedNode,
   type WorkloadNews,
   withChange,
   withDisturbed,
   withOpenChanged,
   withRecovered,
-  withUntried,
 } from '../../core/workloads/ledger.js'
 import { isDaemonSet, type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
 import type { Control } from '../control.js'
@@ -24,44 +21,43 @@ export class WorkloadTracker {
   readonly isOn: boolean
   /** Changed nodes on which no pod starts, by machine id. */
   readonly unfit = new Map<string, UnfitNode>()
-  private readonly spec: RolloutSpec
+  private readonly spec: () => RolloutSpec
   private readonly control: Control
   /** The workloads of the nodes that are in progress or in quarantine. */
   private readonly byNode = new Map<string, readonly WorkloadId[]>()
   private readonly emptied = new Set<string>()
 
-  constructor(spec: RolloutSpec, control: Control) {
+  constructor(spec: () => RolloutSpec, control: Control) {
     this.spec = spec
     this.control = control
-    this.isOn = workloadPolicy(spec).recovery === 'wait'
+    this.isOn = workloadPolicy(spec()).recovery === 'wait'
   }
 
   /** The input for the choice of the next nodes. */
   get disturbance(): Disturbance | undefined {
     if (!this.isOn) return undefined
-    const overdueBeforeMs = Date.now() - workloadPolicy(this.spec).timeoutSeconds * 1000
+    const overdueBeforeMs = Date.now() - workloadPolicy(this.spec()).timeoutSeconds * 1000
     return {
       ...disturbanceOf(this.control.ledger, new Set([...this.byNode.values()].flat()), overdueBeforeMs),
       occupied: [...this.byNode.keys()].filter((name) => !this.emptied.has(name)),
     }
   }
 
-  /** Makes the first change wait for evicted pods, as if this rollout had changed these nodes. */
-  inherit(untried: readonly UntriedNode[]): void {
-    this.control.ledger = withUntried(this.control.ledger, untried, Date.now())
-  }
-
   /** Records the result of a choice, right before its nodes start. */
-  hear(news: WorkloadNews | undefined): void {
+  hear(news: WorkloadNews | undefined, pool?: string): void {
     if (news === undefined) return
     const { control } = this
     const held = new Set([...this.byNode.values()].flat())
     this.recovered(news.recovered.filter((id) => !held.has(id)))
     control.ledger = withOpenChanged(control.ledger, news.progressing, (one) => ({ ...one, dueSinceMs: Date.now() }))
-    this.disturb(news)
+    control.ledger = withDisturbed(
+      control.ledger,
+      (news.relapsed ?? []).map((one) => ({ ...one, dueSinceMs: Date.now() })),
+    )
+    this.disturb(news, pool)
   }
 
-  disturb({ byNode, warnings }: Disturbs): void {
+  disturb({ byNode, warnings }: Disturbs, pool: string | undefined): void {
     for (const [name, workloads] of Object.entries(byNode)) {
       this.byNode.set(
         name,
@@ -69,7 +65,12 @@ export class WorkloadTracker {
       )
       this.emptied.delete(name)
     }
-    this.control.ledger = withDisturbed(this.control.ledger, Object.values(byNode).flat())
+    const { ledger, changeLog } = this.control
+    // A workload that is still open already has its baseline.
+    const known = new Set(ledger.open.map(({ id }) => id))
+    const workloads = withDisturbed(ledger, Object.values(byNode).flat()).open.filter(({ id }) => !known.has(id))
+    if (pool !== undefined && workloads.length > 0) changeLog.add({ kind: 'disturbed', pool, workloads })
+    this.control.ledger = withDisturbed(ledger, workloads)
     this.control.warn(warnings)
   }
 
@@ -114,13 +115,8 @@ export class WorkloadTracker {
   }
 
   recoveryJob(occasion: Occasion, workloads: readonly Disturbed[]): RecoveryJob {
-    const {
-      ledger: { changes, untried = [] },
-      running,
-    } = this.control
-    // Only the end of the rollout needs all changed nodes. In each wait, they would fill the history.
-    const nodes = occasion.kind === 'atEnd' ? changes.nodes : [...untried, ...changes.nodes].slice(-LATEST_NODES)
+    const { ledger, running } = this.control
     const inProgress = running.flatMap(({ node }) => node ?? [])
-    return { spec: this.spec, occasion, workloads, changes: { ...changes, nodes }, inProgress }
+    return { spec: this.spec(), occasion, workloads, changes: ledger.changes, inProgress }
   }
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Fault } from '../../../simulation/cloud/faults.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { FailureMark } from '../../../src/core/model.js'
+import type { FailureMark } from '../../../src/core/model/marks.js'
 import {
   eventsOn,
   expectAsFound,

@@ -80,7 +80,8 @@ describeRollout('the recovery of nodes before a rollout', { keepsWorker: true },
 
     const why = 'another client added noderoll annotations to the node again after this rollout had removed them'
     expect(end).toMatchObject({
-      kind: 'completed',
+      type: 'VerifyFailed',
+      message: expect.stringContaining('node w-1 has failed in the step'),
       result: { done: { names: ['w-1', 'w-2'] }, skipped: [{ name: 'w-1', why }], state: 'Alert' },
     })
     expect(startsAndStops()).toEqual(['stop w-1', 'start w-1', 'stop w-2', 'start w-2'])

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
 import { matchMachines } from '../../../src/core/membership.js'
+import { azureOptions } from '../../../src/providers/azure/options.js'
 import { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
-import { azureVmOptions } from '../../../src/providers/azure-vm/options.js'
 import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.js'
 import { aNode } from '../../support/builders.js'
 import { ended, kindOf, signal, theMachine } from '../machines-contract.js'
@@ -46,7 +46,7 @@ describe('the Azure VM provider', () => {
     addVm(arm, 'w-1', { computerName: 'other' })
     const node = aNode('w-1', { providerId: arm.providerIdOf(vm).toUpperCase() })
 
-    const matches = matchMachines([node], await machines.list(signal()))
+    const matches = matchMachines([node], (await machines.list(signal())).machines)
 
     expect(matches.get('w-1')?.map(({ name }) => name)).toEqual(['Pool-VM-11'])
   })
@@ -54,7 +54,7 @@ describe('the Azure VM provider', () => {
   it('CKS-21 reports CPU and memory as unknown if Azure no longer lists the size of a VM', async () => {
     addVm(arm, 'w-1', { size: 'Standard_D2s_v1' })
 
-    expect(await machines.list(signal())).toMatchObject([
+    expect((await machines.list(signal())).machines).toMatchObject([
       { name: 'w-1', offering: 'Standard_D2s_v1', cpu: null, memoryMiB: null },
     ])
   })
@@ -64,7 +64,7 @@ describe('the Azure VM provider', () => {
     addVm(arm, 'bastion', {})
     const tagged = machinesOn(arm, { tag: 'cluster=prod' })
 
-    expect((await tagged.list(signal())).map(({ name }) => name)).toEqual(['w-1'])
+    expect((await tagged.list(signal())).machines.map(({ name }) => name)).toEqual(['w-1'])
     expect(await tagged.get('bastion', signal())).toBeNull()
   })
 
@@ -177,7 +177,7 @@ describe('the Azure VM provider', () => {
   it('sends no request if the certificate of the server is not trusted', async () => {
     addVm(arm, 'w-1')
     const { subscriptionId } = arm.settings
-    const distrusting = new AzureVmMachines(azureVmOptions.parse({ subscriptionId, resourceGroup: GROUP }), {
+    const distrusting = new AzureVmMachines(azureOptions.parse({ subscriptionId, resourceGroup: GROUP }), {
       ...{
         endpoint: arm.url,
         scope: 'https://management.azure.com/.default',

@@ -20,7 +20,7 @@ describe('a paginated list from Azure', () => {
   it('CKS-00 is read to its last page', async () => {
     await start(3)
 
-    const found = await machinesOn(arm).list(signal())
+    const found = (await machinesOn(arm).list(signal())).machines
 
     expect(found.map(({ name, rootDiskGiB, cpu }) => [name, rootDiskGiB, cpu])).toEqual([
       ...[1, 2, 3].map((at) => [`w-${at}`, 64, 2]),

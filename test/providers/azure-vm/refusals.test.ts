@@ -2,13 +2,12 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
 import type { ArmSku } from '../../../simulation/arm/arm-skus.js'
 import type { NewVm } from '../../../simulation/arm/new-vm.js'
-import type { MachineType } from '../../../src/core/model.js'
+import type { MachineType } from '../../../src/core/model/machine.js'
 import type { MachineWants } from '../../../src/ports/machines.js'
 import type { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
 import { addVm, GROUP, machinesOn, REGION, SKUS, startArm } from '../../support/azure/stand-in.js'
+import { aChange } from '../../support/builders.js'
 import { signal, theMachine } from '../machines-contract.js'
-
-const NOTHING: MachineWants = { offering: null, rootDiskGiB: null, affinityGroups: null }
 
 let arm: ArmCloud
 let machines: AzureVmMachines
@@ -21,7 +20,7 @@ async function start(options: ArmCloudOptions = {}, provider: Record<string, unk
 }
 
 async function refused(name: string, wants: Partial<MachineWants>): Promise<string[]> {
-  return machines.refusals(await theMachine(machines, name), { ...NOTHING, ...wants }, signal())
+  return machines.refusals(aChange(await theMachine(machines, name), wants), signal())
 }
 
 describe('the checks of Azure settings before a rollout', () => {
@@ -213,8 +212,7 @@ describe('the checks of Azure settings before a rollout', () => {
 describe('the Azure quota checks and warnings for all VMs of a rollout', () => {
   async function together(names: string[], wants: Partial<MachineWants>, type: MachineType = 'worker') {
     const changes = []
-    for (const name of names)
-      changes.push({ machine: await theMachine(machines, name), type, wants: { ...NOTHING, ...wants } })
+    for (const name of names) changes.push(aChange(await theMachine(machines, name), wants, type))
     return machines.together(changes, signal())
   }
 
@@ -247,7 +245,7 @@ describe('the Azure quota checks and warnings for all VMs of a rollout', () => {
     addVm(arm, 'w-2', { size: 'Standard_D2s_v3' })
     const change = async (name: string, offering: string) => {
       const machine = await theMachine(machines, name)
-      return { machine, type: 'worker' as const, wants: { ...NOTHING, offering } }
+      return aChange(machine, { offering })
     }
 
     const { refusals } = await machines.together(

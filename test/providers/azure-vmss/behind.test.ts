@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sayDifference } from '../../../src/core/model/difference.js'
 import { BOOTSTRAP_TAG, differencesFromModel } from '../../../src/providers/azure-vmss/behind.js'
 import type { Instance, ScaleSet } from '../../../src/providers/azure-vmss/schema.js'
 import { anInstance, aScaleSet } from './scale-set-builders.js'
@@ -97,6 +98,6 @@ const ROWS: Row[] = [
 
 describe('an instance and the model of its scale set', () => {
   it.each(ROWS)('VMSS-01 are compared: they differ in $what', ({ instance, scaleSet, differences }) => {
-    expect(differencesFromModel(anInstance('1', instance), aScaleSet(scaleSet))).toEqual(differences)
+    expect(differencesFromModel(anInstance('1', instance), aScaleSet(scaleSet)).map(sayDifference)).toEqual(differences)
   })
 })

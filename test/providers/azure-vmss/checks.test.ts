@@ -2,9 +2,8 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { ArmCloud, ArmCloudOptions } from '../../../simulation/arm/arm-cloud.js'
 import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
 import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
+import { aChange } from '../../support/builders.js'
 import { signal } from '../machines-contract.js'
-
-const NOTHING = { offering: null, rootDiskGiB: null, affinityGroups: null }
 
 describe('the checks of scale sets before a rollout', () => {
   let arm: ArmCloud
@@ -18,13 +17,12 @@ describe('the checks of scale sets before a rollout', () => {
   }
 
   const refusals = async () =>
-    Promise.all((await machines.list(signal())).map((machine) => machines.refusals(machine, NOTHING, signal())))
+    Promise.all(
+      (await machines.list(signal())).machines.map((machine) => machines.refusals(aChange(machine), signal())),
+    )
 
   async function together() {
-    const changes = (await machines.list(signal())).map((machine) => ({
-      ...{ machine, wants: NOTHING },
-      type: 'worker' as const,
-    }))
+    const changes = (await machines.list(signal())).machines.map((machine) => aChange(machine))
     return machines.together(changes, signal())
   }
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
 import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
+import { aChange } from '../../support/builders.js'
 import { ended, signal } from '../machines-contract.js'
 
 describe('a Flexible scale set', () => {
@@ -20,25 +21,25 @@ describe('a Flexible scale set', () => {
       await machines.setModel(await machines.group('flex', signal()), { imageVersion: '13.1.0' }, signal()),
     )
 
-    const found = await machines.list(signal())
+    const found = (await machines.list(signal())).machines
 
     expect(found).toMatchObject(
       arm.scaleSets.instances('Flex').map((vm) => ({
         providerId: expect.stringContaining(`Microsoft.Compute/virtualMachines/${vm.name}`),
         power: 'running',
-        behind: ['image 13.0.1 → 13.1.0'],
+        group: { behind: [{ kind: 'imageVersion', has: '13.0.1', wants: '13.1.0' }] },
       })),
     )
     expect(await machines.get(found[0]?.id ?? '', signal())).toEqual(found[0])
   })
 
   it('VMSS-05 loses only the deleted VM, also after a repeated request or one for another VM', async () => {
-    const [first = '', second] = (await scaleSetsOn(arm).list(signal())).map(({ id }) => id)
+    const [first = '', second] = (await scaleSetsOn(arm).list(signal())).machines.map(({ id }) => id)
     const machines = scaleSetsOn(arm)
 
     for (const id of [first, first, 'flex/bastion']) await ended(machines, await machines.remove(id, signal()))
 
-    expect(await machines.list(signal())).toMatchObject([{ id: second }])
+    expect((await machines.list(signal())).machines).toMatchObject([{ id: second }])
     expect(await machines.group('flex', signal())).toMatchObject({ capacity: 1 })
     expect(arm.vm('bastion').power).toBe('running')
   })
@@ -46,8 +47,8 @@ describe('a Flexible scale set', () => {
   it('counts beside a Uniform scale set only if the spec names it', async () => {
     addScaleSet(arm, 'uniform', { capacity: 1 })
 
-    expect(await scaleSetsOn(arm).list(signal())).toHaveLength(1)
-    expect(await scaleSetsOn(arm, { scaleSets: ['uniform', 'flex'] }).list(signal())).toHaveLength(3)
+    expect((await scaleSetsOn(arm).list(signal())).machines).toHaveLength(1)
+    expect((await scaleSetsOn(arm, { scaleSets: ['uniform', 'flex'] }).list(signal())).machines).toHaveLength(3)
   })
 
   it('is refused if it has no model', async () => {
@@ -59,7 +60,7 @@ describe('a Flexible scale set', () => {
   it('keeps its model with the provider azure-vm, and the plan warns about this', async () => {
     const machines = machinesOn(arm)
     const wants = { offering: 'Standard_D4s_v3', rootDiskGiB: null, affinityGroups: null }
-    const changes = (await machines.list(signal())).map((machine) => ({ machine, wants, type: 'worker' as const }))
+    const changes = (await machines.list(signal())).machines.map((machine) => aChange(machine, wants))
 
     const { warnings } = await machines.together(changes, signal())
 

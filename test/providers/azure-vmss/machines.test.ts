@@ -16,12 +16,12 @@ describe('the machines of Azure scale sets', () => {
   })
   afterEach(() => arm.close())
 
-  const listed = async (provider = machines) => (await provider.list(signal())).map(({ id }) => id)
+  const listed = async (provider = machines) => (await provider.list(signal())).machines.map(({ id }) => id)
 
   it('combine an instance, its power state, its size and its scale set', async () => {
     addScaleSet(arm, 'Workers', { capacity: 1, osDiskGiB: 128 })
 
-    const [machine] = await machines.list(signal())
+    const [machine] = (await machines.list(signal())).machines
 
     expect(machine).toEqual({
       id: 'workers/0',
@@ -36,10 +36,7 @@ describe('the machines of Azure scale sets', () => {
       hasTempDisk: true,
       cpu: 2,
       memoryMiB: 8192,
-      strategy: 'replace',
-      imageVersion: '13.0.1',
-      group: 'workers',
-      behind: [],
+      group: { id: 'workers', updatesBy: 'replace', imageVersion: '13.0.1', behind: [] },
     })
     expect(await theMachine(machines, 'workers/0')).toEqual(machine)
   })
@@ -50,7 +47,7 @@ describe('the machines of Azure scale sets', () => {
     if (instance === undefined) throw new Error('there is no instance 11')
     const node = aNode('workers00000b', { providerId: arm.providerIdOf(instance).toUpperCase() })
 
-    const matches = matchMachines([node], await machines.list(signal()))
+    const matches = matchMachines([node], (await machines.list(signal())).machines)
 
     expect(matches.get('workers00000b')).toMatchObject([{ id: 'workers/11', name: 'workers00000b' }])
   })
@@ -63,15 +60,31 @@ describe('the machines of Azure scale sets', () => {
     arm.scaleSets.change('workers', { capacity: 2 })
     arm.finishOperations()
 
-    const differences = ['offering Standard_D2s_v3 → Standard_D4s_v3', 'image 1.30.1 → 1.31.0']
-    expect(await machines.list(signal())).toMatchObject([{ behind: differences }, { behind: [] }])
+    const differences = [
+      { kind: 'offerings', has: 'Standard_D2s_v3', wants: ['Standard_D4s_v3'] },
+      { kind: 'imageVersion', has: '1.30.1', wants: '1.31.0' },
+    ]
+    expect((await machines.list(signal())).machines).toMatchObject([
+      { group: { behind: differences } },
+      { group: { behind: [] } },
+    ])
+  })
+
+  it('are listed together with their scale sets, also with those that have no instance', async () => {
+    addScaleSet(arm, 'workers', { capacity: 1 })
+    addScaleSet(arm, 'empty', { capacity: 0 })
+
+    const listing = await machines.list(signal())
+
+    expect(listing.machines).toMatchObject([{ group: { id: 'workers' } }])
+    expect(listing.groups.map(({ id, capacity }) => `${id} ${capacity}`).sort()).toEqual(['empty 0', 'workers 1'])
   })
 
   it('are up to date if only a setting differs that needs no new machine', async () => {
     addScaleSet(arm, 'workers', { capacity: 1 })
     arm.scaleSets.change('workers', { tags: { team: 'a' } })
 
-    expect(await machines.list(signal())).toMatchObject([{ behind: [] }])
+    expect((await machines.list(signal())).machines).toMatchObject([{ group: { behind: [] } }])
     const answer = arm.log.all().find(({ call }) => call === 'listInstances')?.answerBody
     expect(answer).toMatchObject({ value: [{ properties: { latestModelApplied: false } }] })
   })

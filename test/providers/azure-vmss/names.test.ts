@@ -41,7 +41,7 @@ describe('the names of a scale set instance', () => {
     expect(toMachine(anInstance('11'), scaleSet, undefined, GROUP)).toMatchObject({
       id: 'workers/11',
       name: 'workers00000b',
-      group: 'workers',
+      group: { id: 'workers' },
     })
   })
 })

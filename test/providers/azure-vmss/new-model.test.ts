@@ -3,6 +3,7 @@ import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
 import type { InstanceModel, NewScaleSet } from '../../../simulation/arm/scale-sets/new-scale-set.js'
 import type { MachineWants } from '../../../src/ports/machines.js'
 import { addScaleSet, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
+import { aChange } from '../../support/builders.js'
 import { ended, signal, theMachine } from '../machines-contract.js'
 
 const COMPUTE = '/subscriptions/s-1/resourceGroups/images/providers/Microsoft.Compute'
@@ -106,7 +107,7 @@ describe('the new model of a scale set', () => {
       const all = { offering: null, rootDiskGiB: null, affinityGroups: null, ...wants }
 
       const refusals = await Promise.all(
-        (await machines.list(signal())).map((one) => machines.refusals(one, all, signal())),
+        (await machines.list(signal())).machines.map((one) => machines.refusals(aChange(one, all), signal())),
       )
 
       expect(refusals).toEqual([says === null ? [] : [expect.stringMatching(says)]])

@@ -49,7 +49,7 @@ describe('a recorded answer about scale sets', () => {
       scaleSet === undefined
         ? []
         : instances.map((one) => toMachine(one, scaleSet, undefined, { resourceGroup: 'rg-1' }))
-    expect(machines.map(({ behind }) => behind)).toEqual(machines.map(() => []))
+    expect(machines.map(({ group }) => group?.behind)).toEqual(machines.map(() => []))
     expect(upgrades).not.toContain(undefined)
     expect(machines.every(({ name, offering }) => name === name.toLowerCase() && offering !== '')).toBe(true)
   })

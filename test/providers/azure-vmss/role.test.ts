@@ -29,7 +29,7 @@ it('the Azure role for scale sets allows exactly the permissions that the provid
   await machines.stop('workers/2', signal())
   addScaleSet(arm, 'flex', { orchestrationMode: 'Flexible', capacity: 1 })
   const flexible = scaleSetsOn(arm, { scaleSets: ['flex'] })
-  for (const { id } of await flexible.list(signal())) await flexible.remove(id, signal())
+  for (const { id } of (await flexible.list(signal())).machines) await flexible.remove(id, signal())
 
   expect([...usedPermissions(arm, true), ...LINKED].sort()).toEqual(
     await permissionsOfRole('azure-scale-set-role.json'),

@@ -58,7 +58,7 @@ describe('the read limits of single Azure resources', () => {
     await machines.list(signal())
     arm.vm('w-2').power = 'deallocated'
 
-    expect(await machines.list(signal())).toMatchObject([{ power: 'running' }, { power: 'stopped' }])
+    expect((await machines.list(signal())).machines).toMatchObject([{ power: 'running' }, { power: 'stopped' }])
     expect(
       requests('getVm')
         .map(({ vm }) => vm)

@@ -11,7 +11,7 @@ it('B27 reads all pages of a cluster with 600 VMs, and tolerates Alert while the
   expect(await machines.clusterOperation(patient())).toBeNull()
   cloud.crash('blue-node-600')
   expect(await machines.clusterOperation(patient())).toBeNull()
-  const all = await machines.list(patient())
+  const all = (await machines.list(patient())).machines
 
   expect(all).toHaveLength(600)
   expect(all.filter(({ rootDiskGiB }) => rootDiskGiB === null)).toEqual([])

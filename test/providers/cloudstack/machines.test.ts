@@ -2,15 +2,14 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { uuidOf } from '../../../simulation/cloudstack/bodies.js'
 import type { OfferingDetails } from '../../../simulation/cloudstack/offerings.js'
 import { membership } from '../../../src/core/membership.js'
-import { expectedVoters } from '../../../src/core/quorum.js'
+import { expectedVoters } from '../../../src/core/safety/quorum.js'
 import type { MachineWants } from '../../../src/ports/machines.js'
 import { typeOf } from '../../../src/providers/cloudstack/machine.js'
-import { aNode } from '../../support/builders.js'
+import { aChange, aNode, withNeed } from '../../support/builders.js'
 import { startCloudStack } from '../../support/cloudstack/stand-in.js'
 import { ended, signal, theMachine } from '../machines-contract.js'
 
 const OFFERINGS = ['small', 'large', 'huge'].map((name) => ({ name, cpu: 2, memoryMiB: 4096 }))
-const NOTHING: MachineWants = { offering: null, rootDiskGiB: null, affinityGroups: null }
 
 /** Starts a CloudStack with one stopped worker that has the offering `small`. */
 async function withWorker(...[options, rules]: Parameters<typeof startCloudStack>) {
@@ -21,9 +20,9 @@ async function withWorker(...[options, rules]: Parameters<typeof startCloudStack
   const machine = await theMachine(machines, uuidOf('vm', vm.id))
   return {
     ...{ cloud, machines, machine, vm },
-    refusals: (wants: Partial<MachineWants>) => machines.refusals(machine, { ...NOTHING, ...wants }, signal()),
+    refusals: (wants: Partial<MachineWants>) => machines.refusals(aChange(machine, wants), signal()),
     warnings: async (wants: Partial<MachineWants>) =>
-      (await machines.together([{ machine, type: 'worker', wants: { ...NOTHING, ...wants } }], signal())).warnings,
+      (await machines.together([aChange(machine, wants)], signal())).warnings,
     change: async (offering: string) => ended(machines, await machines.setOffering(machine.id, offering, signal())),
   }
 }
@@ -125,7 +124,7 @@ it('reads whole lists from a server with a small default.page.size', async () =>
   const { cloud, machines } = await withWorker({ pageSize: 2 })
   for (const name of ['w-2', 'w-3', 'w-4', 'w-5']) cloud.addMachine({ cluster: 'blue', name, type: 'worker' })
 
-  expect(await machines.list(signal())).toHaveLength(5)
+  expect((await machines.list(signal())).machines).toHaveLength(5)
 })
 
 it('CKS-00 finds external etcd VMs and their addresses, and keeps a stopped one out of the worker pool', async () => {
@@ -134,10 +133,10 @@ it('CKS-00 finds external etcd VMs and their addresses, and keeps a stopped one 
   cloud.crash('e-2')
   const worker = { name: 'worker', type: 'worker', select: { kind: 'rest' } } as const
 
-  const found = membership([worker], [aNode('w-1')], await machines.list(signal()))
+  const found = membership([worker], [aNode('w-1')], (await machines.list(signal())).machines)
 
   expect(found).toMatchObject({ problems: [], members: [{ pool: 'worker' }], unclaimed: [{ name: 'e-2' }] })
-  expect(expectedVoters(found)).toEqual(['e-1', 'e-2'])
+  expect(expectedVoters({ ...found, members: found.members.map((member) => withNeed(member)) })).toEqual(['e-1', 'e-2'])
   expect(await machines.etcdAddresses(signal())).toEqual(
     vms.map(({ name, ip }) => ({ name, url: `http://${ip}:2379` })),
   )

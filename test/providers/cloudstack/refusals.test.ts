@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { Machine } from '../../../src/core/model.js'
+import type { Machine } from '../../../src/core/model/machine.js'
 import type { MachineWants } from '../../../src/ports/machines.js'
 import type { Catalog } from '../../../src/providers/cloudstack/catalog.js'
 import { refusalsOf, togetherOf } from '../../../src/providers/cloudstack/refusals.js'
-import { aMachine } from '../../support/builders.js'
+import { aChange, aMachine } from '../../support/builders.js'
 
 const CATALOG: Catalog = {
   offerings: [
@@ -43,7 +43,7 @@ describe('the settings that CloudStack refuses', () => {
   })
 
   it('warns once that CloudStack creates new nodes with the old offering', () => {
-    const change = { machine: MACHINE, type: 'worker', wants: { ...NOTHING, offering: 'large' } } as const
+    const change = aChange(MACHINE, { offering: 'large' })
     const cluster = {
       id: '8',
       name: 'blue',

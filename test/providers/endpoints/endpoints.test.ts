@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { Endpoint } from '../../../src/core/endpoints.js'
+import type { Endpoint } from '../../../src/core/access/endpoints.js'
 import { httpEndpoints } from '../../../src/providers/endpoints/endpoints.js'
 import { read } from '../../../src/spec/read.js'
 import { sayProblems } from '../../../src/spec/say-problems.js'

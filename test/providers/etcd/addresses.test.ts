@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { ControlPlanePod } from '../../../src/ports/cluster.js'
 import { PortError } from '../../../src/ports/errors.js'
 import { addressesOf, apiServerUrl, clientUrl, metricsUrl, type Pods } from '../../../src/providers/etcd/addresses.js'
-import { etcd } from '../../../src/providers/etcd/provider.js'
+import { openEtcd } from '../../../src/providers/etcd/control-planes.js'
 import { controlPlanePod } from '../../../src/providers/kubernetes/control-plane.js'
 import { deadline } from '../../support/deadline.js'
 import { clusterWith } from '../../support/kubernetes/static-pods.js'
@@ -87,11 +87,11 @@ describe('control-plane addresses from static pods', () => {
       controlPlanePods: () => Promise.reject(new PortError('unreachable', 'the API server does not answer')),
     }
 
-    expect(await etcd.make({ options: {} }, withPods()).members(QUIET)).toEqual({
+    expect(await openEtcd({ options: {} }, withPods()).members(QUIET)).toEqual({
       kind: 'unknown',
       why: 'no control-plane or etcd node has a static pod of etcd in kube-system; list the addresses in etcd.members',
     })
-    expect(await etcd.make({ options: {} }, away).members(QUIET)).toEqual({
+    expect(await openEtcd({ options: {} }, away).members(QUIET)).toEqual({
       kind: 'unknown',
       why: 'the API server does not answer',
     })

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { type EtcdCluster, etcdApiServer } from '../../../src/providers/etcd/provider.js'
+import { type EtcdCluster, openEtcdApiServer } from '../../../src/providers/etcd/control-planes.js'
 import { aNode } from '../../support/builders.js'
 import { deadline } from '../../support/deadline.js'
 import { standIn } from '../../support/kubernetes/stand-in.js'
@@ -15,7 +15,7 @@ it.each([
 ])('CKS-13 reports an etcd member as %s if the etcd check of its API server %s', async (health, _, text) => {
   const server = await standIn((_path, outgoing) => outgoing.end(text))
   onTestFinished(() => server.stop())
-  const plane = etcdApiServer.make(
+  const plane = openEtcdApiServer(
     { options: { apiServers: [`cp1=${server.url}`] } },
     clusterWith([apiServerPod('cp1', LOCAL)]),
   )
@@ -31,7 +31,7 @@ async function membersOf(cluster: EtcdCluster, options: object = {}) {
     onTestFinished(() => server.stop())
     apiServers.push(`${name}=${server.url}`)
   }
-  const view = await etcdApiServer.make({ options: { apiServers, ...options } }, cluster).members(deadline())
+  const view = await openEtcdApiServer({ options: { apiServers, ...options } }, cluster).members(deadline())
   return view.kind === 'unknown' ? view.why : view.members.map(({ name, health }) => `${name} ${health}`).join(', ')
 }
 

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest'
 import { cloudStackEnvironment } from '../../../src/providers/cloudstack/environment.js'
 import { CloudStackMachines } from '../../../src/providers/cloudstack/machines.js'
-import { etcdMetrics } from '../../../src/providers/etcd/provider.js'
+import { openEtcdMetrics } from '../../../src/providers/etcd/control-planes.js'
 import { proxyFromVariables } from '../../../src/providers/http/proxy-variables.js'
-import { KubernetesApi } from '../../../src/providers/kubernetes/api.js'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
 import { startCloudStack } from '../../support/cloudstack/stand-in.js'
 import { deadline } from '../../support/deadline.js'
@@ -47,7 +47,9 @@ it('reaches CloudStack through a proxy with a password', async () => {
   const url = cloudStack.url.replace('127.0.0.1', 'cloud.test')
   const environment = { ...cloudStackEnvironment(cloudStack.environment), url }
 
-  expect(await new CloudStackMachines({ cluster: 'blue' }, environment, clusterWith()).list(deadline())).toHaveLength(1)
+  expect(
+    (await new CloudStackMachines({ cluster: 'blue' }, environment, clusterWith()).list(deadline())).machines,
+  ).toHaveLength(1)
   expect(proxy.requests[0]).toContain(`Basic ${btoa('me:p@ss')}`)
 })
 
@@ -64,7 +66,7 @@ it('reaches etcd through the proxy of the kubeconfig', async () => {
   const cluster = await clusterBehind(`socks5://${(await tunnelProxy()).host}`, member.url)
   const members = [`cp1=${member.url.replace('127.0.0.1', 'etcd.test')}`]
 
-  const view = await etcdMetrics.make({ options: { members } }, cluster).members(deadline())
+  const view = await openEtcdMetrics({ options: { members } }, cluster).members(deadline())
 
   expect(view).toMatchObject({ members: [{ health: 'healthy' }] })
 })

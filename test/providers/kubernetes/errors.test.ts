@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type Answer, statusIn } from '../../../src/providers/kubernetes/call.js'
-import { answerError, failureOf, noAnswerError } from '../../../src/providers/kubernetes/errors.js'
-import { evictionAnswer } from '../../../src/providers/kubernetes/eviction.js'
+import { type Answer, statusIn } from '../../../src/providers/kubernetes/client/call.js'
+import { answerError, failureOf, noAnswerError } from '../../../src/providers/kubernetes/client/errors.js'
+import { evictionAnswer } from '../../../src/providers/kubernetes/pods/eviction.js'
 import { aPod } from '../../support/builders.js'
 import { portError } from '../../support/kubernetes/bed.js'
 

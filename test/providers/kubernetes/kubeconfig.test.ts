@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import type { KubernetesAccess } from '../../../src/core/spec.js'
-import { loadKubeConfig } from '../../../src/providers/kubernetes/kubeconfig.js'
+import { loadKubeConfig } from '../../../src/providers/kubernetes/kubeconfig/kubeconfig.js'
 import { portError } from '../../support/kubernetes/bed.js'
 
 const ENVIRONMENT = ['KUBECONFIG', 'HOME', 'KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT']

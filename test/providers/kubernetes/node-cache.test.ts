@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { NodeRecord } from '../../../src/core/model.js'
+import type { NodeRecord } from '../../../src/core/model/node.js'
 import { RECENT_SECONDS } from '../../../src/ports/cluster.js'
 import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
 import { deadline } from '../../support/deadline.js'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
-import { NO_MARKS } from '../../../src/core/model.js'
-import { kibibytes, readNode } from '../../../src/providers/kubernetes/node-record.js'
+import { NO_MARKS } from '../../../src/core/model/marks.js'
+import { kibibytes, readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
 import { nodeRecords, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
 
 const DIGITAL_OCEAN = { controlPlane: false, ephemeralStorageKiB: 82_533_764 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { PodRecord } from '../../../src/core/pods.js'
-import { podRecord, readPod } from '../../../src/providers/kubernetes/pod-record.js'
+import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.js'
 import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
 
 const NOW = Date.parse('2022-01-27T14:45:00Z')

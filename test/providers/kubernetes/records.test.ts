@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { type ClusterRecord, EMPTY_RECORD } from '../../../src/core/record.js'
 import type { Records } from '../../../src/ports/records.js'
-import { kubernetesRecords } from '../../../src/providers/kubernetes/records.js'
+import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
 import { Bed, patient, portError } from '../../support/kubernetes/bed.js'
 import { deleteRecords } from '../../support/kubernetes/clean.js'
 import { pretend } from '../../support/proxy.js'

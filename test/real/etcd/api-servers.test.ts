@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ControlPlane as Plane } from '../../../src/ports/etcd.js'
-import { etcdApiServer } from '../../../src/providers/etcd/provider.js'
+import { openEtcdApiServer } from '../../../src/providers/etcd/control-planes.js'
 import { deadline } from '../../support/deadline.js'
 import { selfSigned } from '../../support/kubernetes/certificates.js'
 import { type ControlPlane, startControlPlane } from '../../support/kubernetes/control-plane.js'
@@ -20,7 +20,7 @@ beforeAll(async () => {
   const apiServerCaFile = join(kube.access.folder, 'ca.crt')
   await writeFile(apiServerCaFile, kube.access.ca)
   const unusedUrl = `https://127.0.0.1:${await freePort()}`
-  plane = etcdApiServer.make(
+  plane = openEtcdApiServer(
     { options: { apiServers: [`cp1=${kube.url}`, `cp2=${unusedUrl}`], apiServerCaFile, localMembers: true } },
     clusterWith(),
   )
@@ -51,10 +51,7 @@ describe('the etcd-api-server provider', () => {
   it('CKS-18 reports an API server with an untrusted certificate as unknown, even if NODE_TLS_REJECT_UNAUTHORIZED is 0', async () => {
     const apiServerCaFile = join(kube.access.folder, 'stranger.crt')
     await writeFile(apiServerCaFile, (await selfSigned('stranger')).cert)
-    const trusting = etcdApiServer.make(
-      { options: { apiServers: [`cp1=${kube.url}`], apiServerCaFile } },
-      clusterWith(),
-    )
+    const trusting = openEtcdApiServer({ options: { apiServers: [`cp1=${kube.url}`], apiServerCaFile } }, clusterWith())
     process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0'
 
     try {

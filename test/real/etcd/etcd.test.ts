@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { EtcdMember } from '../../../src/core/model.js'
-import { whyNoQuorum } from '../../../src/core/quorum.js'
+import type { EtcdMember } from '../../../src/core/model/etcd.js'
+import { whyNoQuorum } from '../../../src/core/safety/quorum.js'
 import type { ControlPlane } from '../../../src/ports/etcd.js'
-import { etcdMetrics, etcd as etcdProvider } from '../../../src/providers/etcd/provider.js'
+import { openEtcd, openEtcdMetrics } from '../../../src/providers/etcd/control-planes.js'
 import { deadline } from '../../support/deadline.js'
 import { whileCollecting } from '../../support/garbage.js'
 import { EtcdMembers } from '../../support/kubernetes/etcd-members.js'
@@ -21,8 +21,8 @@ let metrics: ControlPlane
 
 beforeAll(async () => {
   etcd = await EtcdMembers.start(3)
-  client = etcdProvider.make({ options: { members: named('clientUrl'), ...etcd.files } }, NO_PODS)
-  metrics = etcdMetrics.make({ options: { members: named('metricsUrl') } }, NO_PODS)
+  client = openEtcd({ options: { members: named('clientUrl'), ...etcd.files } }, NO_PODS)
+  metrics = openEtcdMetrics({ options: { members: named('metricsUrl') } }, NO_PODS)
 }, 60_000)
 afterAll(() => etcd.stop())
 
@@ -111,7 +111,7 @@ describe('three members of a real etcd', () => {
   it('CKS-13 may not leave while a member that the spec names is missing from the member list', async () => {
     const nobody = `cp4=https://127.0.0.1:${await freePort()}`
     const members = [...named('clientUrl'), nobody]
-    const view = await etcdProvider.make({ options: { members, ...etcd.files } }, NO_PODS).members(QUIET)
+    const view = await openEtcd({ options: { members, ...etcd.files } }, NO_PODS).members(QUIET)
 
     expect(whyNoQuorum([], view, ['cp1'])).toBe(
       'etcd needs 3 of 4 voters to be healthy, and only 2 would remain (cp4 is missing from the member list)',
@@ -150,7 +150,7 @@ describe('three members of a real etcd', () => {
 describe('etcd members that cannot be read', () => {
   it('CKS-13 are reported as unknown with the reason, not as an empty list', async () => {
     const nobody = `https://127.0.0.1:${await freePort()}`
-    const plane = etcdProvider.make({ options: { members: [`cp1=${nobody}`], ...etcd.files } }, NO_PODS)
+    const plane = openEtcd({ options: { members: [`cp1=${nobody}`], ...etcd.files } }, NO_PODS)
 
     expect(await plane.members(QUIET)).toEqual({
       kind: 'unknown',
@@ -161,8 +161,8 @@ describe('etcd members that cannot be read', () => {
 
   it('CKS-13 are reported as unknown if the client certificate or the CA file is missing', async () => {
     const { caFile } = etcd.files
-    const bare = etcdProvider.make({ options: { members: named('clientUrl'), caFile } }, NO_PODS)
-    const lost = etcdProvider.make({ options: { members: named('clientUrl'), caFile: '/no/such/ca.crt' } }, NO_PODS)
+    const bare = openEtcd({ options: { members: named('clientUrl'), caFile } }, NO_PODS)
+    const lost = openEtcd({ options: { members: named('clientUrl'), caFile: '/no/such/ca.crt' } }, NO_PODS)
 
     expect(await bare.members(QUIET)).toMatchObject({
       kind: 'unknown',

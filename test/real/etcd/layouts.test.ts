@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { ControlPlane } from '../../../src/ports/etcd.js'
-import { etcd, etcdApiServer, etcdMetrics } from '../../../src/providers/etcd/provider.js'
-import { KubernetesApi } from '../../../src/providers/kubernetes/api.js'
+import { openEtcd, openEtcdApiServer, openEtcdMetrics } from '../../../src/providers/etcd/control-planes.js'
+import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
 import { deadline } from '../../support/deadline.js'
 import { type ControlPlaneOptions, startControlPlane } from '../../support/kubernetes/control-plane.js'
@@ -26,9 +26,9 @@ async function startLayout(layout: ControlPlaneOptions) {
   const apiServers = named([kube.url.replace('127.0.0.1', 'localhost')])
   return {
     killFirstMember: () => kube.etcd[0]?.kill(),
-    client: (urls = etcdUrls) => etcd.make({ options: { apiServers, members: named(urls) } }, cluster),
-    metrics: etcdMetrics.make({ options: { apiServers, members: named(etcdMetricsUrls) } }, cluster),
-    apiServer: etcdApiServer.make({ options: { apiServers } }, cluster),
+    client: (urls = etcdUrls) => openEtcd({ options: { apiServers, members: named(urls) } }, cluster),
+    metrics: openEtcdMetrics({ options: { apiServers, members: named(etcdMetricsUrls) } }, cluster),
+    apiServer: openEtcdApiServer({ options: { apiServers } }, cluster),
   }
 }
 

@@ -39,14 +39,14 @@ describe('an update of services', () => {
     const files = { '/srv/bin/kubelet': '#!/bin/sh\nexec /srv/lib/bin/kubelet "$@"' }
     await host.runs({ kubelet: { files: { ...kubeletOf('1.30.0', '/srv/lib/bin/kubelet').files, ...files } } })
     await host.prepare({ kubelet: { files } })
-    expect(await host.machine()).toMatchObject({ behind: [] })
+    expect(await host.machine()).toMatchObject({ host: { behind: [] } })
   })
 
   it('KTRW-07 needs a drain for a new minor version of the kubelet, unless services.yaml turns it off', async () => {
     await host.runs({ kubelet: kubeletOf('1.30.0') })
     const drains = async (settings: Partial<TestService>) => {
       await host.prepare({ kubelet: { ...kubeletOf(settings.version ?? '1.31.0'), ...settings } })
-      return (await host.machine())?.keepsPods !== true
+      return (await host.machine())?.host?.needsDrain
     }
     expect(await drains({ version: '1.30.1' })).toBe(false)
     expect(await drains({ version: '1.31.0' })).toBe(true)
@@ -122,7 +122,7 @@ describe('the login', () => {
     await host.runs({ kubelet })
     await putForNow(await host.sh('echo ~root/.bashrc'), 'echo This is production; printf Welcome; echo Beware >&2')
     await host.prepare({ kubelet })
-    expect(await host.machine()).toMatchObject({ behind: [] })
+    expect(await host.machine()).toMatchObject({ host: { behind: [] } })
   })
 
   it('needs sudo without a password, and finds programs outside of its secure_path', async () => {

@@ -39,7 +39,7 @@ describe('the provider ssh', () => {
     await release.install({ nodes: { kubelet: { version: '1', unit } } })
     const provider = machines(options, environment)
     await provider.prepare(signal, async () => undefined)
-    const [service] = await provider.services(ID, signal)
+    const [service] = await provider.servicesOf(ID, signal)
     if (service === undefined) throw new Error('the release has no service')
     return { provider, service }
   }
@@ -54,7 +54,7 @@ describe('the provider ssh', () => {
     await Promise.all([1, 2, 3].map(() => provider.update(ID, service, 'job', signal)))
 
     expect((await starts()) - before).toBe(1)
-    expect(await provider.services(ID, signal)).toMatchObject([{ behind: [], isOnTrial: true }])
+    expect(await provider.servicesOf(ID, signal)).toMatchObject([{ behind: [], isOnTrial: true }])
   })
 
   it('does not know the outcome if the connection is lost, and the update still completes', async () => {
@@ -67,7 +67,7 @@ describe('the provider ssh', () => {
 
     await lost
     await provider.update(ID, service, 'job', signal)
-    expect(await provider.services(ID, signal)).toMatchObject([{ behind: [] }])
+    expect(await provider.servicesOf(ID, signal)).toMatchObject([{ behind: [] }])
     expect((await starts()) - before).toBe(1)
   })
 
@@ -92,7 +92,7 @@ describe('the provider ssh', () => {
     const { provider, service } = await prepared('', { user: 'core', jump: `root@${address}` })
     await provider.update(ID, service, 'job', signal)
 
-    expect(await provider.services(ID, signal)).toMatchObject([{ behind: [] }])
+    expect(await provider.servicesOf(ID, signal)).toMatchObject([{ behind: [] }])
   })
 
   it('uses the keys of an SSH agent', async () => {
@@ -103,7 +103,7 @@ describe('the provider ssh', () => {
     await run('ssh-add', ['-q', hosts.keyFile], { env: { ...process.env, SSH_AUTH_SOCK: socket } })
     const { NODEROLL_SSH_KNOWN_HOSTS } = hosts.environment
 
-    const found = await machines({}, { NODEROLL_SSH_KNOWN_HOSTS, SSH_AUTH_SOCK: socket }).list(signal)
+    const found = (await machines({}, { NODEROLL_SSH_KNOWN_HOSTS, SSH_AUTH_SOCK: socket }).list(signal)).machines
     process.kill(Number(pid))
 
     expect(found).toMatchObject([{ id: ID, power: 'running' }])
@@ -113,7 +113,7 @@ describe('the provider ssh', () => {
     const other = `${hosts.keyFile}-other`
     await promisify(execFile)('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', other])
 
-    const [found] = await machines({}, { ...hosts.environment, NODEROLL_SSH_KEY_FILE: other }).list(signal)
+    const [found] = (await machines({}, { ...hosts.environment, NODEROLL_SSH_KEY_FILE: other }).list(signal)).machines
 
     expect(found?.whyUnknown).toMatch(/does not accept the SSH key for user root; check NODEROLL_SSH_KEY_FILE/)
   })

@@ -133,7 +133,7 @@ describe('the state that release 28dbdbb5 left on a host', () => {
     await host.prepare({ kubelet: aService('kubelet', '2') })
     await host.released('update', 'kubelet')
     await host.released('accept', 'kubelet')
-    expect(await host.machine()).toMatchObject({ operation: null, behind: [] })
+    expect(await host.machine()).toMatchObject({ operation: null, host: { behind: [] } })
 
     await host.install({ kubelet: aService('kubelet', '3') })
     await host.step('revert')

@@ -7,6 +7,7 @@ describeRollout('a replacement of instances beside an autoscaler', { keepsWorker
   const azure = new ScaleSetBed(bed)
 
   it('VMSS-05 protects the new instances and the one that it drains from scale-in, until the end of the rollout', async () => {
+    bed.breaksOnPurpose(['workers000002', 'workers000003'], 'another client lowers the capacity')
     await azure.startScaleSets({ workers: { capacity: 4 } })
     useNewImage(azure)
     await bed.startWorker()

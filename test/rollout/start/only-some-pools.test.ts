@@ -78,6 +78,7 @@ describeRollout('a rollout of selected pools', { keepsWorker: true }, (bed) => {
   })
 
   it('CKS-29 starts a machine of another pool if an earlier rollout stopped it, but not if another client stopped it', async () => {
+    bed.breaksOnPurpose('w-2', 'another client stops it')
     await startCluster(3)
     const { cloud } = bed.cluster
     await patchNode(bed, 'w-1', {

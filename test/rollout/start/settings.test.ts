@@ -45,6 +45,8 @@ describeRollout('a rollout with pool settings', { keepsWorker: true }, (bed) => 
     })
     expect(await writesSince(bed, start)).toEqual([
       'update leases noderoll',
+      // First the open change, then the settings.
+      'update configmaps noderoll',
       'update configmaps noderoll',
       'update leases noderoll',
     ])

@@ -46,6 +46,8 @@ describeRollout('the stored state and settings of a cluster', { proxy: true, kee
             ? `${requestBody.data.state} ${JSON.parse(requestBody.data.pools).worker.settings.offerings}`
             : resource,
         )
+        // The writes of the open change keep the state and the settings.
+        .filter((write, index, all) => write !== all[index - 1])
       expect([story[0], story[1], story[2], story[3], story.at(-2), story.at(-1)]).toEqual([
         'leases',
         'Updating small',

@@ -62,13 +62,13 @@ describeRollout('gates on a real Prometheus', { keepsWorker: true }, (bed) => {
     expect([bed.acts(), await bed.record()]).toEqual([[], {}])
   })
 
-  it('does not report success for a repeated rollout while a gate fails', async () => {
+  it('does not blame a failing gate on a rollout that has nothing to change or to prove', async () => {
     await start()
     await prometheus.expose('still_bad 0.5')
 
     const end = await bed.roll({ pools: { worker: { offering: 'small' } }, gates: [gate('still_bad')] })
 
-    expect(end).toMatchObject({ type: 'GateFailed', message: expect.stringContaining('no node needs a change, but') })
+    expect(end).toMatchObject({ result: { outcome: 'done', done: { count: 0 } } })
   })
 
   it('holds while a gate is unknown, and stops when it fails, after the node is back', async () => {

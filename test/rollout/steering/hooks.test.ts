@@ -74,7 +74,9 @@ describeRollout('hooks', { keepsWorker: true }, (bed) => {
     const end = await bed.roll({ ...SPEC, hooks: { afterVerify: 'storage' } })
 
     expect(end).toMatchObject({ type: 'HookFailed', result: { done: { names: ['w-1'] } } })
-    expect(end).toMatchObject({ message: expect.stringContaining('does not repeat this call') })
+    expect(end).toMatchObject({
+      result: { openChanges: [{ lacks: expect.arrayContaining([expect.stringContaining('afterVerify for w-1')]) }] },
+    })
     expect([bed.acts().at(-1), await cordoned()]).toEqual(['start w-1', []])
   })
 })

@@ -203,6 +203,7 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
     })
 
     it('does not fail the verify step with criticalPods: ignore', async () => {
+      bed.breaksOnPurpose('proxy', 'its pod fails after the restart, and the spec does not check it')
       await startCluster()
 
       const end = await bed.roll({

@@ -87,6 +87,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
   })
 
   it('with a warning if another client breaks a workload with an update', async () => {
+    bed.breaksOnPurpose('web', 'its new version never becomes Ready')
     await start(1)
     await runSlowDeployment(bed.kube.api, 'web', { on: {} })
     const update = { spec: { template: { metadata: { labels: { version: '2' } } } } }
@@ -180,6 +181,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
     ['turns the check off', { recovery: 'ignore' }],
     ['skips the workload', { skip: [{ matchLabels: { app: 'web' } }] }],
   ])('with a broken workload if the spec %s', async (_, workloads) => {
+    bed.breaksOnPurpose('web', 'its new pods never become Ready, and the spec does not check it')
     await start(1)
     await runSlowDeployment(bed.kube.api, 'web', { on: {} })
 
@@ -187,6 +189,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
   })
 
   it('without the permission to read Deployments, and plan and result name the rule', async () => {
+    bed.breaksOnPurpose('web', 'its new pods never become Ready, and noderoll may not read it')
     await start(1)
     await runSlowDeployment(bed.kube.api, 'web', { on: {} })
     const message = 'deployments.apps "web" is forbidden: User "noderoll" cannot get resource "deployments"'

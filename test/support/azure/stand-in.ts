@@ -6,8 +6,8 @@ import type { ArmSku } from '../../../simulation/arm/arm-skus.js'
 import type { NewVm } from '../../../simulation/arm/new-vm.js'
 import type { NewScaleSet } from '../../../simulation/arm/scale-sets/new-scale-set.js'
 import type { AzureEnvironment } from '../../../src/providers/azure/environment.js'
+import { azureOptions } from '../../../src/providers/azure/options.js'
 import { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
-import { azureVmOptions } from '../../../src/providers/azure-vm/options.js'
 import { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
 import { azureVmssOptions } from '../../../src/providers/azure-vmss/options.js'
 import { trafficFaults } from '../../simulation/arm/oav.js'
@@ -62,7 +62,7 @@ export function machinesOn(
   environment: Partial<AzureEnvironment> = {},
 ): AzureVmMachines {
   const { subscriptionId } = arm.settings
-  return new AzureVmMachines(azureVmOptions.parse({ subscriptionId, resourceGroup: GROUP, ...options }), {
+  return new AzureVmMachines(azureOptions.parse({ subscriptionId, resourceGroup: GROUP, ...options }), {
     ...environmentOf(arm),
     ...environment,
   })

@@ -5,7 +5,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Endpoint } from '../../../src/core/endpoints.js'
+import type { Endpoint } from '../../../src/core/access/endpoints.js'
 import { bytesOf } from '../http-messages.js'
 
 export interface Call {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import type { NodeRecord } from '../../../src/core/model.js'
-import { withProvenBootIds } from '../../../src/providers/kubernetes/boot-ids.js'
-import { readNode } from '../../../src/providers/kubernetes/node-record.js'
+import type { NodeRecord } from '../../../src/core/model/node.js'
+import { withProvenBootIds } from '../../../src/providers/kubernetes/nodes/boot-ids.js'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
 
 const FOLDER = new URL('../../fixtures/real-objects/', import.meta.url)
 

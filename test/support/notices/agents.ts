@@ -8,7 +8,7 @@ import type { KubeApiAccess } from '../../../simulation/kube-api.js'
 import { type AgentLog, runAgent } from '../../../src/agent/run-agent.js'
 import { scheduledEvents } from '../../../src/agent/scheduled-events.js'
 import type { NoticeSettings } from '../../../src/api/notices.js'
-import type { Problem } from '../../../src/core/model.js'
+import type { Problem } from '../../../src/core/model/problem.js'
 import { sayProblems } from '../../../src/spec/say-problems.js'
 import { readNoticeSettings } from '../../../src/worker/notice-settings.js'
 

@@ -6,8 +6,8 @@ import {
   TERMINATE_NOTIFICATION,
 } from '../../../simulation/arm/scheduled-events.js'
 import type { NoticeSettings } from '../../../src/api/notices.js'
-import type { NodeRecord } from '../../../src/core/model.js'
-import { readNode } from '../../../src/providers/kubernetes/node-record.js'
+import type { NodeRecord } from '../../../src/core/model/node.js'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
 import { ScaleSetBed } from '../azure/scale-set-bed.js'
 import { PODS, runWorkload, type WorkloadOptions } from '../rollout/batch-pods.js'
 import { type LocalWorker, startLocalWorker } from '../rollout/local-worker.js'

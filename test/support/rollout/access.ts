@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os'
-import type { Access } from '../../../src/core/access.js'
+import type { Access } from '../../../src/core/access/access.js'
 
 const HERE = ['https://127.0.0.1:*', 'http://127.0.0.1:*']
 

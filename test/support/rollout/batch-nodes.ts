@@ -1,7 +1,7 @@
 import { expect, onTestFinished } from 'vitest'
 import type { KubeObject } from '../../../simulation/kube-api.js'
 import { actingAnnotation, attemptAnnotation, failureAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { Added } from '../../../src/core/model.js'
+import type { Added } from '../../../src/core/model/marks.js'
 import type { AuditRecord } from '../kubernetes/audit.js'
 import { FaultProxy } from '../proxy.js'
 import { waitUntil } from '../wait.js'

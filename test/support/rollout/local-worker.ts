@@ -1,6 +1,6 @@
 import { NativeConnection } from '@temporalio/worker'
 import type { NoticeSettings } from '../../../src/api/notices.js'
-import type { Access } from '../../../src/core/access.js'
+import type { Access } from '../../../src/core/access/access.js'
 import { createWorker } from '../../../src/worker/create-worker.js'
 import { workflowBundle } from '../temporal/bundle.js'
 import { TEST_ACCESS } from './access.js'

@@ -1,19 +1,19 @@
 import { randomUUID } from 'node:crypto'
-import { type Client, Connection, WorkflowFailedError, type WorkflowHandle } from '@temporalio/client'
-import { ApplicationFailure } from '@temporalio/common'
+import { type Client, Connection, type WorkflowHandle } from '@temporalio/client'
 import {
   type SimulatedCluster,
   type SimulatedClusterOptions,
   startSimulatedCluster,
 } from '../../../simulation/cluster.js'
-import type { RolloutResult } from '../../../src/api/results.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { BedJudge } from '../judge/bed-judge.js'
 import { grantNoderoll } from '../kubernetes/bed.js'
 import { FaultProxy } from '../proxy.js'
 import { cleanCluster, type RealControlPlane, realControlPlane, realTemporal } from '../run/parts.js'
 import { TEST_ACCESS } from './access.js'
 import { type LocalWorker, startLocalWorker } from './local-worker.js'
+import { endOf, type RolloutEnd } from './rollout-end.js'
 import type { StepHook } from './step-hook.js'
 import '../temporal/quiet-runtime.js'
 import { explainFailure } from '../temporal/explain-failure.js'
@@ -51,6 +51,8 @@ export interface RolloutBedOptions {
   readonly keepsWorker?: boolean
   /** If true, noderoll connects to the API server through `bed.proxy`, which can simulate faults. */
   readonly proxy?: boolean
+  /** If true, the tests call the judge themselves. By default, it checks the end of each rollout. */
+  readonly judgesItself?: boolean
   /** Default: the shared Temporal server. */
   readonly temporal?: Pick<TemporalServer, 'address' | 'cli'> & { readonly namespace?: string }
   /** Default: the control plane of this test file. */
@@ -86,9 +88,11 @@ export class RolloutBed {
   private readonly urls = new Set<string>()
   private readonly processes: WorkerProcess[] = []
   readonly workflows = new StartedWorkflows()
+  readonly judge: BedJudge | null
 
   constructor(options: RolloutBedOptions = {}) {
     this.options = options
+    this.judge = options.judgesItself ? null : new BedJudge(this)
   }
 
   static async open(options?: RolloutBedOptions): Promise<RolloutBed> {
@@ -120,10 +124,17 @@ export class RolloutBed {
 
   async close(): Promise<void> {
     await this.stopWorker()
+    const objection = await this.judge?.verdict()
     await this.connection.close()
     await this.skipping.connection.close()
     await this.proxy?.stop()
     this.kube.close()
+    if (objection) throw objection
+  }
+
+  /** Tells the judge that these nodes or workloads may be less healthy after a rollout that is done. */
+  breaksOnPurpose(names: string | readonly string[], reason: string): void {
+    this.judge?.excuse(names, reason)
   }
 
   /** Starts simulated machines and their nodes. By default, the cluster is small and its machines restart quickly. */
@@ -141,9 +152,7 @@ export class RolloutBed {
     return this.cluster
   }
 
-  /**
-   * Cleans up after a test: ends its workflows and workers, empties the cluster, and replays all workflow histories.
-   */
+  /** Ends the workflows and workers of a test, empties the cluster, replays all histories, and asks the judge. */
   async clean(): Promise<void> {
     this.access = TEST_ACCESS
     this.temporalClusterId = null
@@ -153,6 +162,7 @@ export class RolloutBed {
     // test.
     if (!this.options.keepsWorker || leftRunning > 0) await this.stopWorker()
     await Promise.all(this.processes.splice(0).map((worker) => worker.end()))
+    const objection = await this.judge?.verdict()
     await this.cluster?.close()
     await cleanCluster(this.kube)
     await this.workflows.replay()
@@ -160,6 +170,7 @@ export class RolloutBed {
       await this.proxy.reset()
       await this.reachThrough(this.proxy)
     }
+    if (objection) throw objection
   }
 
   /**
@@ -174,7 +185,10 @@ export class RolloutBed {
     if (this.options.keepsWorker && this.worker !== null) return
     await this.#continueWithoutKilledWorkers()
     const { address, access, temporalClusterId } = this
-    const beforeStep = () => this.beforeStep
+    const beforeStep = (): StepHook => async (activity, job) => {
+      await this.judge?.watchActivity()
+      await this.beforeStep?.(activity, job)
+    }
     this.worker = await startLocalWorker({ address, namespace, taskQueue, access, temporalClusterId, beforeStep })
   }
 
@@ -250,7 +264,8 @@ export class RolloutBed {
     workflowId: string = randomUUID(),
     client = this.client,
   ): Promise<WorkflowHandle> {
-    const handle = await client.workflow.start(type, { taskQueue: this.taskQueue, workflowId, args: [input] })
+    const start = () => client.workflow.start(type, { taskQueue: this.taskQueue, workflowId, args: [input] })
+    const handle = await (this.judge?.watchStart(type, client, start) ?? start())
     explainFailure(handle)
     return handle
   }
@@ -262,19 +277,9 @@ export class RolloutBed {
 
   /** Waits until a workflow ends, and returns how it ended. */
   async endOf(handle: WorkflowHandle): Promise<RolloutEnd> {
-    try {
-      return { kind: 'completed', result: (await handle.result()) as RolloutResult }
-    } catch (error) {
-      if (!(error instanceof WorkflowFailedError)) throw error
-      const { cause } = error
-      if (!(cause instanceof ApplicationFailure)) return { kind: 'canceled', message: String(cause?.message) }
-      return {
-        kind: 'failed',
-        type: cause.type ?? '',
-        message: cause.message,
-        result: cause.details?.[0] as RolloutResult,
-      }
-    }
+    const end = await endOf(handle)
+    if (end.kind === 'completed' && end.result?.outcome === 'done') await this.judge?.untilSeen(handle)
+    return end
   }
 
   async node(name: string): Promise<Node> {
@@ -322,15 +327,7 @@ const GROUPS = [
   { name: 'dedicated', explicitDedication: true },
 ] as const
 
-export type RolloutEnd =
-  | { readonly kind: 'completed'; readonly result: RolloutResult }
-  | {
-      readonly kind: 'failed'
-      readonly type: string
-      readonly message: string
-      readonly result: RolloutResult
-    }
-  | { readonly kind: 'canceled'; readonly message: string }
+export type { RolloutEnd }
 
 /** Returns the keys of noderoll's annotations on a node. */
 export function marksOf(node: Node): string[] {

@@ -1,5 +1,5 @@
 import type { WorkflowHandle } from '@temporalio/client'
-import type { PoolSettings } from '../../../src/core/model.js'
+import type { PoolSettings } from '../../../src/core/model/pool.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import type { AuditRecord } from '../kubernetes/audit.js'
 import { waitUntil } from '../wait.js'

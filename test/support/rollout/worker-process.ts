@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
-import type { PodPlace } from '../../../src/core/self-hosting.js'
+import type { PodPlace } from '../../../src/core/safety/self-hosting.js'
 import { freeze, thaw } from '../freeze.js'
 import { compileCache, compiled } from '../run/compiled.js'
 import { workflowBundle } from '../temporal/bundle.js'

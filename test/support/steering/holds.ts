@@ -1,5 +1,5 @@
 import type { Client, WorkflowHandle } from '@temporalio/client'
-import { tsToMs } from '@temporalio/common/lib/time.js'
+import { tsToMs } from '@temporalio/common/time'
 import type { Hold, HoldKind } from '../../../src/core/admission/hold.js'
 import type { Progress } from '../../../src/core/progress.js'
 import { runsFrom } from '../temporal/started-workflows.js'

@@ -1,5 +1,5 @@
 import type { WorkflowHandle } from '@temporalio/client'
-import { tsToMs } from '@temporalio/common/lib/time.js'
+import { tsToMs } from '@temporalio/common/time'
 import fc from 'fast-check'
 import type { Progress } from '../../../src/core/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'

@@ -1,4 +1,4 @@
-import type { StrategyName } from '../../../src/core/model.js'
+import type { StrategyName } from '../../../src/core/model/machine.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { useNewImage } from '../azure/new-image.js'
 import { ScaleSetBed } from '../azure/scale-set-bed.js'

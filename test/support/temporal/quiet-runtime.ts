@@ -1,6 +1,6 @@
 import { type Context, Script } from 'node:vm'
 import { DefaultLogger, Runtime } from '@temporalio/worker'
-import { globalHandlers } from '@temporalio/worker/lib/workflow/vm-shared.js'
+import { globalHandlers } from '@temporalio/worker/lib/workflow/vm-shared'
 
 // Log only errors of the Temporal SDK. This also affects later test files that run in the same process.
 Runtime.install({ logger: new DefaultLogger('ERROR'), telemetryOptions: { logging: { forward: {} } } })

@@ -1,14 +1,18 @@
 import { mkdir, writeFile } from 'node:fs/promises'
+import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { historyToJSON } from '@temporalio/common/lib/proto-utils.js'
+import { historyToJSON } from '@temporalio/common/proto-utils'
 import { expect } from 'vitest'
 
 type History = Parameters<typeof historyToJSON>[0]
 
+const countByName = new Map<string, number>()
+
 /**
  * Saves a workflow history in the folder NODEROLL_RECORD_HISTORIES, if this variable is set. The file is named after
- * the test. CONTRIBUTING.md describes how to record the files in test/histories this way.
+ * the test, and numbered because a test can have several runs. CONTRIBUTING.md describes how to record the files in
+ * test/histories this way.
  */
 export async function recordHistory(history: History): Promise<void> {
   const folder = process.env.NODEROLL_RECORD_HISTORIES
@@ -19,14 +23,17 @@ export async function recordHistory(history: History): Promise<void> {
     .replace(/[^A-Za-z0-9]+/g, '-')
     .slice(0, 80)
     .toLowerCase()
+  const count = (countByName.get(name) ?? 0) + 1
+  countByName.set(name, count)
   await mkdir(folder, { recursive: true })
   await writeFile(
-    join(folder, `${name}.json.gz`),
-    gzipSync(JSON.stringify(JSON.parse(historyToJSON(history)), withoutStack)),
+    join(folder, `${name}-${count}.json.gz`),
+    gzipSync(JSON.stringify(JSON.parse(historyToJSON(history)), withoutLocalNames)),
   )
 }
 
-/** Removes stack traces, because they contain local folder names and a replay does not need them. */
-function withoutStack(key: string, value: unknown): unknown {
-  return key === 'stackTrace' ? '' : value
+/** Removes the host name, and stack traces because they contain local folder names. A replay needs neither. */
+function withoutLocalNames(key: string, value: unknown): unknown {
+  if (key === 'stackTrace') return ''
+  return typeof value === 'string' ? value.replace(`@${hostname()}`, '@host') : value
 }

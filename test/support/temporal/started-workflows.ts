@@ -1,5 +1,5 @@
 import { Client, type Connection, type WorkflowClientInterceptor } from '@temporalio/client'
-import type { History } from '@temporalio/common/lib/proto-utils.js'
+import type { History } from '@temporalio/common/proto-utils'
 import { noticeLostWorker } from './lost-worker.js'
 import { recordHistory } from './record-history.js'
 import { replay } from './replay.js'

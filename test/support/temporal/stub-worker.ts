@@ -5,9 +5,11 @@ import { NativeConnection, Worker } from '@temporalio/worker'
 import type { PlanReport, Released, RolloutActivities } from '../../../src/api/activities.js'
 import { failure } from '../../../src/api/failures.js'
 import type { SteeringActivities } from '../../../src/api/steering.js'
-import { type BatchNode, batchNodeName, type PoolCounts, type Position } from '../../../src/core/batch.js'
-import type { NextBatch } from '../../../src/core/next-batch.js'
-import { parseRollout, parseTarget } from '../../../src/spec/parse.js'
+import { inheritanceOf } from '../../../src/core/change/inheritance.js'
+import { type BatchNode, batchNodeName, type PoolCounts, type Position } from '../../../src/core/choice/batch.js'
+import type { NextBatch } from '../../../src/core/choice/next-batch.js'
+import type { AcceptRequest } from '../../../src/spec/acceptance.js'
+import { parseRollout, parseTarget, targetIn } from '../../../src/spec/parse.js'
 import { sayProblems } from '../../../src/spec/say-problems.js'
 import { workflowBundle } from './bundle.js'
 import './quiet-runtime.js'
@@ -113,6 +115,20 @@ export class StubWorker {
       takeLease: async () => ({ tookOver: false }),
       beginRollout: nothing,
       checkSettings: nothing,
+      checkAcceptance: async ({ request }) => {
+        const { spec, id, by, reason } = request as AcceptRequest
+        const target = targetIn(spec)
+        if (target === null) throw failure('InvalidSpec', 'the spec names no cluster')
+        return { target, id, by, reason }
+      },
+      acceptFailure: async ({ target, ...given }) => {
+        const accepted = { ...given, failure: 'w-1 is not Ready', at: '2026-01-02T03:04:05.000Z' }
+        return { cluster: target.cluster, accepted, nodes: ['w-1'], workloads: [], gates: [] }
+      },
+      openChanges: async () => ({ spec: {}, inheritance: inheritanceOf([], []), warnings: [] }),
+      recordChange: nothing,
+      readChanges: async () => ({ hooks: [], hasGroups: false, hasTraces: false, uncleared: [], isComplete: true }),
+      completeGroups: nothing,
       storeSettings: nothing,
       storeJob: async () => ({ prepares: false }),
       rebootHost: async () => ({ kind: 'stopped' }),
@@ -163,7 +179,7 @@ export class StubWorker {
           why: '',
         })),
       quarantineNode: async () => ({ kind: 'quarantined' }),
-      failNode: async () => ({ machine: 'running' }),
+      failNode: async () => ({ machine: 'running', power: null }),
       release: async ({ target, outcome }) => ({
         ...this.released(target.cluster),
         lastError: outcome?.lastError ?? null,

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { LocalServer, sendJson } from '../../../simulation/local-server.js'
 import { agentSettings } from '../../../src/agent/agent-settings.js'
 import { noticesIn, scheduledEvents } from '../../../src/agent/scheduled-events.js'
-import type { Problem } from '../../../src/core/model.js'
+import type { Problem } from '../../../src/core/model/problem.js'
 import { readNoticeSettings } from '../../../src/worker/notice-settings.js'
 
 describe('the response of Scheduled Events', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { membership, type PoolSelection } from '../../../src/core/membership.js'
-import type { NodeRecord } from '../../../src/core/model.js'
-import { nameOf } from '../../../src/core/model.js'
+import { nameOf } from '../../../src/core/model/member.js'
+import type { NodeRecord } from '../../../src/core/model/node.js'
 import { aMachine, aNode } from '../../support/builders.js'
 
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { type Membership, matchMachines, membership, type PoolSelection } from '../../../src/core/membership.js'
-import type { Machine, NodeRecord } from '../../../src/core/model.js'
-import { nameOf } from '../../../src/core/model.js'
-import { aMachine, aNode } from '../../support/builders.js'
+import type { Machine } from '../../../src/core/model/machine.js'
+import { nameOf } from '../../../src/core/model/member.js'
+import type { NodeRecord } from '../../../src/core/model/node.js'
+import { aMachine, aNode, inGroup } from '../../support/builders.js'
 
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }
@@ -79,9 +80,9 @@ describe('the assignment of nodes to pools', () => {
 
   it('CKS-00 ignores the stopped machines of a group that has no Node in this cluster', () => {
     const [ours, parked, foreign] = [
-      aMachine('w-1', { group: 'workers' }),
-      aMachine('w-2', { group: 'workers', power: 'stopped' }),
-      aMachine('other-1', { group: 'other', power: 'stopped' }),
+      aMachine('w-1', { group: inGroup() }),
+      aMachine('w-2', { group: inGroup(), power: 'stopped' }),
+      aMachine('other-1', { group: inGroup({ id: 'other' }), power: 'stopped' }),
     ]
 
     const found = membership([REST], [aNode('w-1')], [ours, parked, foreign])

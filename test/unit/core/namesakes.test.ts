@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { whyUnhealthy } from '../../../src/core/health.js'
-import type { EtcdMember, EtcdView } from '../../../src/core/model.js'
-import { allVoters } from '../../../src/core/quorum.js'
-import { whyNotBack } from '../../../src/core/verify.js'
+import type { EtcdMember, EtcdView } from '../../../src/core/model/etcd.js'
+import { whyUnhealthy } from '../../../src/core/safety/health.js'
+import { allVoters } from '../../../src/core/safety/quorum.js'
+import { whyNotBack } from '../../../src/core/safety/verify.js'
 import { aControl, aMachine, aNode, aVoter, etcdOf, LARGE, several } from '../../support/builders.js'
 
 /** An old etcd member. Its machine was deleted and created again, but the member was never removed from etcd. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type ClusterRecord, isLeftBehind } from '../../../src/core/record.js'
-import { endRecord } from '../../../src/core/release.js'
+import { endRecord } from '../../../src/core/safety/release.js'
 import { aRecord } from '../../support/builders.js'
 
 describe('a cluster state Updating that an ended rollout left behind', () => {

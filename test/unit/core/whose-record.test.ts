@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { attemptAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
-import type { AttemptMark } from '../../../src/core/model.js'
+import type { AttemptMark } from '../../../src/core/model/marks.js'
 import { type ClusterRecord, isAnothers } from '../../../src/core/record.js'
-import { parseMarks } from '../../../src/providers/kubernetes/mark-data.js'
+import { parseMarks } from '../../../src/providers/kubernetes/nodes/mark-data.js'
 import { anAttempt, aRecord } from '../../support/builders.js'
 
 describe('a rollout that has ended', () => {

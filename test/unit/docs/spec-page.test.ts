@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { z } from 'zod'
 import { tablesOf } from '../../../scripts/reference/tables.js'
+import { MACHINES } from '../../../src/providers/table.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import { writtenJsonSchema } from '../../../src/spec/schema.js'
-import { MACHINES } from '../../../src/worker/providers.js'
 
 const page = await readFile(new URL('../../../docs/spec.md', import.meta.url), 'utf8')
 

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { expect, it } from 'vitest'
-import { orderWarnings } from '../../../src/cli/spec-document.js'
+import { orderWarnings } from '../../../src/cli/input/spec-document.js'
 import { bytesOfFile, bytesOfStream } from '../../../src/files/bytes.js'
 import { request, specOf, wrongIn } from '../spec/requests.js'
 import { documentOf, refusalOf } from './specs.js'

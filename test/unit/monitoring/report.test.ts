@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { defaultDataConverter } from '@temporalio/common'
-import { historyFromJSON } from '@temporalio/common/lib/proto-utils.js'
+import { historyFromJSON } from '@temporalio/common/proto-utils'
 import { expect, it } from 'vitest'
 import { reportHtml } from '../../../src/cli/report/html.js'
 import { reportMarkdown } from '../../../src/cli/report/markdown.js'
@@ -69,6 +69,39 @@ it('the Markdown keeps foreign text inside its cell', () => {
 
   expect(markdown).toContain(String.raw`| a \| \[b\](https\://c) \<u\> |`)
   expect(markdown).toContain('| worker-300 | worker | offering small → large | failed |')
+})
+
+it('the report records an accepted failure, and its texts stay text', () => {
+  const acceptance = { id: '5f3a9c1e', failure: 'w-1 is down', by: '<b>ada', reason: 'a | b\u001b', at: NOW }
+  const report = { ...longReport(), accepted: [acceptance] }
+
+  expect(reportMarkdown(report)).toContain(
+    String.raw`| 2099-01-01 00:00:00 | 5f3a9c1e | \<b\>ada | a \| b\\u001b | w-1 is down |`,
+  )
+  expect(reportHtml(report)).toContain(String.raw`<td>5f3a9c1e</td><td>&#60;b&#62;ada</td><td>a | b\u001b</td>`)
+})
+
+it('a write of the open change belongs to no node, and does not get the wait of another step', async () => {
+  const input = (value: object) => ({ payloads: [defaultDataConverter.payloadConverter.toPayload(value)] })
+  const eventTime = eventsOf('28dbdbb5-restart-resize-fails')[0]?.eventTime ?? null
+  const scheduled = (eventId: number, name: string, value: object) => ({
+    eventId,
+    eventTime,
+    activityTaskScheduledEventAttributes: { activityType: { name }, input: input(value) },
+  })
+  const signal = { signalName: 'waiting', input: input({ subject: 'prod', why: ['web lacks a pod'] }) }
+
+  const { nodes, steps } = await reportOf([
+    scheduled(1, 'awaitWorkloads', {}),
+    scheduled(2, 'recordChange', { events: [{ kind: 'touched', machineId: 'id-w-1' }] }),
+    { eventTime, workflowExecutionSignaledEventAttributes: signal },
+  ] as HistoryEvent[])
+
+  expect(nodes).toEqual([])
+  expect(steps).toMatchObject([
+    { step: 'await workloads', note: 'waited: web lacks a pod' },
+    { step: 'record change', note: null },
+  ])
 })
 
 it('the time axis leaves most of its width to the work', () => {

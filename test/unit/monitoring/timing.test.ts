@@ -3,8 +3,8 @@ import { expect, it } from 'vitest'
 import type { Hold } from '../../../src/core/admission/hold.js'
 import { blockedAtMs, whyBlocked } from '../../../src/core/monitoring/blocked.js'
 import { startTiming, type Timing, withProgress } from '../../../src/core/monitoring/timing.js'
-import type { Step } from '../../../src/core/progress.js'
-import { sayTimeSpan } from '../../../src/core/time-span.js'
+import type { NodeStep } from '../../../src/core/progress.js'
+import { sayTimeSpan } from '../../../src/core/time/time-span.js'
 import { notifyField } from '../../../src/spec/notify.js'
 import { read } from '../../../src/spec/read.js'
 import { exposition, METRICS } from '../../../src/worker/metrics/exposition.js'
@@ -13,7 +13,7 @@ const MINUTE = 60_000
 
 function progressOf(step: string, kind?: string, until: string | null = null) {
   return {
-    nodes: [{ node: 'w-1', pool: 'worker', step: step as Step, since: '', waitsFor: ['budget shop/api'] }],
+    nodes: [{ node: 'w-1', pool: 'worker', step: step as NodeStep, since: '', waitsFor: ['budget shop/api'] }],
     hold: kind ? { kind: kind as Hold['kind'], reason: 'errors', since: '', until, command: null } : null,
     paused: false,
     waitsFor: [],

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 const run = promisify(execFile)
 const ROOT = new URL('../../../', import.meta.url)
 /** A fast test file that starts no other processes. */
-const FILES = ['test/unit/core/offerings.test.ts']
+const FILES = ['test/unit/core/pools/offerings.test.ts']
 
 describe('npm test', () => {
   let folder: string

@@ -1,4 +1,4 @@
-import type { Problem } from '../../../src/core/model.js'
+import type { Problem } from '../../../src/core/model/problem.js'
 import type { RolloutSpec } from '../../../src/core/spec.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import type { Parsed } from '../../../src/spec/read.js'

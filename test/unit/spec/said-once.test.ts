@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { azureVmOptions } from '../../../src/providers/azure-vm/options.js'
+import { azureOptions } from '../../../src/providers/azure/options.js'
 import { etcdOptions } from '../../../src/providers/etcd/schema.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import { read } from '../../../src/spec/read.js'
@@ -48,7 +48,7 @@ describe('a misspelled field', () => {
   })
 
   it('InvalidSpec suggests the correct name for provider options, too', () => {
-    const machines = read(azureVmOptions, { subscriptionid: 's', resourceGroup: 'g' }, ['machines'])
+    const machines = read(azureOptions, { subscriptionid: 's', resourceGroup: 'g' }, ['machines'])
     const etcd = read(etcdOptions, { certfile: 'c', keyFile: 'k' }, ['etcd'])
 
     expect([...problemsOf(machines), ...problemsOf(etcd)]).toEqual([

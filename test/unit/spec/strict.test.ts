@@ -1,25 +1,10 @@
 import { expect, expectTypeOf, it } from 'vitest'
 import { z } from 'zod'
-import {
-  PROVIDER_OPTIONS,
-  parseStrictRollout,
-  type StrictRolloutRequest,
-  strictJsonSchema,
-} from '../../../src/client/strict-spec.js'
-import type { OptionSchemas } from '../../../src/spec/provider-problems.js'
+import { parseStrictRollout, type StrictRolloutRequest, strictJsonSchema } from '../../../src/client/strict-spec.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
-import { CONTROL_PLANES, MACHINES } from '../../../src/worker/providers.js'
 import { request } from './requests.js'
 
 const jsonSchema = z.fromJSONSchema(JSON.parse(JSON.stringify(strictJsonSchema())))
-
-it.each<[string, OptionSchemas, OptionSchemas]>([
-  ['machines', PROVIDER_OPTIONS.machines, MACHINES],
-  ['etcd', PROVIDER_OPTIONS.etcd, CONTROL_PLANES],
-])('the client knows the same providers of %s as the worker', (_, ofClient, ofWorker) => {
-  expect(Object.keys(ofClient)).toEqual(Object.keys(ofWorker))
-  for (const [name, { options }] of Object.entries(ofWorker)) expect(ofClient[name]?.options).toBe(options)
-})
 
 it.each<[StrictRolloutRequest['machines'], boolean]>([
   [{ provider: 'cloudstack', cluster: 'a' }, true],

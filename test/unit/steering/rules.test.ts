@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
 import { admit } from '../../../src/core/admission/admit.js'
 import { whyNotApprovable, withApproval, withQuestion } from '../../../src/core/admission/approval.js'
-import { withNodeDone, withStageEnded } from '../../../src/core/steering/stages.js'
-import { type GateReading, START_STATE, type SteeringState } from '../../../src/core/steering/state.js'
+import { afterCheck } from '../../../src/core/admission/soak.js'
+import { withNodeDone, withStagesEnded } from '../../../src/core/steering/stages.js'
+import { type GateReading, type Soak, START_STATE, type SteeringState } from '../../../src/core/steering/state.js'
 import { policyOf } from '../../support/steering/policy.js'
 
 const policy = policyOf({
@@ -17,7 +18,7 @@ const changed = withNodeDone(START_STATE, 'worker', 60)
 const reading = (name: string, verdict: GateReading['verdict']) => ({ gates: [{ name, verdict, why: name }] })
 
 it.each<[string, SteeringState, number, string]>([
-  ['a soak', withStageEnded(policy, changed), 0, 'hold'],
+  ['a soak', withStagesEnded(policy, changed, () => false), 0, 'hold'],
   ['an open approval', asked, 59_999, 'hold'],
   ['an approval that has timed out', asked, 60_000, 'stop'],
   ['a given approval', withApproval(asked, { stage, by: 'ops', at: '' }), 60_000, 'yes'],
@@ -47,4 +48,28 @@ it.each<[string, SteeringState, unknown, number, string]>([
 
 it('the id of a stage needs no quotes in a shell', () => {
   expect(ask('-gpu pool (big)').question?.stage).toMatch(/^\w[\w./-]+$/)
+})
+
+it.each([
+  [23, 'hold'],
+  [24, 'stop'],
+])('a gate that has held the rollout for %i hours means %s', (hours, kind) => {
+  const state = { ...START_STATE, ...reading('hold', 'unknown') }
+  const steering = { policy, state, pool: 'worker', nowMs: hours * 3_600_000, gatedSinceMs: 0 }
+
+  expect(admit({ cluster: 'prod', paused: false, cancel: 'no', failed: [], steering }, 'takeSlot').kind).toBe(kind)
+})
+
+it.each([
+  [23, 'hold'],
+  [24, 'stop'],
+])('a soak that has had no clear result for %i hours means %s', (hours, kind) => {
+  const soaking = withStagesEnded(policy, changed, () => false)
+  const check = (soak: Soak, nowMs: number) =>
+    afterCheck(soak, { report: { unknown: 'no answer' }, gates: [], nowMs }, { checkSeconds: 60, recoverySeconds: 60 })
+  const nowMs = hours * 3_600_000
+  const state = { ...soaking, soak: soaking.soak && check(check(soaking.soak, 0), nowMs) }
+  const steering = { policy, state, pool: 'worker', nowMs }
+
+  expect(admit({ cluster: 'prod', paused: false, cancel: 'no', failed: [], steering }, 'takeSlot').kind).toBe(kind)
 })

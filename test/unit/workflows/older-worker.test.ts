@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
 import '../../support/temporal/quiet-runtime.js'
-import type { NextBatch } from '../../../src/core/next-batch.js'
+import type { NextBatch } from '../../../src/core/choice/next-batch.js'
 import { replay } from '../../support/temporal/replay.js'
 
 const RECORDED = new URL('../../histories/overlap-next-node-starts-when-a-node-is-done.json.gz', import.meta.url)

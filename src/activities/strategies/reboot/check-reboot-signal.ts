@@ -1,12 +1,12 @@
 import { failure } from '../../../api/failures.js'
-import { rebootable } from '../../../ports/rebootable-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import { defineStep } from '../../run/define-step.js'
 
 /** Stops the rollout if a reboot has not helped. Otherwise, each scheduled rollout would reboot all hosts in vain. */
 export const checkRebootSignal = defineStep<'checkRebootSignal'>(
   { does: 'confirm the reboot of', refusedAs: 'MachineFailed' },
   async ({ node }, { connections, attempt }) => {
-    const signal = await rebootable(connections.machines).rebootSignal(node.machineId, attempt.signal)
+    const signal = await capabilityOf(connections.machines, 'os').rebootSignal(node.machineId, attempt.signal)
     if (signal.kind === 'unknown')
       throw failure('MachineFailed', `it is unknown whether the host needs another reboot: ${signal.why}`)
     if (signal.kind === 'yes')

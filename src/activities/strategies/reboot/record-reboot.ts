@@ -1,4 +1,7 @@
-import { REBOOTED } from '../../../core/jobs/reboot.js'
+import type { Change } from '../../../core/change/change.js'
+import { isOwn } from '../../../core/change/events.js'
+import { keyOf } from '../../../core/change/machine-key.js'
+import { REBOOTED } from '../../../core/change/reach.js'
 import { isAnothers } from '../../../core/record.js'
 import { updateRecord } from '../../cluster/update-record.js'
 import { defineStep, leaseLost } from '../../run/define-step.js'
@@ -8,9 +11,13 @@ export const recordReboot = defineStep<'recordReboot'>(
   async ({ node }, step) => {
     await updateRecord(step, (record) => {
       if (isAnothers(record, step.holder)) throw leaseLost(record.rollout)
-      const { reboot } = record
-      if (!reboot) return record
-      return { ...record, reboot: { ...reboot, bootIds: { ...reboot.bootIds, [node.machineId]: REBOOTED } } }
+      const { reboot, changes } = record
+      const key = keyOf(node.machineId)
+      const isItsRound = (change: Change): boolean => isOwn(change, step.holder) && key in change.due
+      const marked = changes?.map((one) => (isItsRound(one) ? { ...one, due: { ...one.due, [key]: REBOOTED } } : one))
+      // A reboot that a release has begun keeps its old record until its nodes in progress are done.
+      const ofRelease = reboot && { reboot: { ...reboot, bootIds: { ...reboot.bootIds, [node.machineId]: REBOOTED } } }
+      return { ...record, ...(marked && { changes: marked }), ...ofRelease }
     })
   },
 )

@@ -1,6 +1,7 @@
 import { failure } from '../../../api/failures.js'
-import type { RunningNode } from '../../../core/batch.js'
-import { type Machine, type Member, nameOf } from '../../../core/model.js'
+import type { RunningNode } from '../../../core/choice/batch.js'
+import type { Machine } from '../../../core/model/machine.js'
+import { type Member, nameOf } from '../../../core/model/member.js'
 import { sayNames, sayReasons } from '../../../core/progress.js'
 import { addedMachines } from '../../../core/record.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
@@ -14,7 +15,7 @@ import {
   whyNotReplaced,
 } from '../../../core/strategies/replace/replace-pool.js'
 import { PortError, portErrorKind } from '../../../ports/errors.js'
-import { grouped } from '../../../ports/grouped-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
 import { normal } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
@@ -50,8 +51,10 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
     const startedAt = performance.now()
     /** The provider's operation that last changed the capacity of the group. */
     let operation = attempt.before.operation ?? null
-    const machines = grouped(connections.machines)
-    const offeringNow = () => machines.listedGroups().find(({ id }) => id === group)?.model.offering ?? ''
+    const { machines } = connections
+    const { pollPauseMs } = capabilityOf(machines, 'groups')
+    const offeringIn = ({ machineGroups }: ClusterFacts): string =>
+      machineGroups.find(({ id }) => id === group)?.model.offering ?? ''
     /** The offering in the model when noderoll last raised the capacity. */
     let offering: string | null = null
     let noCapacity: string | null = null
@@ -83,10 +86,11 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
         const hasEnded = await followOperation()
         if (!hasEnded && last !== null && last.ready === ready && performance.now() < last.until) return last.seen
         const facts = await readFacts(step, spec.pools, 'now')
-        const found = (await fallBack(facts)) ?? (await look(facts).catch(noteShortage))
+        const found =
+          (await fallBack(facts)) ?? (await look(facts).catch((error: unknown) => noteShortage(error, facts)))
         const seen = 'why' in found ? { ...found, why: [...found.why, ...lastError] } : found
         const now = performance.now()
-        const restMs = Math.max(machines.pollPauseMs, Math.min(LONGEST_REST_MS, (now - startedAt) / 5))
+        const restMs = Math.max(pollPauseMs, Math.min(LONGEST_REST_MS, (now - startedAt) / 5))
         last = noCapacity === null ? { seen, ready, until: now + restMs } : null
         return seen
       },
@@ -102,10 +106,10 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       return true
     }
 
-    function noteShortage(error: unknown): Seen<string[]> {
+    function noteShortage(error: unknown, facts: ClusterFacts): Seen<string[]> {
       if (portErrorKind(error) !== 'capacity') throw error
       noCapacity = (error as Error).message
-      offering = offeringNow()
+      offering = offeringIn(facts)
       return { why: [noCapacity], atOnce: true }
     }
 
@@ -117,7 +121,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       const machine = failed.find(({ id }) => !failedBefore?.includes(id))
       const why = noCapacity ?? (machine && `the provider has no capacity: ${machine.failure?.why}`)
       if (why === undefined) return null
-      const shortage: Shortage = { offering: machine?.offering ?? offering ?? offeringNow(), why }
+      const shortage: Shortage = { offering: machine?.offering ?? offering ?? offeringIn(facts), why }
       const tries = await useNextOffering(step, input, shortage, failed)
       if (tries === null) throw new PortError('capacity', why)
       noCapacity = null
@@ -133,7 +137,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       isRestored ||= isDeleted && adjusted.kind !== 'wait'
       if (adjusted.kind === 'sent') {
         operation = adjusted.operation
-        offering = offeringNow()
+        offering = offeringIn(facts)
         attempt.note({ operation })
       }
       const own = ownSpare(facts, adjusted)
@@ -155,7 +159,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
       adjusted: Adjusted,
     ): { readonly ids: string[]; readonly why: string | null } {
       if (turn === undefined) return { ids: [], why: null }
-      const members = facts.members.filter(({ machine }) => machine.group === group)
+      const members = facts.members.filter(({ machine }) => machine.group?.id === group)
       const ids = openSpares(members, facts.record.value.groups?.[group], turn)
       const leaving = running.map((one) => one.machineId)
       const needsNone =

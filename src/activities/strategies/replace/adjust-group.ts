@@ -1,4 +1,4 @@
-import type { Machine } from '../../../core/model.js'
+import type { Machine } from '../../../core/model/machine.js'
 import type { ClusterRecord, GroupRecord } from '../../../core/record.js'
 import {
   type GroupState,
@@ -9,9 +9,7 @@ import {
 import { nextCapacity } from '../../../core/strategies/replace/next-capacity.js'
 import type { Replacing } from '../../../core/strategies/replace/replace-pool.js'
 import { isNotAccepted } from '../../../ports/errors.js'
-import type { MachineGroup } from '../../../ports/grouped-machines.js'
-import type { Operation } from '../../../ports/machines.js'
-import { replaceable } from '../../../ports/replaceable-machines.js'
+import { capabilityOf, type MachineGroup, type Operation } from '../../../ports/machines.js'
 import type { ClusterFacts } from '../../cluster/facts.js'
 import { updateRecord } from '../../cluster/update-record.js'
 import type { LeaseStep } from '../../run/define-step.js'
@@ -36,11 +34,11 @@ export async function adjustGroup(
 ): Promise<Adjusted> {
   const { connections, attempt } = step
   const { signal } = attempt
-  const machines = replaceable(connections.machines)
+  const groups = capabilityOf(connections.machines, 'groups')
   // Read the record first. If another step changes it in the meantime, the write below fails.
   const { value, version } = seen?.record ?? (await connections.records.read(signal))
-  const group = await machines.group(groupId, signal)
-  const all = seen?.machines ?? (await machines.list(signal))
+  const group = await groups.group(groupId, signal)
+  const all = seen?.machines ?? (await connections.machines.list(signal)).machines
   const stored = value.groups?.[groupId] ?? null
   const next = nextCapacity(stored, stateOf(group, all), running, maxSurge)
   if (next.kind === 'wait') return next
@@ -52,7 +50,7 @@ export async function adjustGroup(
   const { capacity } = next.write
   attempt.mayStillAct()
   try {
-    const operation = await machines.setCapacity(group, capacity, signal)
+    const operation = await groups.setCapacity(group, capacity, signal)
     return { kind: 'sent', operation, why: `noderoll has set the capacity of ${groupId} to ${capacity}` }
   } catch (error) {
     if (isNotAccepted(error)) await changeGroup(step, groupId, (record) => withoutWrite(record, next.write))
@@ -66,7 +64,7 @@ export async function removeUnused(step: LeaseStep, groupId: string, machineId: 
   await step.mustHoldLease()
   step.attempt.mayStillAct()
   try {
-    await replaceable(step.connections.machines).remove(machineId, step.attempt.signal)
+    await capabilityOf(step.connections.machines, 'groups').remove(machineId, step.attempt.signal)
   } catch (error) {
     if (isNotAccepted(error)) await changeGroup(step, groupId, (record) => withoutRemoval(record, machineId))
     throw error
@@ -74,8 +72,8 @@ export async function removeUnused(step: LeaseStep, groupId: string, machineId: 
 }
 
 export function stateOf(group: MachineGroup, machines: readonly Machine[]): GroupState {
-  const members = machines.filter((machine) => machine.group === group.id)
-  const protectedIds = members.filter(({ isProtected }) => isProtected).map(({ id }) => id)
+  const members = machines.filter((machine) => machine.group?.id === group.id)
+  const protectedIds = members.filter((machine) => machine.group?.isProtected).map(({ id }) => id)
   return { ...group, machineIds: members.map(({ id }) => id), protectedIds }
 }
 

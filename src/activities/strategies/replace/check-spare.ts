@@ -1,7 +1,7 @@
 import { failure } from '../../../api/failures.js'
 import type { VerifyJob } from '../../../api/verify-activities.js'
-import { batchNodeName } from '../../../core/batch.js'
-import { isBeingDeleted } from '../../../core/model.js'
+import { batchNodeName } from '../../../core/choice/batch.js'
+import { isBeingDeleted } from '../../../core/model/machine.js'
 import type { Step } from '../../run/define-step.js'
 import { checkCriticalPods, checkNode } from '../../verify/node-checks.js'
 

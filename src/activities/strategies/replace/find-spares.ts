@@ -1,10 +1,12 @@
 import { failure } from '../../../api/failures.js'
-import { modelChange } from '../../../core/group-model.js'
-import { NO_SETTINGS, nameOf } from '../../../core/model.js'
+import { comparedWith } from '../../../core/goals/need.js'
+import { modelChange } from '../../../core/groups/group-model.js'
+import { sayDifferences } from '../../../core/model/difference.js'
+import { isOutOfDate, nameOf } from '../../../core/model/member.js'
+import { NO_SETTINGS } from '../../../core/model/pool.js'
 import { addedMachines } from '../../../core/record.js'
 import { sparesToVerify } from '../../../core/strategies/replace/spares-to-verify.js'
-import { differences } from '../../../core/strategies/rules.js'
-import { grouped } from '../../../ports/grouped-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import { readFacts } from '../../cluster/facts.js'
 import { defineStep } from '../../run/define-step.js'
 
@@ -15,19 +17,18 @@ export const findSpares = defineStep<'findSpares'>(
     const { members, machines, record, pools } = await readFacts(step, spec.pools, 'now')
     const added = addedMachines(record.value.groups, machines)
     const unverified = members.filter(
-      ({ machine }) => machine.group === group && added.has(machine.id) && !known.includes(machine.id),
+      ({ machine }) => machine.group?.id === group && added.has(machine.id) && !known.includes(machine.id),
     )
     const spares = sparesToVerify(unverified, counted)
     const asked = pools.find(({ name }) => name === pool)?.asked ?? NO_SETTINGS
     // Compare with the spec too: after another client has restored the old model, a new machine matches that model.
-    const outdated = spares.find(({ machine }) => differences(machine, asked).length > 0)
+    const outdated = spares.map((spare) => comparedWith(spare, asked)).find(isOutOfDate)
     if (outdated !== undefined) {
-      const found = differences(outdated.machine, asked).map(({ text }) => text)
-      const { model } = await grouped(step.connections.machines).group(group, step.attempt.signal)
+      const { model } = await capabilityOf(step.connections.machines, 'groups').group(group, step.attempt.signal)
       if (modelChange(asked, model) !== null)
         throw failure(
           'NodeChanged',
-          `the new node ${nameOf(outdated)} is out of date (${found.join(', ')}), because another client changed the model of ${group}. Find that client, then start the rollout again`,
+          `the new node ${nameOf(outdated)} is out of date (${sayDifferences(outdated.need.differences)}), because another client changed the model of ${group}. Find that client, then start the rollout again`,
         )
     }
     return spares.map(({ machine: { id, name, providerId }, node }) => {

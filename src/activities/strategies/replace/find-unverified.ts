@@ -1,7 +1,7 @@
-import { LARGEST_BATCH } from '../../../core/budget.js'
-import { toBatch } from '../../../core/next-batch.js'
-import { isIncluded } from '../../../core/spec.js'
-import { leftToVerify } from '../../../core/strategies/replace/spares-to-verify.js'
+import { LARGEST_BATCH } from '../../../core/choice/budget.js'
+import { toBatch } from '../../../core/choice/next-batch.js'
+import { isRolled } from '../../../core/spec.js'
+import { needsVerification, surplusMachines } from '../../../core/strategies/replace/spares-to-verify.js'
 import { readFacts } from '../../cluster/facts.js'
 import { defineStep } from '../../run/define-step.js'
 
@@ -11,8 +11,12 @@ export const findUnverified = defineStep<'findUnverified'>(
   async ({ spec, known }, step) => {
     const facts = await readFacts(step, spec.pools, 'now')
     const cluster = { ...facts, startStopped: false, skippedPools: {}, goLast: [] }
-    return leftToVerify(facts.members, facts.record.value)
-      .filter((member) => !known.includes(member.machine.id) && isIncluded(spec.only, member))
+    // While old nodes may follow, each of them verifies its own spare.
+    const spares = spec.settles ? surplusMachines(facts.members, facts.record.value) : new Set()
+    return facts.members
+      .filter((member) => member.reach === 'added' && member.node?.ready === 'ready' && needsVerification(member))
+      .filter(({ machine: { id } }) => !known.includes(id) && !spares.has(id))
+      .filter((member) => isRolled(spec.only, member.pool) && member.whySkipped === undefined)
       .slice(0, LARGEST_BATCH)
       .flatMap((member) => {
         const node = toBatch(cluster, [{ member, how: 'return', why: 'not verified yet' }], true)?.nodes[0]

@@ -1,7 +1,7 @@
 import type { NodeJob } from '../../../api/activities.js'
-import { nextOffering } from '../../../core/group-model.js'
-import type { Machine } from '../../../core/model.js'
-import { grouped } from '../../../ports/grouped-machines.js'
+import { nextOffering } from '../../../core/groups/group-model.js'
+import type { Machine } from '../../../core/model/machine.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import { warning } from '../../node/node-events.js'
 import type { LeaseStep } from '../../run/define-step.js'
 import { removeUnused } from './adjust-group.js'
@@ -25,14 +25,14 @@ export async function useNextOffering(
   const next = nextOffering(node.wants.offerings, offering)
   if (next === null) return null
   const { connections, attempt } = step
-  const machines = grouped(connections.machines)
-  const group = await machines.group(node.group ?? '', attempt.signal)
+  const groups = capabilityOf(connections.machines, 'groups')
+  const group = await groups.group(node.group ?? '', attempt.signal)
   const tries = `there is no capacity for ${offering}, so noderoll tries ${next}`
   // The step of another node may have changed the model already.
   if (group.model.offering === offering) {
     await step.mustHoldLease()
     attempt.mayStillAct()
-    await machines.setModel(group, { offering: next }, attempt.signal)
+    await groups.setModel(group, { offering: next }, attempt.signal)
     step.tell({ name: node.node, uid: null }, warning('NoderollNoCapacity', `${why}. Trying ${next}`))
   }
   for (const machine of neverStarted) if (machine.offering === offering) await removeUnused(step, group.id, machine.id)

@@ -1,6 +1,6 @@
-import type { Machine } from '../../../core/model.js'
+import type { Machine } from '../../../core/model/machine.js'
 import { addedMachines } from '../../../core/record.js'
-import { replaceable } from '../../../ports/replaceable-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import type { ClusterFacts } from '../../cluster/facts.js'
 import type { LeaseStep } from '../../run/define-step.js'
 
@@ -19,8 +19,8 @@ export async function protectMachines(
   // so protect no machine.
   if (groups?.[groupId]?.protected === undefined) return true
   const added = addedMachines(groups, machines)
-  const isOpen = ({ id, group, isProtected, operation }: Machine) =>
-    group === groupId && (added.has(id) || id === oldId) && !isProtected && operation === null
+  const isOpen = ({ id, group, operation }: Machine) =>
+    group?.id === groupId && (added.has(id) || id === oldId) && !group.isProtected && operation === null
   return setProtection(step, machines.filter(isOpen), true)
 }
 
@@ -28,10 +28,10 @@ export async function protectMachines(
 export async function setProtection(step: LeaseStep, all: readonly Machine[], isProtected: boolean): Promise<boolean> {
   if (all.length === 0) return true
   const { connections, attempt } = step
-  const machines = replaceable(connections.machines)
-  const inTurn = all.filter(({ id }) => (machines.turn?.(id) ?? 0) <= 0)
+  const groups = capabilityOf(connections.machines, 'groups')
+  const inTurn = all.filter(({ id }) => (connections.machines.turn?.(id) ?? 0) <= 0)
   await step.mustHoldLease()
   attempt.mayStillAct()
-  await Promise.all(inTurn.map(({ id }) => machines.setProtection(id, isProtected, attempt.signal)))
+  await Promise.all(inTurn.map(({ id }) => groups.setProtection(id, isProtected, attempt.signal)))
   return inTurn.length === all.length
 }

@@ -1,5 +1,5 @@
-import { peersOf } from '../../../core/new-node.js'
-import { unprovenMachines } from '../../../core/record.js'
+import { peersOf } from '../../../core/groups/new-node.js'
+import { addedMachines } from '../../../core/record.js'
 import { isInService } from '../../../core/strategies/replace/replace-pool.js'
 import { readFacts } from '../../cluster/facts.js'
 import { updateRecord } from '../../cluster/update-record.js'
@@ -13,12 +13,14 @@ export const readPeers = defineStep<'readPeers', 'needsLease'>(
   { does: 'read the nodes beside', refusedAs: 'PreflightFailed' },
   async ({ spec, node: { group = '' } }, step) => {
     const { members, machines, record } = await readFacts(step, spec.pools, 'recent')
-    const unproven = unprovenMachines(record.value, machines)
-    const old = members.filter(({ machine }) => machine.group === group && !unproven.includes(machine.id))
+    const added = addedMachines(record.value.groups, machines)
+    const old = members.filter(
+      ({ machine, reach }) => machine.group?.id === group && reach !== 'added' && !added.has(machine.id),
+    )
     const stored = record.value.peers?.[group]
     if (old.length === 0 && stored !== undefined) return stored
     const healthy = old.filter(isInService)
-    const inGroup = old.length > 0 ? old : members.filter(({ machine }) => machine.group === group)
+    const inGroup = old.length > 0 ? old : members.filter(({ machine }) => machine.group?.id === group)
     const nodes = (healthy.length > 0 ? healthy : inGroup).flatMap(({ node }) => node ?? [])
     const pods = nodes.slice(0, SAMPLE).map(({ name }) => step.connections.cluster.podsOn(name, step.attempt.signal))
     const peers = peersOf(nodes, await Promise.all(pods))

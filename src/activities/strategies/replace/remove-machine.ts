@@ -1,15 +1,12 @@
 import type { RolloutActivities, Stopped } from '../../../api/activities.js'
 import { failure } from '../../../api/failures.js'
-import { isBeingDeleted } from '../../../core/model.js'
+import { isBeingDeleted } from '../../../core/model/machine.js'
 import { sayReasons } from '../../../core/progress.js'
 import { withoutRemoval, withRemoval } from '../../../core/strategies/replace/group-record.js'
-import { isNotAccepted } from '../../../ports/errors.js'
-import type { Operation } from '../../../ports/machines.js'
-import { replaceable } from '../../../ports/replaceable-machines.js'
+import { capabilityOf, type Operation } from '../../../ports/machines.js'
 import { mustLoseNoData } from '../../data/data-loss.js'
-import { admissionCheck } from '../../machine/ask-admission.js'
-import { mustBeOnlyOperation } from '../../machine/cluster-operation.js'
-import { markActing, mustBeEmpty, mustHaveTime, takeBackActing, whyNotStopped } from '../../machine/stop-machine.js'
+import { mustBeEmpty, mustBeOnlyOperation } from '../../machine/last-checks.js'
+import { TakeDown, whyNotStopped } from '../../machine/take-down.js'
 import { hasJoined, myNode } from '../../node/my-node.js'
 import { normal, warning } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
@@ -38,7 +35,7 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
   },
   async (input, step) => {
     const seconds = input.spec.limits.machineSeconds
-    const askAdmission = admissionCheck(input)
+    const takeDown = new TakeDown(input, step)
     let sent = 0
     let isGone = false
     let operation: Operation = null
@@ -69,9 +66,9 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
         const notYet = await whyNotRecorded(input, step)
         if (notYet !== null) return { why: [notYet] }
         const why = input.spare === undefined ? [] : await checkSpare(step, input.spare)
-        why.push(...(await askAdmission(step.attempt)))
+        why.push(...(await takeDown.ask(step)))
         if (why.length > 0) return { why }
-        operation = await remove(input, step)
+        operation = await remove(input, step, takeDown)
         sent++
         return { why: [`the request to delete machine ${machine.name} was sent`], atOnce: true }
       },
@@ -97,7 +94,7 @@ async function isBegun({ node: { group = '', machineId } }: RemoveInput, step: L
   return value.groups?.[group]?.removing.includes(machineId) ?? false
 }
 
-async function remove(input: RemoveInput, step: LeaseStep): Promise<Operation> {
+async function remove(input: RemoveInput, step: LeaseStep, takeDown: TakeDown): Promise<Operation> {
   const { machineId, group = '' } = input.node
   const { connections, attempt } = step
   await mustBeOnlyOperation(step)
@@ -109,17 +106,14 @@ async function remove(input: RemoveInput, step: LeaseStep): Promise<Operation> {
       'its node joined the cluster after the batch was planned, and is not drained. Start the rollout again',
     )
   await mustLoseNoData(step, input)
-  mustHaveTime(input, attempt)
-  const isNew = await markActing(step, input, found, true)
+  await takeDown.mark(step, found)
   await changeGroup(step, group, (record) => withRemoval(record, machineId))
   attempt.mayStillAct()
   try {
-    return await replaceable(connections.machines).remove(machineId, attempt.signal)
+    return await takeDown.send(() => capabilityOf(connections.machines, 'groups').remove(machineId, attempt.signal))
   } catch (error) {
-    if (isNew && isNotAccepted(error)) {
-      await changeGroup(step, group, (record) => withoutRemoval(record, machineId))
-      await takeBackActing(step, input)
-    }
+    if (takeDown.isUntouched) await changeGroup(step, group, (record) => withoutRemoval(record, machineId))
+    await takeDown.takeBack(step)
     throw error
   }
 }

@@ -1,13 +1,12 @@
-import type { ReleaseInput } from '../../../api/activities.js'
 import { failure } from '../../../api/failures.js'
-import { type Member, nameOf } from '../../../core/model.js'
+import { type Member, nameOf } from '../../../core/model/member.js'
 import { sayNames, sayReasons } from '../../../core/progress.js'
-import { type ClusterRecord, unprovenMachines } from '../../../core/record.js'
+import type { ClusterRecord } from '../../../core/record.js'
 import { groupMembers, mayHaveUnknownNode } from '../../../core/strategies/replace/group-members.js'
 import { protectedByRollout, renewed, withoutRemoval } from '../../../core/strategies/replace/group-record.js'
 import { surplusOf } from '../../../core/strategies/replace/surplus.js'
 import { portErrorKind } from '../../../ports/errors.js'
-import { replaceable } from '../../../ports/replaceable-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
 import { updateRecord } from '../../cluster/update-record.js'
 import { mayHoldData } from '../../data/data-loss.js'
@@ -31,8 +30,11 @@ export async function checkStoredGroups(step: LeaseStep, { groups }: ClusterReco
 async function checkStoredGroup(step: LeaseStep, groupId: string): Promise<void> {
   await forgetFailedDeletions(step, groupId)
   const { signal } = step.attempt
-  const machines = replaceable(step.connections.machines)
-  const group = stateOf(await machines.group(groupId, signal), await machines.list(signal))
+  const { machines } = step.connections
+  const group = stateOf(
+    await capabilityOf(machines, 'groups').group(groupId, signal),
+    (await machines.list(signal)).machines,
+  )
   await changeGroup(step, groupId, (stored) => renewed(stored, group))
 }
 
@@ -47,23 +49,19 @@ function refusalOf(error: unknown): string {
  * Restores the capacity of all groups at the end of a rollout (VMSS-05), and deletes surplus machines that never became
  * Ready (B23). Returns a sentence for each group that keeps surplus machines (VMSS-08).
  */
-export async function settleGroups(step: LeaseStep, { verified = [] }: ReleaseInput): Promise<string[]> {
+export async function settleGroups(step: LeaseStep): Promise<string[]> {
   const { value } = await step.connections.records.read(step.attempt.signal)
   const groupIds = Object.keys(value.groups ?? {})
-  if (groupIds.length === 0 && !value.unverified && !value.peers) return []
+  if (groupIds.length === 0) return []
   const left = new Map<string, string>()
   for (const groupId of groupIds) {
     // If the provider refuses a request, continue with the next group, so that the rollout can release the Lease.
     const why = await settleGroup(step, groupId).catch(refusalOf)
     if (why !== null) left.set(groupId, `group ${groupId}: ${why}`)
   }
-  const machines = await step.connections.machines.list(step.attempt.signal)
   await updateRecord(step, (record) => {
-    // Without its group's record, the next rollout could not tell a new machine from a proven one.
-    const unverified = unprovenMachines(record, machines).filter((id) => !verified.includes(id))
     const groups = Object.entries(record.groups ?? {}).filter(([id]) => left.has(id) || !groupIds.includes(id))
-    const open = unverified.length > 0 ? { unverified } : { unverified: null, peers: null }
-    return { ...record, groups: Object.fromEntries(groups), ...open }
+    return { ...record, groups: Object.fromEntries(groups) }
   })
   return [...left.values()]
 }

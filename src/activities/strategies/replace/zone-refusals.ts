@@ -1,6 +1,6 @@
+import { isOutOfDate } from '../../../core/model/member.js'
 import { isRolled, type RolloutSpec } from '../../../core/spec.js'
 import { mayChangeZone, zonalProblems } from '../../../core/strategies/replace/zonal-volumes.js'
-import { differences } from '../../../core/strategies/rules.js'
 import type { ClusterFacts } from '../../cluster/facts.js'
 import { sayProblem } from '../../cluster/this-cluster.js'
 import type { Step } from '../../run/define-step.js'
@@ -11,8 +11,8 @@ export async function zoneRefusals(
   { rollout, only }: Pick<RolloutSpec, 'rollout' | 'only'>,
   { pools, members }: Pick<ClusterFacts, 'pools' | 'members'>,
 ): Promise<string[]> {
-  const changing = pools.filter(({ name, settings }) => {
-    const isChanging = members.some(({ pool, machine }) => pool === name && differences(machine, settings).length > 0)
+  const changing = pools.filter(({ name }) => {
+    const isChanging = members.some((member) => member.pool === name && isOutOfDate(member))
     return rollout && isRolled(only, name) && isChanging
   })
   const moving = mayChangeZone(members).filter(({ pool }) => changing.some(({ name }) => name === pool))

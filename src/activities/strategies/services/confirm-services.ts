@@ -1,4 +1,4 @@
-import { updatable } from '../../../ports/updatable-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
 import { defineStep } from '../../run/define-step.js'
 
 /** Makes the new files of a verified node the last working state. */
@@ -6,6 +6,6 @@ export const confirmServices = defineStep<'confirmServices'>(
   { does: 'confirm the update of', refusedAs: 'MachineFailed' },
   async ({ node, token }, { connections, attempt }) => {
     attempt.mayStillAct()
-    await updatable(connections.machines).confirm(node.machineId, token, attempt.signal)
+    await capabilityOf(connections.machines, 'services').confirm(node.machineId, token, attempt.signal)
   },
 )

@@ -1,3 +1,4 @@
+import { goalOf } from '../../../core/goals/table.js'
 import { sayNames } from '../../../core/progress.js'
 import type { RolloutSpec } from '../../../core/spec.js'
 import { clusterVersions } from '../../../core/strategies/services/cluster-versions.js'
@@ -15,7 +16,7 @@ export async function hostRefusals(
   const problems = machines.flatMap(({ name, host }) => (host?.refusal ? [{ machine: name, why: host.refusal }] : []))
   if (
     spec.rollout &&
-    !spec.job?.reboot &&
+    goalOf(spec).installsRelease &&
     machines.some(({ host }) => host?.versions.some(({ wanted }) => wanted !== null))
   ) {
     const apiVersion = await connections.cluster.serverVersion(attempt.signal)

@@ -1,9 +1,9 @@
 import type { RolloutActivities, Stopped } from '../../../api/activities.js'
 import { failure } from '../../../api/failures.js'
 import { mustCheckBefore } from '../../../core/strategies/services/restart-check.js'
-import { type HostService, updatable } from '../../../ports/updatable-machines.js'
-import { admissionCheck } from '../../machine/ask-admission.js'
-import { markActing, mustHaveTime, safetyCheck, whyNotStopped } from '../../machine/stop-machine.js'
+import { capabilityOf } from '../../../ports/machines.js'
+import type { HostService } from '../../../ports/services.js'
+import { markActing, TakeDown, whyNotStopped } from '../../machine/take-down.js'
 import { myNode } from '../../node/my-node.js'
 import { type NodeEvent, normal, warning } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
@@ -51,12 +51,12 @@ interface ExtraSteps {
  */
 export async function installAll(input: InstallInput, step: LeaseStep, extra: ExtraSteps): Promise<Stopped> {
   const { connections, attempt } = step
-  const machines = updatable(connections.machines)
+  const hosts = capabilityOf(connections.machines, 'services')
   const { machineId } = input.node
   let hasRestarted = false
   const accepted = new Set<string>()
   for (;;) {
-    const services = await machines.services(machineId, attempt.signal)
+    const services = await hosts.servicesOf(machineId, attempt.signal)
     const outdated = services.filter(({ behind, isOnTrial }) => behind.length > 0 || isOnTrial)
     const [next] = outdated
     if (next === undefined) return { kind: 'stopped' }
@@ -73,14 +73,14 @@ export async function installAll(input: InstallInput, step: LeaseStep, extra: Ex
       else await myNode(step, input)
       hasRestarted = true
       attempt.mayStillAct()
-      await machines.update(machineId, next, input.token, attempt.signal)
+      await hosts.update(machineId, next, input.token, attempt.signal)
     }
     // The service was updated earlier, but not verified. Write the annotation `noderoll.io/acting`, so that this
     // rollout restores the service if it does not become healthy.
     else if (accepted.size === 0) await markActing(step, input, await myNode(step, input), false)
-    const run = await untilHealthy(step, machines, machineId, next)
+    const run = await untilHealthy(step, hosts, machineId, next)
     attempt.mayStillAct()
-    await machines.accept(machineId, next.name, run, attempt.signal)
+    await hosts.accept(machineId, next.name, run, attempt.signal)
     await extra.afterEach?.()
     accepted.add(next.name)
   }
@@ -88,21 +88,14 @@ export async function installAll(input: InstallInput, step: LeaseStep, extra: Ex
 
 /** Waits until a restart is safe, then writes the annotation `noderoll.io/acting`. A begun update always continues. */
 async function checkAndMark(input: InstallInput, step: LeaseStep, services: readonly HostService[]): Promise<void> {
-  const { attempt } = step
-  const checkSafety = safetyCheck(input)
-  const askAdmission = admissionCheck(input)
+  const takeDown = new TakeDown(input, step)
   const isBegun = services.some(({ lastJob }) => lastJob === input.token)
-  const node = await waitFor(attempt, {
+  const node = await waitFor(step.attempt, {
     slowestSeconds: 1,
     limit: null,
-    look: async () => {
-      const seen = await checkSafety(step)
-      const why = isBegun || 'why' in seen ? [] : await askAdmission(attempt)
-      return why.length > 0 ? { why } : seen
-    },
+    look: () => takeDown.check(step, { isBegun }),
   })
-  if (!isBegun && !services.some(({ isOnTrial }) => isOnTrial)) mustHaveTime(input, attempt)
-  await markActing(step, input, node, input.node.keepsPods !== true)
+  await takeDown.mark(step, node, { isBegun: isBegun || services.some(({ isOnTrial }) => isOnTrial) })
 }
 
 function mustBeDrainedFor({ node }: InstallInput, service: HostService | undefined): void {

@@ -1,5 +1,6 @@
 import type { NodeJob } from '../../../api/activities.js'
-import { type HostService, updatable } from '../../../ports/updatable-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
+import type { HostService } from '../../../ports/services.js'
 import { normal } from '../../node/node-events.js'
 import { defineStep, type Step } from '../../run/define-step.js'
 import { untilHealthy } from './until-healthy.js'
@@ -32,21 +33,21 @@ export async function revertAll(
   isChosen: (service: HostService) => boolean,
 ): Promise<string[]> {
   const { connections, attempt } = step
-  const machines = updatable(connections.machines)
-  const chosen = (await machines.prepared(machineId, attempt.signal)).filter(isChosen)
+  const hosts = capabilityOf(connections.machines, 'services')
+  const chosen = (await hosts.prepared(machineId, attempt.signal)).filter(isChosen)
   const [first] = chosen
   if (first === undefined) return []
   const names = chosen.map(({ name }) => name)
   attempt.mayStillAct()
-  const ranBefore = await machines.revert(machineId, names, token, attempt.signal)
+  const ranBefore = await hosts.revert(machineId, names, token, attempt.signal)
   for (const [index, name] of ranBefore.entries()) {
     const health = chosen.find((service) => service.name === name)?.health ?? { ...first.health, command: null }
     // A command that needs the new files says nothing about the old ones.
     const command = health.precheck === false ? null : health.command
     const delaySeconds = index === 0 ? health.delaySeconds : 0
-    await untilHealthy(step, machines, machineId, { name, health: { ...health, command, delaySeconds } })
+    await untilHealthy(step, hosts, machineId, { name, health: { ...health, command, delaySeconds } })
   }
   attempt.mayStillAct()
-  await machines.finishRevert(machineId, token, attempt.signal)
+  await hosts.finishRevert(machineId, token, attempt.signal)
   return names
 }

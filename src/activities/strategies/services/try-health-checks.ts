@@ -1,5 +1,6 @@
 import { failure } from '../../../api/failures.js'
-import { type HostService, updatable } from '../../../ports/updatable-machines.js'
+import { capabilityOf } from '../../../ports/machines.js'
+import type { HostService } from '../../../ports/services.js'
 import type { Step } from '../../run/define-step.js'
 import { pause } from '../../run/wait.js'
 
@@ -14,7 +15,7 @@ export async function tryHealthChecks(
     if (!isRunning || health.command === null || health.precheck === false) continue
     const endMs = performance.now() + health.timeoutSeconds * 1000
     for (;;) {
-      const { why } = await updatable(connections.machines).check(machineId, service, attempt.signal)
+      const { why } = await capabilityOf(connections.machines, 'services').check(machineId, service, attempt.signal)
       if (why === null) break
       const found = `${name} is not healthy before its update: ${why}`
       if (performance.now() >= endMs)

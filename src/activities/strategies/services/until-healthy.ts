@@ -1,25 +1,25 @@
 import { failure } from '../../../api/failures.js'
-import { type Healthy, judgeHealth } from '../../../core/strategies/services/health.js'
-import type { CheckedService, UpdatableMachines } from '../../../ports/updatable-machines.js'
+import { type HealthySince, judgeHealth } from '../../../core/strategies/services/health.js'
+import type { CheckedService, Services } from '../../../ports/services.js'
 import type { Step } from '../../run/define-step.js'
 import { pause } from '../../run/wait.js'
 
 /** Waits until a service has stayed healthy for long enough after its restart (KTRW-06). Returns the id of its run. */
 export async function untilHealthy(
   { attempt }: Step,
-  machines: UpdatableMachines,
+  hosts: Services,
   machineId: string,
   service: CheckedService,
 ): Promise<string> {
   const { signal } = attempt
   const { name, health } = service
   const restartedAt = performance.now()
-  let healthy: Healthy | null = null
+  let healthy: HealthySince | null = null
   await pause(health.delaySeconds * 1000, signal)
   for (;;) {
     signal.throwIfAborted()
     const beganAt = performance.now()
-    const check = await machines.check(machineId, service, signal)
+    const check = await hosts.check(machineId, service, signal)
     const verdict = judgeHealth(health, healthy, { ...check, at: (beganAt - restartedAt) / 1000 })
     if (verdict.kind === 'healthy') return check.run
     if (verdict.kind === 'tooLate') {

@@ -1,5 +1,11 @@
+import type { GoalFacts } from '../../goals/goal.js'
+import { needOf } from '../../goals/need.js'
+import { knownBehind } from '../../groups/bootstrap.js'
 import { matchMachines, type PoolSelection } from '../../membership.js'
-import { type Machine, type Member, type NodeRecord, nameOf } from '../../model.js'
+import type { Machine } from '../../model/machine.js'
+import { type Member, nameOf } from '../../model/member.js'
+import type { NodeRecord } from '../../model/node.js'
+import { NO_SETTINGS } from '../../model/pool.js'
 
 interface MachinesAndNodes {
   readonly machines: readonly Machine[]
@@ -10,13 +16,22 @@ interface MachinesAndNodes {
  * Returns all machines of a group, also those in no pool. A Node with the name of a machine counts as its Node, even
  * without the right providerID. So use the result only to keep or describe machines, never to choose a node to drain.
  */
-export function groupMembers(groupId: string, { machines, nodes }: MachinesAndNodes): Member[] {
+export function groupMembers(
+  groupId: string,
+  { machines, nodes, record }: MachinesAndNodes & Pick<GoalFacts, 'record'>,
+): Member[] {
   const matches = matchMachines(nodes, machines)
   const byMachine = new Map(nodes.map((node) => [matches.get(node.name)?.[0]?.id, node]))
   const nodeOf = ({ id, name }: Machine) => byMachine.get(id) ?? nodes.find((node) => node.name.split('.')[0] === name)
   return machines
-    .filter(({ group }) => group === groupId)
-    .map((machine) => ({ pool: '', type: 'worker', machine, node: nodeOf(machine) ?? null }))
+    .filter(({ group }) => group?.id === groupId)
+    .map((machine) => ({
+      pool: '',
+      type: 'worker',
+      machine,
+      node: nodeOf(machine) ?? null,
+      need: needOf(machine, NO_SETTINGS, knownBehind(machine, record.value.bootstrap)),
+    }))
 }
 
 /** True if a worker Node without a providerID may run on this machine, under another name. */

@@ -1,4 +1,4 @@
-import type { Machine } from '../../model.js'
+import type { Machine } from '../../model/machine.js'
 import type { CapacityWrite, GroupRecord } from '../../record.js'
 
 /** The state of a group of machines at the provider, such as an Azure scale set. */
@@ -33,7 +33,7 @@ export function renewed(record: GroupRecord, group: GroupState): GroupRecord {
  */
 export function protectedByRollout(record: GroupRecord, machines: readonly Machine[]): Machine[] {
   const before = new Set(record.protected ?? machines.map(({ id }) => id))
-  return machines.filter(({ id, isProtected }) => isProtected === true && !before.has(id))
+  return machines.filter(({ id, group }) => group?.isProtected === true && !before.has(id))
 }
 
 /** Adds a machine to the planned deletions. Store the new record before you delete the machine. */

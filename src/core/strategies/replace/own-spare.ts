@@ -1,5 +1,6 @@
-import { isBeingDeleted, type Member } from '../../model.js'
-import type { SpareTurn } from '../../new-node.js'
+import type { SpareTurn } from '../../groups/new-node.js'
+import { isBeingDeleted } from '../../model/machine.js'
+import type { Member } from '../../model/member.js'
 import type { GroupRecord } from '../../record.js'
 import { isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 

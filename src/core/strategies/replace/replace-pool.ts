@@ -1,9 +1,12 @@
-import type { Position, RunningNode } from '../../batch.js'
-import type { Fleet, TooMany } from '../../budget.js'
-import { whyUnfitForPods } from '../../fit-for-pods.js'
-import { isBeingDeleted, isMarked, type Member, type NodeRecord, nameOf } from '../../model.js'
+import type { Position, RunningNode } from '../../choice/batch.js'
+import type { Fleet, TooMany } from '../../choice/budget.js'
+import { isBeingDeleted } from '../../model/machine.js'
+import { isMarked } from '../../model/marks.js'
+import { type Member, nameOf } from '../../model/member.js'
+import type { NodeRecord } from '../../model/node.js'
 import { sayNames } from '../../progress.js'
 import { addedMachines } from '../../record.js'
+import { whyUnfitForPods } from '../../safety/fit-for-pods.js'
 import { type SurgeBounds, surgeBounds } from './surge-bounds.js'
 
 /** An old machine that noderoll is replacing. If `surge` is true, noderoll adds a machine before the drain. */
@@ -29,9 +32,9 @@ export function replacePoolNow(
   group?: string,
 ): ReplacePool {
   const members = all.filter(({ pool }) => pool === name)
-  const isOurs = (id: string) => id === group || members.some(({ machine }) => machine.group === id)
+  const isOurs = (id: string) => id === group || members.some(({ machine }) => machine.group?.id === id)
   const recorded = Object.entries(groups).flatMap(([id, { wanted }]) => (isOurs(id) ? [wanted] : []))
-  const others = members.filter(({ machine }) => groups[machine.group ?? ''] === undefined)
+  const others = members.filter(({ machine }) => machine.group === undefined || groups[machine.group.id] === undefined)
   const wanted = recorded.reduce((sum, count) => sum + count, others.length)
   const bounds = surgeBounds(pools.find((pool) => pool.name === name) ?? { name }, wanted, position)
 
@@ -47,8 +50,9 @@ export function replacePoolNow(
   return { members, old, running: [...running, ...blocked], bounds, stopped }
 }
 
-export function isOld({ machine }: Member): boolean {
-  return machine.behind !== undefined && machine.behind.length > 0
+/** True if a new machine from the model of the group would be better than this one. */
+export function isOld({ need }: Member): boolean {
+  return need.behind.length > 0
 }
 
 /** True if the node is Ready and not cordoned by noderoll. Ignores cordons of other clients: they can last long. */

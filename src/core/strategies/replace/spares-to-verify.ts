@@ -1,6 +1,7 @@
-import { isBeingDeleted, type Member } from '../../model.js'
-import { compareNames } from '../../order.js'
-import { type ClusterRecord, unprovenMachines } from '../../record.js'
+import { compareNames } from '../../choice/order.js'
+import { isBeingDeleted } from '../../model/machine.js'
+import type { Member } from '../../model/member.js'
+import type { ClusterRecord } from '../../record.js'
 import { isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 import { surplusOf } from './surplus.js'
 
@@ -16,19 +17,18 @@ export function sparesToVerify(unverified: readonly Member[], counted: readonly 
     .sort((a, b) => compareNames(a.machine.id, b.machine.id))
 }
 
-/**
- * Returns the new nodes that stay in their groups, while no replacement is in progress. Leaves out the surplus, which
- * serves the next old nodes as spares, and nodes that another client has cordoned or takes down.
- */
-export function leftToVerify(members: readonly Member[], record: ClusterRecord): Member[] {
-  const machines = members.map(({ machine }) => machine)
-  const unproven = unprovenMachines(record, machines)
-  const surplus = Object.entries(record.groups ?? {}).flatMap(([id, group]) => {
-    const inGroup = members.filter(({ machine }) => machine.group === id)
+/** Returns the machines that their groups do not need. They serve the next old nodes as spares. */
+export function surplusMachines(members: readonly Member[], { groups = {} }: ClusterRecord): Set<string> {
+  const surplus = Object.entries(groups).flatMap(([id, group]) => {
+    const inGroup = members.filter(({ machine }) => machine.group?.id === id)
     return surplusOf(group, inGroup).remove
   })
-  return members
-    .filter((member) => unproven.includes(member.machine.id) && !surplus.includes(member) && !isOld(member))
-    .filter(({ machine }) => machine.power === 'running' && !isBeingDeleted(machine))
-    .filter(({ node }) => node !== null && !node.unschedulable && !node.busyWith && node.announcedBy === undefined)
+  return new Set(surplus.map(({ machine }) => machine.id))
+}
+
+/** False for a new machine that noderoll replaces again, and for one that another client has stopped or takes down. */
+export function needsVerification(member: Member): boolean {
+  const { machine, node } = member
+  const isTakenDown = machine.power === 'stopped' || isBeingDeleted(machine) || node?.busyWith || node?.announcedBy
+  return machine.group?.updatesBy === 'replace' && !isOld(member) && !isTakenDown && !node?.unschedulable
 }

@@ -1,5 +1,5 @@
-import { type Member, nameOf } from '../../model.js'
-import { compareNames } from '../../order.js'
+import { compareNames } from '../../choice/order.js'
+import { type Member, nameOf } from '../../model/member.js'
 import { sayNames } from '../../progress.js'
 import type { GroupRecord } from '../../record.js'
 import { isCordonedByNoderoll, isInService } from './replace-pool.js'

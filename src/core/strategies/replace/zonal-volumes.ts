@@ -1,5 +1,6 @@
 import type { AttachmentRecord, VolumeRecord } from '../../drain/volumes.js'
-import { type Member, nameOf, type Problem } from '../../model.js'
+import { type Member, nameOf } from '../../model/member.js'
+import type { Problem } from '../../model/problem.js'
 import { sayNames } from '../../progress.js'
 import { rulesOf } from '../rules.js'
 
@@ -7,9 +8,9 @@ const ZONE = 'topology.kubernetes.io/zone'
 
 /** Returns the machines whose replacement can be in another zone: their group has machines in several zones. */
 export function mayChangeZone(members: readonly Member[]): Member[] {
-  const replaced = members.filter(({ machine }) => rulesOf(machine).act === 'delete' && machine.group !== undefined)
-  return [...new Set(replaced.map(({ machine }) => machine.group))].flatMap((group) => {
-    const same = replaced.filter(({ machine }) => machine.group === group)
+  const replaced = members.filter(({ machine, need }) => rulesOf(need).act === 'delete' && machine.group !== undefined)
+  return [...new Set(replaced.map(({ machine }) => machine.group?.id))].flatMap((group) => {
+    const same = replaced.filter(({ machine }) => machine.group?.id === group)
     return zonesOf(same).length > 1 ? same : []
   })
 }
@@ -20,8 +21,8 @@ export function zonalProblems(
   attachments: readonly AttachmentRecord[],
   volumes: readonly VolumeRecord[],
 ): Problem[] {
-  return [...new Set(members.map(({ machine }) => machine.group))].flatMap((group) => {
-    const nodes = members.filter(({ machine }) => machine.group === group)
+  return [...new Set(members.map(({ machine }) => machine.group?.id))].flatMap((group) => {
+    const nodes = members.filter(({ machine }) => machine.group?.id === group)
     const nodeNames = new Set(nodes.map(nameOf))
     const attached = new Set(attachments.filter((one) => nodeNames.has(one.nodeName)).map(({ volume }) => volume))
     const zones = zonesOf(nodes)

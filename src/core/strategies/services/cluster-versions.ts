@@ -1,5 +1,7 @@
-import { type Member, type NodeRecord, nameOf, TYPE_ORDER } from '../../model.js'
-import { type ClusterNodes, cannotLoseANode } from '../../quorum.js'
+import { TYPE_ORDER } from '../../model/machine.js'
+import { type ClusterNodes, type Member, nameOf } from '../../model/member.js'
+import type { NodeRecord } from '../../model/node.js'
+import { cannotLoseANode } from '../../safety/quorum.js'
 import { isIncluded, type RolloutSpec } from '../../spec.js'
 import type { ServiceVersion } from './version-skew.js'
 

@@ -18,7 +18,7 @@ export interface HealthCheck {
 }
 
 /** The first successful check since the last failed check or restart. */
-export interface Healthy {
+export interface HealthySince {
   readonly run: string
   readonly since: number
 }
@@ -26,12 +26,12 @@ export interface Healthy {
 export type HealthVerdict =
   | { readonly kind: 'healthy' }
   | { readonly kind: 'tooLate'; readonly why: string }
-  | { readonly kind: 'again'; readonly healthy: Healthy | null; readonly why: string }
+  | { readonly kind: 'again'; readonly healthy: HealthySince | null; readonly why: string }
 
 /** Decides after each check whether the service is healthy. One successful check is not enough (B29). */
 export function judgeHealth(
   timing: HealthTiming,
-  before: Healthy | null,
+  before: HealthySince | null,
   { run, why, at }: HealthCheck,
 ): HealthVerdict {
   const isLate = at >= timing.timeoutSeconds

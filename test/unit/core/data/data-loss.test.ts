@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { dataVerdict, erasesDisks, tempDiskWarnings } from '../../../../src/core/data/data-loss.js'
 import { volumesOn } from '../../../../src/core/data/local-volumes.js'
-import { readVolume } from '../../../../src/providers/kubernetes/volume-record.js'
-import { aPod, aWorker } from '../../../support/builders.js'
+import { readVolume } from '../../../../src/providers/kubernetes/pods/volume-record.js'
+import { aPod, aWorker, inGroup, OLD_IMAGE, OLD_KUBELET, onHost } from '../../../support/builders.js'
 import { aVolume, onlyWhere } from '../../../support/rollout/local-volumes.js'
 
 const HOST = 'kubernetes.io/hostname'
@@ -36,15 +36,18 @@ it('finds the volume of a machine whose Node was deleted', () => {
 })
 
 it.each([
-  ['restart', 'roll', ['size'], false],
-  ['services', 'roll', ['kubelet'], false],
-  ['replace', 'roll', ['image'], true],
+  ['restart', 'roll', [OLD_IMAGE], false],
+  ['services', 'roll', [OLD_KUBELET], false],
+  ['replace', 'roll', [OLD_IMAGE], true],
   ['replace', 'return', [], false],
-  ['reimage', 'roll', ['image'], true],
-  ['reimage', 'start', ['image'], true],
+  ['reimage', 'roll', [OLD_IMAGE], true],
+  ['reimage', 'start', [OLD_IMAGE], true],
   ['reimage', 'start', [], true],
 ] as const)('%s with "%s" and the differences %j erases disks: %s', (strategy, how, behind, erases) => {
-  expect(erasesDisks({ how, member: aWorker('w-1', { machine: { strategy, behind } }) })).toBe(erases)
+  const machine =
+    strategy === 'services' ? { host: onHost({ behind }) } : { group: inGroup({ updatesBy: strategy, behind }) }
+
+  expect(erasesDisks({ how, member: aWorker('w-1', { machine }) })).toBe(erases)
 })
 
 const VOLUME = expect.stringContaining('db (claim shop/db) on c-1')

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { How } from '../../../../src/core/batch.js'
+import type { How } from '../../../../src/core/choice/batch.js'
 import { removeActing, writeActing } from '../../../../src/core/marks/acting.js'
-import type { NodeRecord } from '../../../../src/core/model.js'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
 import {
   ACTED,
   ACTING,

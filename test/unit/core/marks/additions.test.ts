@@ -5,7 +5,7 @@ import {
   EXCLUDE_FROM_LOAD_BALANCERS,
   priors,
 } from '../../../../src/core/marks/additions.js'
-import type { Added } from '../../../../src/core/model.js'
+import type { Added } from '../../../../src/core/model/marks.js'
 
 const [SCALE_DOWN = '', DISRUPT = ''] = ADDED_ANNOTATIONS
 const BOTH = { [SCALE_DOWN]: 'true', [DISRUPT]: 'true' }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { adopt, mayBeDone } from '../../../../src/core/marks/acting.js'
-import { type Marks, NO_MARKS } from '../../../../src/core/model.js'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
 import { ACTED, aJob, aNode, anAttempt, CORDONED_BY_US, someMarks } from '../../../support/builders.js'
 import { changedBy } from './changed.js'
 

@@ -5,8 +5,9 @@ import {
   MARK_KEYS,
   quarantineAnnotation,
 } from '../../../../src/core/marks/marks.js'
-import type { Marks, NodeChange, NodeRecord } from '../../../../src/core/model.js'
-import { parseMarks } from '../../../../src/providers/kubernetes/mark-data.js'
+import type { Marks } from '../../../../src/core/model/marks.js'
+import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.js'
+import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.js'
 
 /** Applies a change to the node. Returns the node as the API server would return it. */
 export function changed(node: NodeRecord, { unschedulable, labels, annotations }: NodeChange): NodeRecord {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { whyMarked } from '../../../../src/core/marks/marked-nodes.js'
-import type { Marks } from '../../../../src/core/model.js'
-import { releaseDecision } from '../../../../src/core/release.js'
+import type { Marks } from '../../../../src/core/model/marks.js'
+import { releaseDecision } from '../../../../src/core/safety/release.js'
 import { ACTED, aMachine, aNode, CORDONED_BY_US, FAILED, QUARANTINE } from '../../../support/builders.js'
 
 const OURS = QUARANTINE.rollout

@@ -8,9 +8,9 @@ import {
   MARK_KEYS,
   ownCordonMark,
 } from '../../../../src/core/marks/marks.js'
-import type { AttemptMark, Marks } from '../../../../src/core/model.js'
-import { isMarked, NO_MARKS } from '../../../../src/core/model.js'
-import { parseMarks } from '../../../../src/providers/kubernetes/mark-data.js'
+import type { AttemptMark, Marks } from '../../../../src/core/model/marks.js'
+import { isMarked, NO_MARKS } from '../../../../src/core/model/marks.js'
+import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.js'
 import { aNode } from '../../../support/builders.js'
 
 const [SCALE_DOWN = '', DISRUPT = ''] = ADDED_ANNOTATIONS

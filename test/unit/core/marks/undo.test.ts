@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { Baseline, How } from '../../../../src/core/batch.js'
+import type { Baseline, How } from '../../../../src/core/choice/batch.js'
 import { type Undo, undo, undoMachine } from '../../../../src/core/marks/undo.js'
-import { type Machine, type Marks, NO_MARKS } from '../../../../src/core/model.js'
+import type { Machine } from '../../../../src/core/model/machine.js'
+import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
 import {
   ACTED,
   ACTING,

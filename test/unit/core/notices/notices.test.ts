@@ -1,17 +1,18 @@
 import { describe, expect, it } from 'vitest'
 import { mergePatch } from '../../../../simulation/kubernetes/patches/merge-patch.js'
-import { isUnavailable } from '../../../../src/core/budget.js'
+import { isUnavailable } from '../../../../src/core/choice/budget.js'
 import { cordon } from '../../../../src/core/marks/cordon.js'
 import { clearMarksChange } from '../../../../src/core/marks/marks.js'
-import type { Member, NodeChange, NodeRecord } from '../../../../src/core/model.js'
+import type { Member } from '../../../../src/core/model/member.js'
+import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.js'
 import { mayApprove, NOTICE_MARK, type Notice } from '../../../../src/core/notices/notice.js'
 import { graceWithin, policyForNotice } from '../../../../src/core/notices/notice-drain.js'
 import { approvalChange, cordonForNotice, endNoticeChange } from '../../../../src/core/notices/notice-mark.js'
 import { whyControlPlaneNeeds } from '../../../../src/core/notices/notice-quorum.js'
 import { needsRun, whyNotOver } from '../../../../src/core/notices/notice-state.js'
-import { holdups, quorumHoldups } from '../../../../src/core/preflight.js'
+import { holdups, quorumHoldups } from '../../../../src/core/safety/preflight.js'
 import { isInService } from '../../../../src/core/strategies/replace/replace-pool.js'
-import { readNode } from '../../../../src/providers/kubernetes/node-record.js'
+import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.js'
 import {
   aBatch,
   aBatchNode,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { releaseDecision } from '../../../../src/core/release.js'
+import { releaseDecision } from '../../../../src/core/safety/release.js'
 import { rulesOf } from '../../../../src/core/strategies/rules.js'
-import { ACTED, aWorker, CORDONED_BY_US } from '../../../support/builders.js'
+import { ACTED, aWorker, CORDONED_BY_US, inGroup } from '../../../support/builders.js'
 
-const REIMAGE = { strategy: 'reimage' as const, group: 'workers', behind: [] }
+const REIMAGE = { group: inGroup({ updatesBy: 'reimage' }) }
 
 describe('a machine whose reimage was interrupted', () => {
   const restarted = aWorker('w-1', { machine: REIMAGE, node: { marks: ACTED, bootId: 'b2' } })
@@ -11,7 +11,7 @@ describe('a machine whose reimage was interrupted', () => {
   it('VMSS-04 is reimaged again, because nothing shows that its root disk is new', () => {
     const options = { differs: false, startStopped: true }
 
-    expect(rulesOf(restarted.machine).recoveryOf(restarted, options)).toMatchObject({ kind: 'do', how: 'roll' })
+    expect(rulesOf(restarted.need).recoveryOf(restarted, options)).toMatchObject({ kind: 'do', how: 'roll' })
     expect(rulesOf({}).recoveryOf(restarted, options)).toMatchObject({ kind: 'do', how: 'return' })
   })
 

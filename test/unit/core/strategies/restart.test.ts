@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { comparableGroups } from '../../../../src/core/affinity-groups.js'
-import type { Machine, PoolSettings } from '../../../../src/core/model.js'
-import { differences } from '../../../../src/core/strategies/rules.js'
+import { sayDifference } from '../../../../src/core/model/difference.js'
+import type { Machine } from '../../../../src/core/model/machine.js'
+import type { PoolSettings } from '../../../../src/core/model/pool.js'
+import { comparableGroups } from '../../../../src/core/pools/affinity-groups.js'
+import { differences } from '../../../../src/core/pools/differences.js'
 import { aGroup, aMachine, someSettings } from '../../../support/builders.js'
 
 describe('the comparison of a machine with the settings of its pool', () => {
@@ -47,7 +49,7 @@ describe('the comparison of a machine with the settings of its pool', () => {
   ])('%s', (_, machine, settings, expected) => {
     const found = differences(aMachine('w-1', machine), someSettings(settings))
 
-    expect(found.map(({ text }) => text)).toEqual(expected)
+    expect(found.map(sayDifference)).toEqual(expected)
   })
 
   it('CKS-05 ignores affinity groups for explicit dedication', () => {

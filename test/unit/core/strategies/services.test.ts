@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/batch.js'
+import { START_POSITION } from '../../../../src/core/choice/batch.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import { undoMachine } from '../../../../src/core/marks/undo.js'
-import type { Machine, MachineType, Member } from '../../../../src/core/model.js'
-import { nextBatch } from '../../../../src/core/next-batch.js'
-import { holdups } from '../../../../src/core/preflight.js'
+import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.js'
+import type { Member } from '../../../../src/core/model/member.js'
+import { holdups } from '../../../../src/core/safety/preflight.js'
 import { clusterVersions } from '../../../../src/core/strategies/services/cluster-versions.js'
-import { type Healthy, judgeHealth } from '../../../../src/core/strategies/services/health.js'
+import { type HealthySince, judgeHealth } from '../../../../src/core/strategies/services/health.js'
 import { batchSizes, hostsAtOnce } from '../../../../src/core/strategies/services/serial.js'
 import { skewProblems } from '../../../../src/core/strategies/services/version-skew.js'
 import { services } from '../../../../src/core/strategies/services.js'
@@ -13,21 +14,19 @@ import {
   ACTED,
   aBatch,
   aBatchNode,
-  aMachine,
+  aMember,
   aNode,
   aPool,
-  aWorker,
   FAILED,
+  OLD_KUBELET,
+  onHost,
   someFacts,
 } from '../../../support/builders.js'
-import { next } from '../next-batch-words.js'
+import { next } from '../choice/next-batch-words.js'
 
-const HOST = { address: '192.0.2.1', isUnconfirmed: false, versions: [] }
-
-function aHost(role: MachineType, name: string, changes: Partial<Machine> = {}): Member {
-  const machine = { id: `${role}/${name}`, strategy: 'services', role, serial: [1], behind: ['kubelet: new'] } as const
-  if (role === 'worker') return aWorker(name, { machine: { ...machine, ...changes } })
-  return { pool: role, type: role, machine: aMachine(name, { ...machine, ...changes }), node: null }
+function aHost(role: MachineType, name: string, host: Partial<HostFacts> = {}, changes: Partial<Machine> = {}): Member {
+  const machine = { id: `${role}/${name}`, host: onHost({ role, behind: [OLD_KUBELET], ...host }), ...changes }
+  return aMember(role, name, role === 'worker' ? { machine } : { machine, node: null })
 }
 
 describe('KTRW-02 serial', () => {
@@ -98,24 +97,24 @@ describe('the next hosts', () => {
 
   it('KTRW-08 does not count the Node of the only control-plane host as a second API server', () => {
     const etcd = [1, 2, 3].map((at) => aHost('etcd', `e-${at}`, { behind: [] }))
-    const members = [...etcd, aHost('control', 'cp-1.example.org', { host: HOST })]
+    const members = [...etcd, aHost('control', 'cp-1.example.org')]
     expect(next(someFacts(members, { pools, outsiders: [aNode('cp-1', { controlPlane: true })] }))).toBe('done')
   })
 
   it('KTRW-10 waits for a host that does not respond, and reports why', () => {
-    const off = aHost('worker', 'w-1', { power: 'unknown', whyUnknown: 'could not connect to w-1' })
+    const off = aHost('worker', 'w-1', {}, { power: 'unknown', whyUnknown: 'could not connect to w-1' })
     expect(nextOf([off, aHost('worker', 'w-2')])).toContain('could not connect to w-1')
   })
 
   it('first finishes an update that an earlier rollout has not verified', () => {
-    const unverified = aHost('worker', 'w-2', { operation: 'the update of kubelet is not verified' })
+    const unverified = aHost('worker', 'w-2', {}, { operation: 'the update of kubelet is not verified' })
     expect(nextOf([aHost('worker', 'w-1'), unverified])).toBe('recovery w-2 roll')
   })
 
   it('KTRW-04 recovers a host only after the earlier roles, and not in an excluded role', () => {
-    const stopped = aHost('worker', 'w-2', { operation: 'unfinished update (kube-proxy is not running)' })
-    const control = (behind: string[]) => [1, 2, 3].map((at) => aHost('control', `cp-${at}`, { behind }))
-    const [before = [], after = []] = [['new'], []].map((behind) => [
+    const stopped = aHost('worker', 'w-2', {}, { operation: 'unfinished update (kube-proxy is not running)' })
+    const control = (behind: HostFacts['behind']) => [1, 2, 3].map((at) => aHost('control', `cp-${at}`, { behind }))
+    const [before = [], after = []] = [[OLD_KUBELET], []].map((behind) => [
       ...control(behind),
       aHost('worker', 'w-1'),
       stopped,
@@ -133,7 +132,7 @@ describe('the next hosts', () => {
   })
 
   it('verifies an unconfirmed update before it installs the next release', () => {
-    const members = [1, 2, 3].map((at) => aHost('etcd', `e-${at}`, { host: { ...HOST, isUnconfirmed: at === 2 } }))
+    const members = [1, 2, 3].map((at) => aHost('etcd', `e-${at}`, { isUnconfirmed: at === 2 }))
     expect(nextBatch(someFacts(members, { pools }), START_POSITION)).toMatchObject({
       batch: { nodes: [{ machineName: 'e-2', how: 'return', wants: { anyModel: true } }] },
     })
@@ -141,7 +140,7 @@ describe('the next hosts', () => {
 
   it('names the setting that lets a release repair nodes that are not Ready', () => {
     const members = ['w-1', 'w-2', 'w-3'].map((name) => ({
-      ...aHost('worker', name, { host: HOST }),
+      ...aHost('worker', name),
       node: aNode(name, { ready: 'unknown' }),
     }))
     const why = (tolerateUnready: number) =>
@@ -167,7 +166,7 @@ it.each([
   ['restored', null],
   ['acted', 'the update of etcd is not verified'],
 ])('K1 counts a host without a Node as %s if its operation is %s', (kind, operation) => {
-  const member = aHost('etcd', 'e-1', { operation })
+  const member = aHost('etcd', 'e-1', {}, { operation })
   expect(undoMachine(member.machine, aBatchNode(member))).toMatchObject({ kind })
 })
 
@@ -215,7 +214,7 @@ describe('version skew', () => {
 
 describe('the versions of the whole cluster', () => {
   const running = (service: string, now: string | null) => ({
-    host: { ...HOST, versions: [{ service, now, wanted: '1.31.0' }] },
+    versions: [{ service, now, wanted: '1.31.0' }],
   })
   const control = [1, 2, 3].map((at) => aHost('control', `cp-${at}`, running('kube-apiserver', '1.30.0')))
   const worker = (now: string | null) => aHost('worker', 'w-1', running('kubelet', now))
@@ -240,7 +239,7 @@ describe('KTRW-06, B29 the health of a service', () => {
 
   /** Checks the service once a second. `bad` returns the problem, or null. Returns the result and its time. */
   function judge(bad: (at: number) => string | null, runOf: (at: number) => string = () => 'run-1'): string {
-    let healthy: Healthy | null = null
+    let healthy: HealthySince | null = null
     for (let at = timing.delaySeconds; ; at++) {
       const verdict = judgeHealth(timing, healthy, { run: runOf(at), why: bad(at), at })
       if (verdict.kind !== 'again') return `${verdict.kind} at ${at} s`

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeRecord } from '../../../../src/core/model.js'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
 import type { PodRecord } from '../../../../src/core/pods.js'
 import { type PlannedDrain, planImpact } from '../../../../src/core/workloads/impact.js'
 import { aNode, aPod, DRAIN_POLICY } from '../../../support/builders.js'

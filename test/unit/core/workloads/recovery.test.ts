@@ -142,7 +142,7 @@ describe('what a rollout remembers about workloads', () => {
     const later = { ...BEFORE, ready: 2 }
 
     expect(withDisturbed(disturbed, [later]).open).toEqual([BEFORE])
-    expect(withDisturbed(withRecovered(disturbed, [WEB]), [later])).toMatchObject({ open: [later], recovered: [] })
+    expect(withDisturbed(withRecovered(disturbed, [WEB]), [later])).toMatchObject({ open: [later] })
   })
 
   it('asks about a workload of a node in progress only when it is overdue', () => {

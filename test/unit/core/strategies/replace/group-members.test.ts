@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest'
-import type { NodeRecord } from '../../../../../src/core/model.js'
+import type { NodeRecord } from '../../../../../src/core/model/node.js'
 import {
   groupMembers,
   mayHaveUnknownNode,
   whyNotJoined,
 } from '../../../../../src/core/strategies/replace/group-members.js'
-import { aNode, aWorker } from '../../../../support/builders.js'
+import { aNode, aRecord, aWorker, inGroup } from '../../../../support/builders.js'
 
 const providerId = 'azure:///w'
 const labels = { pool: 'a' }
 const POOL = { name: 'a', type: 'worker', select: { kind: 'labels', labels } } as const
-const { machine } = aWorker('w', { machine: { name: 'w', group: 'workers', providerId } })
+const { machine } = aWorker('w', { machine: { name: 'w', group: inGroup(), providerId } })
 
 it.each<[string, NodeRecord, RegExp | null, boolean]>([
   ['is in the pool', aNode('w', { providerId, labels }), null, false],
@@ -19,7 +19,7 @@ it.each<[string, NodeRecord, RegExp | null, boolean]>([
   ['may have another name', aNode('other', { providerId: null }), /has not joined/, true],
   ['does not exist', aNode('other', { providerId: 'azure:///other' }), /has not joined/, false],
 ])('VMSS-06, VMSS-08 describes a new machine whose Node %s', (_, node, says, isUnknown) => {
-  const facts = { machines: [machine], nodes: [node] }
+  const facts = { machines: [machine], nodes: [node], record: { value: aRecord() } }
 
   const why = groupMembers('workers', facts).map((member) => whyNotJoined(member, POOL))
 

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import type { RunningNode } from '../../../../../src/core/batch.js'
-import type { Machine, Member } from '../../../../../src/core/model.js'
-import type { RolloutFacts } from '../../../../../src/core/work.js'
-import { aPool, aWorker, CORDONED_BY_US, several, someFacts } from '../../../../support/builders.js'
-import { next, skips } from '../../next-batch-words.js'
+import type { RunningNode } from '../../../../../src/core/choice/batch.js'
+import type { RolloutFacts } from '../../../../../src/core/choice/work.js'
+import type { Machine } from '../../../../../src/core/model/machine.js'
+import type { Member } from '../../../../../src/core/model/member.js'
+import { aPool, aWorker, CORDONED_BY_US, inGroup, OLD_IMAGE, several, someFacts } from '../../../../support/builders.js'
+import { next, skips } from '../../choice/next-batch-words.js'
 
-const OLD: Partial<Machine> = { strategy: 'replace', group: 'workers', behind: ['image 1 → 2'] }
+const OLD: Partial<Machine> = { group: inGroup({ behind: [OLD_IMAGE] }) }
 const STOPPED = { machine: { ...OLD, power: 'stopped' as const } }
 
 function factsOf(members: readonly Member[], overrides: Partial<RolloutFacts> = {}): RolloutFacts {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { nameOf } from '../../../../../src/core/model.js'
+import { nameOf } from '../../../../../src/core/model/member.js'
 import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.js'
 import { aWorker, several } from '../../../../support/builders.js'
 import { aReplacePool, CORDONED, NOT_READY } from './replace-pools.js'

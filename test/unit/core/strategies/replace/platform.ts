@@ -1,4 +1,4 @@
-import type { Member } from '../../../../../src/core/model.js'
+import type { Member } from '../../../../../src/core/model/member.js'
 import type { GroupState } from '../../../../../src/core/strategies/replace/group-record.js'
 import { aWorker, CORDONED_BY_US } from '../../../../support/builders.js'
 

@@ -1,4 +1,4 @@
-import type { Member } from '../../../../../src/core/model.js'
+import type { Member } from '../../../../../src/core/model/member.js'
 import type { ReplacePool } from '../../../../../src/core/strategies/replace/replace-pool.js'
 import type { SurgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.js'
 import { CORDONED_BY_US } from '../../../../support/builders.js'

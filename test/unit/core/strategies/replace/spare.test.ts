@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import type { Member } from '../../../../../src/core/model.js'
+import type { Member } from '../../../../../src/core/model/member.js'
 import {
   isInService,
   mustWaitForSpare,
   whyNotReplaced,
 } from '../../../../../src/core/strategies/replace/replace-pool.js'
-import { aWorker, several } from '../../../../support/builders.js'
+import { aWorker, inGroup, OLD_IMAGE, several } from '../../../../support/builders.js'
 import { aReplacePool, CORDONED, NOT_READY } from './replace-pools.js'
 
 const W = several(3, aWorker, 'w')
@@ -26,7 +26,7 @@ describe('a node in service', () => {
     ['a new Ready node with an unknown power state', aWorker('w', { machine: { power: 'unknown' } }), false],
     [
       'an old Ready node with an unknown power state',
-      aWorker('w', { machine: { power: 'unknown', behind: ['image'] } }),
+      aWorker('w', { machine: { power: 'unknown', group: inGroup({ behind: [OLD_IMAGE] }) } }),
       true,
     ],
     [

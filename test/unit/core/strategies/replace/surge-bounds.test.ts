@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { MaxUnavailable } from '../../../../../src/core/model.js'
+import type { MaxUnavailable } from '../../../../../src/core/model/pool.js'
 import { poolProblems, surgeBounds } from '../../../../../src/core/strategies/replace/surge-bounds.js'
 import { aPool, aWorker, several } from '../../../../support/builders.js'
 

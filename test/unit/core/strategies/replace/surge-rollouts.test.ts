@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import type { Member } from '../../../../../src/core/model.js'
+import type { Member } from '../../../../../src/core/model/member.js'
 import type { GroupRecord } from '../../../../../src/core/record.js'
 import { withRemoval } from '../../../../../src/core/strategies/replace/group-record.js'
 import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Member, nameOf } from '../../../../../src/core/model.js'
+import { type Member, nameOf } from '../../../../../src/core/model/member.js'
 import type { GroupRecord } from '../../../../../src/core/record.js'
 import { surplusOf } from '../../../../../src/core/strategies/replace/surplus.js'
 import { aWorker, several } from '../../../../support/builders.js'

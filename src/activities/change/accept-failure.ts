@@ -1,0 +1,79 @@
+import { failure } from '../../api/failures.js'
+import { machinesToAccept, withAcceptance } from '../../core/change/acceptance.js'
+import { type Acceptance, type Change, isInSight, union } from '../../core/change/change.js'
+import { withStoredChanges } from '../../core/change/migration.js'
+import { sayKind } from '../../core/change/other-specs.js'
+import { showChanges } from '../../core/change/view.js'
+import { nameOf } from '../../core/model/member.js'
+import { bounded, sayReasons } from '../../core/progress.js'
+import type { Disturbed } from '../../core/workloads/ledger.js'
+import { lostPods, type WorkloadId } from '../../core/workloads/workload.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { readFacts } from '../cluster/facts.js'
+import { isGone } from '../cluster/take-lease.js'
+import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
+import { defineStep, type Step } from '../run/define-step.js'
+import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
+
+/** Records that a person lives with one failure. A repeated acceptance changes nothing. */
+export const acceptFailure = defineStep<'acceptFailure'>(
+  { does: 'accept the failure of', refusedAs: 'SettingsRefused' },
+  async ({ target, id, by, reason }, step) => {
+    const { connections, attempt } = step
+    const { holder } = (await connections.records.lease(attempt.signal)).value
+    if (holder !== null && !(await isGone(step, holder)))
+      throw failure(
+        'ClusterBusy',
+        'a rollout holds the Lease; wait until it has ended, or cancel it. noderoll status shows it',
+      )
+    const facts = await readFacts(step, [], 'now')
+    refuseIfAny(anotherCluster(target, facts))
+    const { members, machines, record } = facts
+    const stored = [...facts.hiddenChanges, ...facts.changes]
+    const failed = stored.filter((change) => change.failure?.id === id)
+    const message = failed[0]?.failure?.message
+    // While a later failure is open, success would suggest that it is accepted, too.
+    const settled = stored.some((change) => change.failure !== null) ? [] : stored
+    const earlier = settled.flatMap(({ accepted }) => accepted.failures).find((one) => one.id === id)
+    const accepted: Acceptance | undefined =
+      message === undefined ? earlier : { id, failure: message, by, reason, at: new Date().toISOString() }
+    if (accepted === undefined) throw failure('SettingsRefused', sayUnknown(id, stored))
+    const harmed = await harmedOf(
+      step,
+      failed.flatMap(({ workloads }) => workloads),
+    )
+    const changes = stored.map((one) => (failed.includes(one) ? withAcceptance(one, accepted, members, harmed) : one))
+    attempt.mayStillAct()
+    // The version makes sure that no rollout has begun since the checks.
+    await connections.records.write(withStoredChanges(record.value, changes, machines), record.version, attempt.signal)
+    return {
+      cluster: target.cluster,
+      accepted,
+      nodes: bounded(failed.flatMap((change) => machinesToAccept(change, members)).map(nameOf)),
+      workloads: bounded(harmed),
+      gates: union(failed.flatMap((change) => change.failure?.gates.map(({ name }) => name) ?? [])),
+      ...showChanges(
+        changes.filter((one) => isInSight(one, facts.machineGroups)),
+        members,
+      ),
+    }
+  },
+)
+
+async function harmedOf(step: Step, baselines: readonly Disturbed[]): Promise<WorkloadId[]> {
+  const reader = new WorkloadReader(step)
+  const harmed = await inParallel(baselines, READS_AT_ONCE, async (baseline) => {
+    const now = await reader.workload(baseline.id)
+    return now !== null && lostPods(baseline, now) > 0 ? [baseline.id] : []
+  })
+  return union(...harmed)
+}
+
+function sayUnknown(id: string, changes: readonly Change[]): string {
+  const open = changes.flatMap(({ failure, ...change }) =>
+    failure ? `${sayKind(change)} has the failure ${failure.id}` : [],
+  )
+  if (open.length === 0)
+    return `the cluster has no open failure, so there is no failure ${id} to accept. Nothing was changed`
+  return `no open failure has the id ${id}: ${sayReasons(open)}. Each failed rollout has its own id. Read the failure with noderoll status, then accept that id`
+}

@@ -1,0 +1,84 @@
+import type { Concluded, ReleaseInput } from '../../api/activities.js'
+import { type Change, failureIdOf, isInSight } from '../../core/change/change.js'
+import { type ChangeEvent, withEvents } from '../../core/change/events.js'
+import { changesOf, withStoredChanges } from '../../core/change/migration.js'
+import { type Proof, verdictOf } from '../../core/change/verdict.js'
+import type { Machine } from '../../core/model/machine.js'
+import { isOutOfDate } from '../../core/model/member.js'
+import type { ClusterRecord } from '../../core/record.js'
+import type { ClusterFacts } from '../cluster/facts.js'
+
+/** What the final cleanup stores and reports about the open changes. */
+export interface Conclusion {
+  readonly record: ClusterRecord
+  readonly verdict: NonNullable<Concluded['verdict']>
+  readonly outcome: ReleaseInput['outcome']
+}
+
+/** Adds what the rollout has not stored yet. The cleanup does this first, so that its own failure loses nothing. */
+export function withLastEvents(
+  record: ClusterRecord,
+  input: ReleaseInput,
+  facts: ClusterFacts,
+  holder: string,
+): ClusterRecord {
+  const changes = changesOf(record, facts.members, facts.nowMs)
+  if (changes.length === 0 && !record.reboot && !record.unverified) return record
+  const ofRelease = (input.verified ?? []).flatMap((machineId): ChangeEvent[] => {
+    const pool = facts.members.find(({ machine }) => machine.id === machineId)?.pool
+    return pool === undefined ? [] : [{ kind: 'touched', pool, machineId }]
+  })
+  return withStoredChanges(record, withEvents(changes, input.change?.events ?? ofRelease, holder), facts.machines)
+}
+
+/** Asks for the verdict. `before` are the machines from before the cleanup. */
+export function conclude(
+  record: ClusterRecord,
+  input: ReleaseInput,
+  {
+    facts,
+    before,
+    holder,
+  }: { readonly facts: ClusterFacts; readonly before: readonly Machine[]; readonly holder: string },
+): Conclusion {
+  const stored = record.changes ?? []
+  const known = new Set(before.map(({ id }) => id))
+  const { isDone, lacks, changes } = verdictOf(stored, facts, {
+    holder,
+    at: new Date().toISOString(),
+    failureId: failureIdOf(input.rollout),
+    proof: input.change === undefined ? proofOfRelease(input, facts, stored) : input.change.proof,
+    created: facts.machines.filter(({ id }) => !known.has(id)),
+  })
+  const hasFailure = changes.some((change) => change.failure !== null && isInSight(change, facts.machineGroups))
+  const outcome = input.outcome && {
+    ...input.outcome,
+    lastError: lacks.length > 0 ? lacks.join('; ') : input.outcome.lastError,
+    clearLastError: isDone && !hasFailure,
+  }
+  return {
+    record: record.changes === undefined ? record : withStoredChanges(record, changes, facts.machines),
+    verdict: { isDone, lacks },
+    outcome,
+  }
+}
+
+/** The workflow of a release says only that it has succeeded. */
+function proofOfRelease(
+  { outcome }: ReleaseInput,
+  { members }: ClusterFacts,
+  changes: readonly Change[],
+): Proof | null {
+  if (!outcome?.clearLastError) return null
+  return { isComplete: changes.some(({ kind }) => kind !== 'settings') || !members.some(isOutOfDate) }
+}
+
+/** Returns the verdict of a rollout that no longer holds the Lease, for example because its cleanup is repeated. */
+export function earlierVerdict(
+  { changes = [] }: ClusterRecord,
+  { rollout, change }: ReleaseInput,
+): Conclusion['verdict'] {
+  const own = changes.flatMap(({ failure }) => (failure?.id === failureIdOf(rollout) ? failure.message : []))
+  const lacks = change?.proof ? [...new Set(own)] : []
+  return { isDone: !!change?.proof && lacks.length === 0, lacks }
+}

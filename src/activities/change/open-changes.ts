@@ -1,0 +1,45 @@
+import { isOwn, withEvents } from '../../core/change/events.js'
+import { inheritanceOf } from '../../core/change/inheritance.js'
+import { withStoredChanges } from '../../core/change/migration.js'
+import { withOpened } from '../../core/change/opening.js'
+import { inheritedRules } from '../../core/change/rules.js'
+import { goalOf } from '../../core/goals/table.js'
+import { nameOf } from '../../core/model/member.js'
+import { isAnothers } from '../../core/record.js'
+import { readFacts } from '../cluster/facts.js'
+import { updateRecord } from '../cluster/update-record.js'
+import { defineStep, leaseLost } from '../run/define-step.js'
+import { withinOwnPools } from './own-pools.js'
+
+/** Runs before the settings are stored, so that no change can exist without its record. */
+export const openChanges = defineStep<'openChanges', 'needsLease'>(
+  { does: 'open the change of', refusedAs: 'SettingsRefused' },
+  async ({ spec: given, changedNodes }, step) => {
+    const { holder } = step
+    await step.mustHoldLease()
+    // A release has begun its job without an open change.
+    const { hasBegun: _, ...job } = given.job ?? {}
+    const asked = { ...given, ...(given.job && { job }) }
+    const first = await readFacts({ ...step, spec: asked }, asked.pools, 'recent')
+    const isHandedOver = changedNodes !== undefined
+    const { spec, facts, warnings } = isHandedOver
+      ? { spec: asked, facts: first, warnings: [] }
+      : await withinOwnPools(step, asked, first)
+    const named = new Set(changedNodes)
+    const events = facts.members
+      .filter((member) => named.has(nameOf(member)))
+      .map(({ pool, machine }) => ({ kind: 'touched' as const, pool, machineId: machine.id }))
+    const changes = withEvents(withOpened({ holder, spec, goal: goalOf(spec), facts }), events, holder)
+    await updateRecord(step, (record) => {
+      if (isAnothers(record, holder)) throw leaseLost(record.rollout)
+      return withStoredChanges(record, [...facts.hiddenChanges, ...changes], facts.machines)
+    })
+    const own = changes.filter((change) => isOwn(change, holder))
+    const steering = inheritedRules(own, spec)
+    return {
+      spec: { only: spec.only, ...(steering && { steering }) },
+      inheritance: inheritanceOf(own, facts.members),
+      warnings,
+    }
+  },
+)

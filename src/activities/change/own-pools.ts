@@ -1,0 +1,25 @@
+import { reservedPools } from '../../core/change/other-specs.js'
+import { goalOf } from '../../core/goals/table.js'
+import { isRolled, type RolloutSpec } from '../../core/spec.js'
+import { type ClusterFacts, readFacts } from '../cluster/facts.js'
+import type { Step } from '../run/define-step.js'
+
+interface Narrowed {
+  readonly spec: RolloutSpec
+  readonly facts: ClusterFacts
+  readonly warnings: readonly string[]
+}
+
+/** Leaves out the pools whose open changes belong to other specs, as if `only` did not list them. */
+export async function withinOwnPools(step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<Narrowed> {
+  const goal = goalOf(spec)
+  const reserved =
+    spec.rollout && goal.carriesOtherPools
+      ? reservedPools(facts.changes, facts.members, goal.kind(spec), spec)
+      : new Map()
+  if (reserved.size === 0) return { spec, facts, warnings: [] }
+  const only = facts.pools.map(({ name }) => name).filter((name) => isRolled(spec.only, name) && !reserved.has(name))
+  const narrowed = { ...spec, only }
+  const within = await readFacts({ ...step, spec: narrowed }, spec.pools, 'recent')
+  return { spec: narrowed, facts: within, warnings: [...reserved.values()] }
+}

@@ -1,0 +1,168 @@
+import { log } from '@temporalio/activity'
+import { TemporalFailure } from '@temporalio/common'
+import type { Stopped } from '../../api/activities.js'
+import { failure } from '../../api/failures.js'
+import { batchNodeName, sayTooLate } from '../../core/choice/batch.js'
+import { removeActing, writeActing } from '../../core/marks/acting.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import { isNotAccepted, portErrorKind } from '../../ports/errors.js'
+import type { Operation } from '../../ports/machines.js'
+import { changeNode, unlessRefused, writerOf } from '../node/change-node.js'
+import { AlreadyDone, myNode } from '../node/my-node.js'
+import type { Attempt } from '../run/attempt.js'
+import type { LeaseStep, Step } from '../run/define-step.js'
+import type { Seen } from '../run/wait.js'
+import { admissionCheck, NotAdmitted } from './ask-admission.js'
+import { NotDrained, safetyCheck, type TakeDownInput } from './last-checks.js'
+import { ensureMachine, type MachineAct } from './machine-act.js'
+
+/**
+ * The way to a request that stops, reboots, restarts or deletes something: check, ask, mark, send, and take the mark
+ * back if the provider refuses. One object serves one attempt of a step.
+ */
+export class TakeDown {
+  readonly #input: TakeDownInput
+  readonly #checkSafety: ReturnType<typeof safetyCheck>
+  readonly #askAdmission: ReturnType<typeof admissionCheck>
+  #isMarked = false
+  #isUntouched: boolean
+
+  constructor(input: TakeDownInput, { attempt }: Step) {
+    this.#input = input
+    this.#checkSafety = safetyCheck(input)
+    this.#askAdmission = admissionCheck(input)
+    // In a retry, an earlier attempt may have sent a request.
+    this.#isUntouched = attempt.isFirst
+  }
+
+  /** True while it is certain that the provider has accepted no request. */
+  get isUntouched(): boolean {
+    return this.#isUntouched
+  }
+
+  /** Returns the node if the request is safe and admitted, or the reasons to wait. A begun change needs no admission. */
+  async check(step: LeaseStep, { isBegun = false } = {}): Promise<Seen<NodeRecord | null>> {
+    const seen = await this.#checkSafety(step)
+    const why = isBegun || 'why' in seen ? [] : await this.ask(step)
+    return why.length > 0 ? { why } : seen
+  }
+
+  /** Throws if the rollout admits no further request. Returns the reasons to wait if this is unknown. */
+  ask({ attempt }: Step): Promise<readonly string[]> {
+    return this.#askAdmission(attempt)
+  }
+
+  /** Writes the annotation `noderoll.io/acting`. Throws if too little time is left, unless the change has begun. */
+  async mark(step: LeaseStep, node: NodeRecord | null, { isBegun = false } = {}): Promise<void> {
+    if (!isBegun) mustHaveTime(this.#input, step.attempt)
+    this.#isUntouched = await markActing(step, this.#input, node, this.#input.node.keepsPods !== true)
+    this.#isMarked = true
+  }
+
+  async send(request: () => Promise<Operation>): Promise<Operation> {
+    const wasUntouched = this.#isUntouched
+    this.#isUntouched = false
+    try {
+      return await request()
+    } catch (error) {
+      this.#isUntouched = wasUntouched && isNotAccepted(error)
+      throw error
+    }
+  }
+
+  /** Removes the annotation if the provider has accepted no request, so that noderoll can restore the node (K1). */
+  async takeBack(step: LeaseStep): Promise<void> {
+    const { node, token } = this.#input
+    if (!this.#isMarked || !this.#isUntouched || node.node === null || step.attempt.signal.aborted) return
+    try {
+      await changeNode(step, node.node, (now) => unlessRefused(removeActing(now, token)))
+    } catch (error) {
+      log.warn('Could not remove the annotation noderoll.io/acting', { node: node.node, reason: String(error) })
+    }
+  }
+
+  /** Runs the whole way for a request that turns the machine off, and waits until `act` is done. */
+  async run(step: LeaseStep, act: Omit<MachineAct, 'before' | 'withinSeconds'>): Promise<Stopped> {
+    const { node, spec } = this.#input
+    try {
+      await ensureMachine(step, node, {
+        ...act,
+        before: (attempt) => this.#beforeRequest({ ...step, attempt }),
+        send: (signal) => this.send(() => act.send(signal)),
+        withinSeconds: spec.limits.machineSeconds,
+      })
+    } catch (error) {
+      if (!(error instanceof AlreadyDone)) await this.takeBack(step)
+      return whyNotStopped(error)
+    }
+    return { kind: 'stopped' }
+  }
+
+  async #beforeRequest(step: LeaseStep): Promise<readonly string[]> {
+    const seen = await this.check(step)
+    if ('why' in seen) return seen.why
+    if (this.#isMarked) mustHaveTime(this.#input, step.attempt)
+    else await this.mark(step, seen.done)
+    return []
+  }
+
+  /**
+   * Writes the annotation for a machine that is already off or stopping. If Kubernetes does not respond, continues
+   * without the annotation, because an error would leave the machine off.
+   */
+  async markFoundOff(step: LeaseStep): Promise<void> {
+    const input = this.#input
+    if (this.#isMarked) return
+    this.#isUntouched = false
+    try {
+      await markActing(step, input, await myNode(step, input), false)
+    } catch (error) {
+      const kind = portErrorKind(error)
+      const isOurs = input.node.how === 'roll' && (kind !== null || error instanceof TemporalFailure)
+      if (kind !== 'unreachable' && !isOurs) throw error
+      log.warn('Could not write the annotation noderoll.io/acting, continuing without it', {
+        node: batchNodeName(input.node),
+        reason: String(error),
+      })
+    }
+  }
+}
+
+/** Converts the errors `AlreadyDone`, `NotDrained` and `NotAdmitted` to the result of the step. Throws all others. */
+export function whyNotStopped(error: unknown): Stopped {
+  if (error instanceof AlreadyDone) return { kind: 'alreadyDone' }
+  if (error instanceof NotDrained) return { kind: 'notDrained', why: error.message }
+  if (error instanceof NotAdmitted) return { kind: 'notAdmitted', why: error.message }
+  throw error
+}
+
+/** Throws if the batch has too little time left to change a machine (CKS-19). */
+function mustHaveTime({ notAfterSeconds, spec }: TakeDownInput, attempt: Attempt): void {
+  const secondsToBegin = notAfterSeconds - attempt.sinceScheduledMs() / 1000
+  if (secondsToBegin >= 0) return
+  const why = sayTooLate(secondsToBegin, spec.limits.changeReserveSeconds)
+  throw failure('BatchTimedOut', `${why}, so noderoll did not stop the machine. Start the rollout again`)
+}
+
+/**
+ * Writes the annotation `noderoll.io/acting`. Returns false if an earlier attempt may have stopped the machine.
+ *
+ * The caller must read the Node (`found`) first and the pods second. In the other order, noderoll could miss pods that
+ * start between the two reads.
+ */
+export async function markActing(
+  step: LeaseStep,
+  input: TakeDownInput,
+  found: NodeRecord | null,
+  isDrained: boolean,
+): Promise<boolean> {
+  const name = input.node.node
+  if (name === null) return step.attempt.isFirst
+  const decide = (node: NodeRecord) => {
+    const next = writeActing(node, input, writerOf(step), isDrained)
+    if (next.kind === 'notDrained') throw new NotDrained(next.why)
+    return unlessRefused(next)
+  }
+  const marked = await changeNode(step, name, decide, found)
+  return marked?.decision.kind !== 'nothing'
+}

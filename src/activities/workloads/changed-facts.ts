@@ -1,0 +1,36 @@
+import type { Change } from '../../core/change/change.js'
+import { isOwn } from '../../core/change/events.js'
+import { nameOf } from '../../core/model/member.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { baselinesInForce } from '../../core/workloads/baselines.js'
+import { type Reached, reachedNodes } from '../../core/workloads/changed-nodes.js'
+import type { Changes, Disturbed } from '../../core/workloads/ledger.js'
+import type { Circumstances } from '../../core/workloads/verdict.js'
+import { type ClusterFacts, type ReadNodes, readFacts } from '../cluster/facts.js'
+import type { Step } from '../run/define-step.js'
+
+/** What the open changes of the running rollout have reached and disturbed. */
+export interface ChangedFacts extends Reached, Pick<Circumstances, 'unchanged'> {
+  readonly baselines: readonly Disturbed[]
+}
+
+export function runningChanges({ changes, record }: ClusterFacts): Change[] {
+  return changes.filter((change) => isOwn(change, record.value.rollout ?? ''))
+}
+
+export async function readChanged(
+  step: Step,
+  spec: RolloutSpec,
+  latest: Changes,
+  nodes: ReadNodes,
+): Promise<ChangedFacts> {
+  const facts = await readFacts(step, spec.pools, nodes)
+  const { members } = facts
+  const changes = runningChanges(facts)
+  const unchanged = members.filter(({ reach, node }) => reach === undefined && node?.ready === 'ready')
+  return {
+    ...reachedNodes(members, changes, latest),
+    baselines: baselinesInForce(changes, members, spec),
+    unchanged: spec.settles && new Set(unchanged.map(nameOf)),
+  }
+}

@@ -1,0 +1,56 @@
+import type { Acceptance, OwedHook } from '../core/change/change.js'
+import type { ChangeEvent } from '../core/change/events.js'
+import type { Inheritance } from '../core/change/inheritance.js'
+import type { Proof } from '../core/change/verdict.js'
+import type { OpenChange } from '../core/change/view.js'
+import type { RolloutSpec, Target } from '../core/spec.js'
+import type { InCluster, WithSpec } from './jobs.js'
+
+export interface AcceptJob extends Pick<Acceptance, 'id' | 'by' | 'reason'> {
+  readonly target: Target
+}
+
+/** The result of the workflow `acceptFailure`. */
+export interface AcceptResult {
+  readonly cluster: string
+  readonly accepted: Acceptance
+  /** The rest of the change skips these nodes. */
+  readonly nodes: readonly string[]
+  /** The present state of these workloads counts as normal. */
+  readonly workloads: readonly string[]
+  /** These gates do not count until they have passed once. */
+  readonly gates: readonly string[]
+  readonly openChanges?: readonly OpenChange[]
+}
+
+export interface Opened {
+  /** Replaces these fields of the spec: it skips the pools of other specs, and can continue under stored rules. */
+  readonly spec: Pick<RolloutSpec, 'only' | 'steering'>
+  readonly inheritance: Inheritance
+  readonly warnings: readonly string[]
+}
+
+/** What the changes of a rollout need while it has no further node. */
+export interface Owed extends Proof {
+  /** Each call has its `result`. */
+  readonly hooks: readonly OwedHook[]
+  readonly hasGroups: boolean
+  readonly hasTraces: boolean
+  /** Why this rollout cannot clear the failure of a change. */
+  readonly uncleared: readonly string[]
+}
+
+/** The activities that keep the open changes in the ConfigMap. */
+export interface ChangeActivities {
+  /**
+   * Opens or continues a change for each pool of the rollout. `changedNodes` names the nodes that a release has changed
+   * before it handed the rollout over.
+   */
+  openChanges(input: WithSpec & { readonly changedNodes?: readonly string[] }): Promise<Opened>
+  recordChange(input: InCluster & { readonly events: readonly ChangeEvent[] }): Promise<void>
+  readChanges(input: WithSpec): Promise<Owed>
+  /** Gives each group its capacity back, and waits until its new machines are Ready nodes. */
+  completeGroups(input: WithSpec): Promise<void>
+  checkAcceptance(input: { readonly request: unknown }): Promise<AcceptJob>
+  acceptFailure(input: AcceptJob): Promise<AcceptResult>
+}

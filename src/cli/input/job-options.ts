@@ -1,0 +1,80 @@
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { NoderollError } from '../../client/noderoll-error.js'
+import type { RolloutRequest } from '../../spec/schema.js'
+import { poolOption } from './options.js'
+import { readRollout } from './spec-file.js'
+
+/** The options that change the spec for one rollout. */
+export interface JobOptions {
+  readonly pool?: readonly string[]
+  readonly node?: readonly string[]
+  readonly skipNode?: readonly string[]
+  readonly limit?: number
+  readonly reboot?: true
+  readonly rebootIfRequired?: true
+  readonly replace?: true
+  readonly undo?: true
+}
+
+function selectionOptions(): Option[] {
+  const names = (text: string, others: readonly string[] = []): string[] => [...others, ...text.split(',')]
+  return [
+    poolOption(),
+    new Option('--node <name>', 'Roll only this node; repeat it for several').argParser(names),
+    new Option('--skip-node <name>', 'Do not change this node; repeat it for several').argParser(names),
+    new Option('--limit <count>', 'Roll at most this many nodes').argParser(parseLimit),
+  ]
+}
+
+function kindOptions(): Option[] {
+  return [
+    new Option('--reboot', 'Reboot the nodes, and change no setting'),
+    new Option('--reboot-if-required', 'Reboot only the SSH hosts that ask for it'),
+    new Option('--replace', 'Replace scale set instances, and keep their model'),
+    new Option('--undo', 'Go back to the settings before the last change'),
+  ]
+}
+
+export function addSelectionOptions(command: Command): Command {
+  for (const option of selectionOptions()) command.addOption(option)
+  return command
+}
+
+export function addJobOptions(command: Command): Command {
+  addSelectionOptions(command)
+  for (const option of kindOptions()) command.addOption(option)
+  return command
+}
+
+/** Returns the first of these options that the user has set, such as `--node`. */
+export function firstJobOption(options: JobOptions): string | undefined {
+  return [...selectionOptions(), ...kindOptions()].find((option) => option.attributeName() in options)?.long
+}
+
+/** Reads a spec, applies the options, and checks the result. */
+export async function readJob(path: string, options: JobOptions): Promise<RolloutRequest> {
+  const [one, other] = kindOptions().filter((option) => option.attributeName() in options)
+  if (one && other)
+    throw new NoderollError('usage', `${one.long} cannot be used with ${other.long}; remove one of them`)
+  return readRollout(path, options.pool, (written) => withOptions(written, options))
+}
+
+function withOptions(written: Readonly<Record<string, unknown>>, options: JobOptions): object {
+  const { node, skipNode, limit, undo } = options
+  const reboot = options.reboot ?? (options.rebootIfRequired && 'ifRequired') ?? (options.replace && 'replace')
+  // The file describes the change to undo. The nodes that it names may have been replaced since.
+  const dropped = undo ? ['reboot', 'nodes', 'limit', 'removePools'] : []
+  return {
+    ...Object.fromEntries(Object.entries(written).filter(([field]) => !dropped.includes(field))),
+    ...(node && { nodes: node }),
+    ...(skipNode && { skipNodes: [written.skipNodes ?? [], skipNode].flat() }),
+    ...(limit && { limit }),
+    ...(reboot && { reboot, rollout: true }),
+    ...(undo && { undo, rollout: true }),
+  }
+}
+
+export function parseLimit(text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new InvalidArgumentError('Write a whole number of at least 1.')
+  return Number(text)
+}

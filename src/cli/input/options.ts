@@ -1,0 +1,55 @@
+import { userInfo } from 'node:os'
+import { type Command, Option } from 'commander'
+import type { ConnectionOptions } from '../../client/connection-settings.js'
+
+const FORMATS = ['text', 'json', 'yaml'] as const
+export type Format = (typeof FORMATS)[number]
+
+export interface GlobalOptions extends ConnectionOptions {
+  readonly output: Format
+  readonly local?: true
+}
+
+export interface RolloutOptions extends GlobalOptions {
+  readonly workflowId?: string
+}
+
+export function addGlobalOptions(program: Command): void {
+  program
+    .option('--env <name>', 'Use this environment from temporal.yaml (TEMPORAL_ENV)')
+    .option('--env-file <path>', 'Read this temporal.yaml file (TEMPORAL_ENV_FILE)')
+    .option('--address <host:port>', 'Use this Temporal server (TEMPORAL_ADDRESS)')
+    .option('--namespace <name>', 'Use this Temporal namespace (TEMPORAL_NAMESPACE)')
+    .option('--task-queue <name>', 'Use this task queue (NODEROLL_TASK_QUEUE)')
+    .option('--local', 'Bring a worker and a server, as the command run does')
+    .addOption(
+      new Option('-o, --output <format>', 'Output format: text, json or yaml (default: text)')
+        .choices(FORMATS)
+        .default('text'),
+    )
+}
+
+export const specFileOption = () =>
+  new Option('-f, --file <path>', 'Read the spec from this file (- for stdin)').makeOptionMandatory()
+
+/** Creates the option `--pool`, which replaces the field `only` of the spec. */
+export const poolOption = () =>
+  new Option('--pool <name>', 'Roll only this pool; repeat --pool for several pools').argParser(
+    (name: string, others: readonly string[] = []) => [...others, name],
+  )
+
+export const workflowIdOption = (about = 'Select the rollout with this workflow id') =>
+  new Option('--workflow-id <id>', about)
+
+export const byOption = () => new Option('--by <name>', 'Record who runs this command (default: your user name)')
+
+/** Returns `--by` or the name of the current user. Null if the user id has no name, as in some containers. */
+export function recordedName({ by }: { readonly by?: string }): string | null {
+  const name = by ?? (process.env.SUDO_USER || process.env.USER)
+  if (name) return name
+  try {
+    return userInfo().username
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,29 @@
+import type { TargetRequest } from '../../client/check-request.js'
+import { printableLine } from '../../core/printable.js'
+import type { RolloutRequest } from '../../spec/schema.js'
+
+/** Reads and checks a YAML or JSON spec. The path `-` means stdin. `only` and `change` apply the options of a command. */
+export async function readRollout(
+  path: string,
+  only?: readonly string[],
+  change?: (written: Readonly<Record<string, unknown>>) => object,
+): Promise<RolloutRequest> {
+  const { orderWarnings, readSpecDocument } = await import('./spec-document.js')
+  const document = await readSpecDocument(path)
+  const written = document.value
+  const isObject = typeof written === 'object' && written !== null && !Array.isArray(written)
+  const spec = isObject ? { ...(change?.({ ...written }) ?? written), ...(only && { only }) } : written
+  const { checkRollout } = await import('../../client/check-request.js')
+  checkRollout(spec, document)
+  for (const warning of orderWarnings(document)) process.stderr.write(`noderoll: ${printableLine(warning)}\n`)
+  return spec as RolloutRequest
+}
+
+/** Reads a spec and returns only the fields that define how noderoll reaches the cluster. */
+export async function readTarget(path: string): Promise<TargetRequest> {
+  const { readSpecDocument } = await import('./spec-document.js')
+  const document = await readSpecDocument(path)
+  const { checkTarget } = await import('../../client/check-request.js')
+  // The parser returns null for an empty file. Check `{}` instead, so that the error lists the missing fields.
+  return checkTarget((document.value ?? {}) as TargetRequest, document)
+}

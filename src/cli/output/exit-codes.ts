@@ -1,0 +1,50 @@
+import type { ErrorKind } from '../../client/noderoll-error.js'
+
+/** docs/cli.md lists these exit codes, too. Update both together. */
+export const EXIT = {
+  done: 0,
+  failed: 1,
+  usage: 2,
+  refused: 3,
+  unreachable: 4,
+  cancelled: 5,
+  notFound: 6,
+  /** Shells return this exit code if Ctrl-C has ended a program. */
+  interrupted: 130,
+} as const
+
+/** `noderoll --help` ends with this text. */
+export const LAST_HELP = `
+Examples:
+  noderoll init
+  noderoll run --file rollout.yaml
+  noderoll plan --file rollout.yaml
+  noderoll start --file rollout.yaml --watch
+  noderoll cancel prod-eu
+
+Exit codes:
+  0    the command succeeded
+  1    the rollout failed or was terminated
+  2    the command line, the settings or the spec are not valid; nothing changed
+  3    the request was refused, or the cluster is locked; nothing changed
+  4    Temporal, a worker or the cluster did not respond,
+       or Temporal returned an error
+  5    the rollout was cancelled
+  6    the rollout does not exist or has ended
+  130  the command was interrupted with Ctrl-C; the rollout continues`
+
+export type ExitCode = (typeof EXIT)[keyof typeof EXIT]
+
+export const EXIT_OF_ERROR: Readonly<Record<ErrorKind, ExitCode>> = {
+  usage: EXIT.usage,
+  invalidSpec: EXIT.usage,
+  busy: EXIT.refused,
+  refused: EXIT.refused,
+  notFound: EXIT.notFound,
+  unreachable: EXIT.unreachable,
+  denied: EXIT.unreachable,
+  serverError: EXIT.unreachable,
+  noWorker: EXIT.unreachable,
+  failed: EXIT.failed,
+  cancelled: EXIT.cancelled,
+}

@@ -1,0 +1,102 @@
+import { styleText } from 'node:util'
+import ms from 'ms'
+import type { PoolCounts } from '../../core/choice/batch.js'
+import { headline, isEnded, type NodeProgress, type Progress } from '../../core/progress.js'
+import { foldLines, paragraphs, table } from './layout.js'
+import { lastErrorLine, sayEnd, sayStep, shortTime } from './progress-text.js'
+
+export interface Frame {
+  readonly columns: number
+  readonly rows: number
+  /** Whether the progress bars may use characters outside ASCII. */
+  readonly unicode: boolean
+  /** The current time in ISO format. */
+  readonly now: string
+}
+
+const MOST_NODES = 15
+const BAR_COLUMNS = 30
+
+/** Formats the progress as one screen. Leaves one row of the terminal free for the cursor. */
+export function liveText(progress: Progress, frame: Frame): string {
+  // If the text is longer than the screen, show fewer entries of each list. The text then says how many entries are
+  // hidden.
+  for (let most = MOST_NODES; ; most -= 1) {
+    const lines = foldLines(liveLines(progress, frame, most).join('\n'), frame.columns).split('\n')
+    if (lines.length < frame.rows) return lines.join('\n')
+    if (most === 0) return lines.slice(0, Math.max(1, frame.rows - 1)).join('\n')
+  }
+}
+
+function liveLines(progress: Progress, frame: Frame, most: number): string[] {
+  const { lastError, notes, pools, skipped, waitsFor } = progress
+  return paragraphs(
+    [
+      `${styleText('bold', progress.cluster)}: ${headline(progress)}`,
+      timeLine(progress, frame.now),
+      ...waitsFor.map((why) => styleText('yellow', `waits for: ${why}`)),
+      lastError !== null && lastErrorLine(lastError),
+    ],
+    nodeLines(progress.nodes, frame, most),
+    pools.map((pool) => barLine(pool, pools, frame)),
+    [
+      ...skipped.slice(0, most).map((skip) => styleText('yellow', `skipped ${skip.name}: ${skip.why}`)),
+      ...more(skipped.length, most, 'skipped'),
+      ...notes.slice(0, most).map((note) => `note: ${note}`),
+      ...more(notes.length, most, 'notes'),
+    ],
+  )
+}
+
+function nodeLines(nodes: readonly NodeProgress[], { columns, now }: Frame, most: number): string[] {
+  const shown = [...nodes].sort((a, b) => rank(a) - rank(b)).slice(0, most)
+  const rows = shown.map((node) => [
+    node.node,
+    sayStep(node.step),
+    `${shortTime(node.since)} (${elapsed(node.since, now)})`,
+    node.waitsFor.length === 0 ? '' : styleText('yellow', node.waitsFor.join('; ')),
+  ])
+  return [...table([['NODE', 'STEP', 'SINCE', 'WAITS FOR'], ...rows], columns), ...more(nodes.length, most, 'nodes')]
+}
+
+/** Sort order of the nodes: failed, blocked, in progress, not yet started, finished. */
+function rank({ step, waitsFor }: NodeProgress): number {
+  if (step === 'failed') return 0
+  if (isEnded(step)) return 4
+  if (waitsFor.length > 0) return 1
+  return step === 'waiting' ? 3 : 2
+}
+
+function more(count: number, most: number, what: string): string[] {
+  return count > most ? [`and ${count - most} more ${what}`] : []
+}
+
+function barLine(pool: PoolCounts, pools: readonly PoolCounts[], { columns, unicode }: Frame): string {
+  const done = pool.machines - pool.outOfDate
+  const counts = `${done} of ${pool.machines}${pool.unavailable === 0 ? '' : `, ${pool.unavailable} unavailable`}`
+  const name = pool.pool.padEnd(Math.max(...pools.map((one) => one.pool.length)))
+  const width = Math.min(BAR_COLUMNS, columns - name.length - counts.length - 4)
+  // A bar of fewer than five columns is not readable.
+  if (width < 5) return `${name}  ${counts}`
+  const [full, empty] = unicode ? ['█', '░'] : ['#', '.']
+  // Round down, so that the bar is full only when all machines are done.
+  const filled = pool.machines === 0 ? width : Math.floor((done / pool.machines) * width)
+  return `${name}  ${styleText('green', full.repeat(filled))}${empty.repeat(width - filled)}  ${counts}`
+}
+
+function timeLine({ expectedEnd, phase, startedAt }: Progress, now: string): string {
+  const started = `started ${shortTime(startedAt)} (${elapsed(startedAt, now)} ago)`
+  if (phase === 'ended') return started
+  if (expectedEnd === null) return `${started}, no estimate of the end yet`
+  const left = elapsed(now, expectedEnd)
+  return `${started}, expected end ${sayEnd(expectedEnd, startedAt)}${left === '0s' ? '' : ` (in ${left})`}`
+}
+
+/**
+ * Formats the time between two ISO times as `32s` or `5m`. Returns `0s` if `since` is later than `now`. This can
+ * happen, because the clocks of two machines can differ.
+ */
+function elapsed(since: string, now: string): string {
+  const seconds = Math.floor((Date.parse(now) - Date.parse(since)) / 1000)
+  return seconds <= 0 ? '0s' : ms(seconds * 1000)
+}

@@ -1,0 +1,66 @@
+import { clearScreenDown, moveCursor } from 'node:readline'
+import { stripVTControlCharacters } from 'node:util'
+import { createLogUpdate } from 'log-update'
+import { printableIn } from '../../core/printable.js'
+import type { Progress } from '../../core/progress.js'
+import { liveText } from './live-text.js'
+import type { Output, WatchView } from './output.js'
+import { progressText } from './progress-text.js'
+
+/** Returns whether the terminal can show characters outside ASCII, according to its locale. */
+function isUnicodeTerminal(): boolean {
+  const { LANG, LC_ALL, LC_CTYPE } = process.env
+  return /utf-?8/i.test(LC_ALL || LC_CTYPE || LANG || '')
+}
+
+/** Shows the progress in the last lines of a terminal and updates them in place. */
+export function liveView(output: Output): WatchView {
+  const { stdout } = process
+  const draw = createLogUpdate(stdout)
+  let last: Progress | null = null
+  let drawn = ''
+
+  function redraw(): void {
+    if (last === null) return
+    const size = { columns: stdout.columns || 80, rows: stdout.rows || 24 }
+    drawn = liveText(last, { ...size, unicode: isUnicodeTerminal(), now: new Date().toISOString() })
+    draw(drawn)
+  }
+  function resized(): void {
+    // If the user makes the terminal narrower, the old text needs more rows. log-update does not know these additional
+    // rows, so clear them here.
+    const columns = stdout.columns || 80
+    const lines = stripVTControlCharacters(drawn).split('\n')
+    const rows = lines.reduce((sum, { length }) => sum + Math.max(1, Math.ceil(length / columns)), 0)
+    moveCursor(stdout, 0, -rows)
+    clearScreenDown(stdout)
+    draw.done()
+    redraw()
+  }
+  function continued(): void {
+    // While the process was suspended, the shell wrote below the old text. Draw below the shell's output.
+    draw.done()
+    redraw()
+  }
+  stdout.on('resize', resized)
+  process.on('SIGCONT', continued)
+
+  return {
+    show: (progress) => {
+      last = printableIn(progress)
+      redraw()
+    },
+    note: (text) => {
+      draw.clear()
+      output.note(text)
+      redraw()
+    },
+    close: (why) => {
+      stdout.off('resize', resized)
+      process.off('SIGCONT', continued)
+      draw.clear()
+      draw.done()
+      if (why === 'interrupted' && last !== null) output.answer(last, progressText)
+    },
+  }
+}

@@ -1,0 +1,61 @@
+import { stringify } from 'yaml'
+import { printable, printableIn, printableJson } from '../../core/printable.js'
+import type { Progress } from '../../core/progress.js'
+import type { Format } from '../input/options.js'
+import { foldLines, terminalWidth } from './layout.js'
+
+/**
+ * Writes results to stdout in the chosen format, and everything else to stderr.
+ *
+ * Each `text` function gets a copy of the value without control characters. It must use only this copy, because
+ * control characters could change the user's terminal.
+ */
+export interface Output {
+  /** True if stdout is a terminal that can update its last lines in place. */
+  readonly live: boolean
+  /** Prints the result of a command, as text or as JSON. */
+  answer<T>(value: T, text: (value: T) => string): void
+  /**
+   * Writes one result of a command with several results: as text, one line of JSON, or one YAML document. Does not
+   * write empty text.
+   */
+  event<T extends object>(value: T, text: (value: T) => string): void
+  note(text: string): void
+}
+
+/** Shows the progress of a rollout to a user or a program. */
+export interface WatchView {
+  show(progress: Progress): void
+  note(text: string): void
+  /** After Ctrl-C (`interrupted`), the last progress stays on the screen, because no result follows. */
+  close(why: 'ended' | 'interrupted'): void
+}
+
+/** Returns whether stdout is a terminal that can replace its last lines. The log of a CI build cannot do this. */
+function isLiveTerminal(): boolean {
+  const { CI, TERM } = process.env
+  const isBuild = CI !== undefined && !['', '0', 'false'].includes(CI)
+  return process.stdout.isTTY === true && TERM !== 'dumb' && !isBuild
+}
+
+export function createOutput(format: Format): Output {
+  const write = (text: string) => process.stdout.write(`${text}\n`)
+  const writeText = (text: string) => write(foldLines(text, terminalWidth()))
+  return {
+    live: format === 'text' && isLiveTerminal(),
+    answer: (value, text) => {
+      if (format === 'json') write(printableJson(value, 2))
+      else if (format === 'yaml') write(stringify(value).trimEnd())
+      else writeText(text(printableIn(value)))
+    },
+    event: (value, text) => {
+      const lines = format === 'text' ? text(printableIn(value)) : ''
+      if (format === 'json') write(printableJson(value))
+      else if (format === 'yaml') write(`---\n${stringify(value).trimEnd()}`)
+      else if (lines !== '') writeText(lines)
+    },
+    note: (text) => {
+      process.stderr.write(`${foldLines(printable(text), terminalWidth(process.stderr))}\n`)
+    },
+  }
+}

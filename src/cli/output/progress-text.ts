@@ -1,0 +1,63 @@
+import { styleText } from 'node:util'
+import { sayMoment } from '../../core/admission/hold.js'
+import type { PoolCounts } from '../../core/choice/batch.js'
+import { type NodeStep, type Progress, STEP_WORDS, headline as sayProgress } from '../../core/progress.js'
+import { paragraphs, table, terminalWidth } from './layout.js'
+
+export function progressText(progress: Progress): string {
+  const nodes = progress.nodes.map((node) => [
+    node.node,
+    node.pool,
+    sayStep(node.step),
+    shortTime(node.since),
+    node.waitsFor.join('; '),
+  ])
+  return paragraphs(
+    [
+      `${styleText('bold', progress.cluster)}: ${headline(progress)}`,
+      ...progress.waitsFor.map((why) => styleText('yellow', `waits for: ${why}`)),
+    ],
+    table([['NODE', 'POOL', 'STEP', 'SINCE', 'WAITS FOR'], ...nodes], terminalWidth()),
+    poolLines(progress.pools),
+    [
+      ...progress.skipped.map((skip) => styleText('yellow', `skipped ${skip.name}: ${skip.why}`)),
+      ...progress.notes.map((note) => `note: ${note}`),
+      progress.lastError !== null && lastErrorLine(progress.lastError),
+    ],
+  ).join('\n')
+}
+
+/** Returns, for example, `rolling worker, 10 nodes in progress, 30 done, 260 out of date, expected end 12:30:00Z`. */
+export function headline(progress: Progress): string {
+  const { expectedEnd, phase, startedAt } = progress
+  const end = expectedEnd === null || phase === 'ended' ? '' : `, expected end ${sayEnd(expectedEnd, startedAt)}`
+  return sayProgress(progress) + end
+}
+
+/** The field `lastError` also records a cancel, which is not an error. */
+export function lastErrorLine(text: string): string {
+  return text.startsWith('cancelled by ') ? `the rollout was ${text}` : styleText('red', `last error: ${text}`)
+}
+
+export const sayStep = (step: NodeStep) => STEP_WORDS[step] ?? step
+
+export function poolLines(pools: readonly PoolCounts[]): string[] {
+  const rows = pools.map((pool) => [
+    pool.pool,
+    pool.type,
+    `${pool.machines}`,
+    `${pool.outOfDate}${pool.rolled === false ? ' (not rolled)' : ''}`,
+    `${pool.unavailable}`,
+  ])
+  return table([['POOL', 'TYPE', 'MACHINES', 'OUT OF DATE', 'UNAVAILABLE'], ...rows])
+}
+
+/** Formats a time as `11:02:03Z`. Always UTC, as in Temporal and in the logs of the nodes. */
+export function shortTime(iso: string): string {
+  return `${iso.slice(11, 19)}Z`
+}
+
+/** Adds the date if the rollout does not end on the day of its start. */
+export function sayEnd(end: string, start: string): string {
+  return end.slice(0, 10) === start.slice(0, 10) ? shortTime(end) : sayMoment(Date.parse(end))
+}

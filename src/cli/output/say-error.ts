@@ -1,0 +1,32 @@
+import { inspect } from 'node:util'
+import { NoderollError } from '../../client/noderoll-error.js'
+import { printable, printableIn, printableLine } from '../../core/printable.js'
+import { problemLines } from '../../spec/say-problems.js'
+import { Interrupted } from '../session/interrupts.js'
+import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
+import { foldLines, terminalWidth } from './layout.js'
+import { failureText } from './result-text.js'
+
+/** Formats an error as one sentence. Uses several lines for failed nodes, or if a spec has several mistakes. */
+export function sayError(error: unknown): string {
+  if (process.env.NODEROLL_DEBUG && error instanceof Error) return printable(inspect(error))
+  return foldLines(`noderoll: ${sentences(error)}`, terminalWidth(process.stderr))
+}
+
+function sentences(error: unknown): string {
+  if (error instanceof Interrupted) return 'interrupted'
+  if (!(error instanceof NoderollError)) {
+    const message = error instanceof Error ? error.message : String(error)
+    return `unexpected error: ${printableLine(message)}; set NODEROLL_DEBUG=1 to print the stack trace`
+  }
+  const { message, problems, result } = error
+  if (result !== null && result.failed.length > 0) return failureText(printableIn(result))
+  if (problems.length < 2) return printableLine(message)
+  const [head = ''] = message.split(': ')
+  return [`${head}:`, ...problemLines(problems).map((line) => `  ${line}`)].map(printableLine).join('\n')
+}
+
+export function exitCodeOf(error: unknown): ExitCode {
+  if (error instanceof Interrupted) return EXIT.interrupted
+  return error instanceof NoderollError ? EXIT_OF_ERROR[error.kind] : EXIT.failed
+}

@@ -1,0 +1,78 @@
+import type { ConnectionSettings, Sources } from '../../client/connection-settings.js'
+import type { NoderollClient } from '../../client/noderoll-client.js'
+import { NoderollError } from '../../client/noderoll-error.js'
+import type { Problem } from '../../core/model/problem.js'
+import { sayProblems } from '../../spec/say-problems.js'
+import type { GlobalOptions } from '../input/options.js'
+import type { Output } from '../output/output.js'
+import type { LocalSession } from './local-session.js'
+
+export interface Session {
+  readonly noderoll: NoderollClient
+  readonly settings: ConnectionSettings
+  readonly output: Output
+}
+
+type Act<T> = (session: Session) => Promise<T>
+
+/** Runs a command on the configured Temporal, or on the local server of `noderoll run`. */
+export async function connected<T>(options: GlobalOptions, act: Act<T>): Promise<T> {
+  return (await isLocal(options)) ? connectedLocally(options, act) : connectedToWorkers(options, act)
+}
+
+/** True if the command must bring its own worker. */
+export async function isLocal(options: GlobalOptions): Promise<boolean> {
+  if (options.local) return true
+  const [{ prefersLocalServer }, { stateFolder }] = await Promise.all([
+    import('../../local/shared-server.js'),
+    import('../../local/state-folder.js'),
+  ])
+  return prefersLocalServer(await settingsOf(options), stateFolder(process.env))
+}
+
+export async function connectedLocally<T>(
+  options: GlobalOptions,
+  act: (session: LocalSession) => Promise<T>,
+): Promise<T> {
+  const { withLocalSession } = await import('./local-session.js')
+  return withLocalSession({ ...(await configure(options)), sources: sourcesOf(options), options }, act)
+}
+
+/** Connects to the Temporal of the standing workers, runs the command and closes the connection. */
+export async function connectedToWorkers<T>(options: GlobalOptions, act: Act<T>): Promise<T> {
+  // Load Temporal's SDK only for commands that need it. Otherwise `--help` would become slow.
+  const [{ settings, output }, { connectClient }, { NoderollClient }] = await Promise.all([
+    configure(options),
+    import('../../client/connect.js'),
+    import('../../client/noderoll-client.js'),
+  ])
+  const client = await connectClient(settings)
+  try {
+    const onWait = (sentence: string) => output.note(`noderoll: ${sentence}`)
+    const noderoll = new NoderollClient({ client, taskQueue: settings.taskQueue.value, onWait })
+    return await act({ noderoll, settings, output })
+  } finally {
+    await client.connection.close()
+  }
+}
+
+async function configure(options: GlobalOptions): Promise<Pick<Session, 'settings' | 'output'>> {
+  const output = (await import('../output/output.js')).createOutput(options.output)
+  const settings = await settingsOf(options)
+  for (const note of settings.notes) output.note(`noderoll: ${note}`)
+  return { settings, output }
+}
+
+async function settingsOf(options: GlobalOptions): Promise<ConnectionSettings> {
+  const checked = (await import('../../client/connection-settings.js')).connectionSettings(sourcesOf(options))
+  if (!checked.ok) throw invalidSettings(checked.problems)
+  return checked.value
+}
+
+export function sourcesOf(options: GlobalOptions): Sources {
+  return { options, env: process.env, folder: process.cwd() }
+}
+
+export function invalidSettings(problems: readonly Problem[]): NoderollError {
+  return new NoderollError('usage', `the settings are not valid: ${sayProblems(problems)}`, { problems })
+}

@@ -1,0 +1,125 @@
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { RolloutResult } from '../../api/results.js'
+import { NoderollError } from '../../client/noderoll-error.js'
+import type { RolloutHandle } from '../../client/rollout-handle.js'
+import { EXIT, type ExitCode } from '../output/exit-codes.js'
+import { linesView } from '../output/lines-view.js'
+import type { Output, WatchView } from '../output/output.js'
+import { resultText } from '../output/result-text.js'
+
+const POLL_MS = 1_000
+
+/** Shows the progress of a rollout, then its result. Retries after outages. Ctrl-C does not end the rollout. */
+export async function followRollout(rollout: RolloutHandle, output: Output): Promise<ExitCode> {
+  const view = await openView(output)
+  const end = await unlessInterrupted((over) => {
+    void pollProgress(rollout, view, over)
+    return untilEnd(rollout, over)
+  })
+  if (end === null) {
+    view.close('interrupted')
+    return stopWatching(rollout, output)
+  }
+  return showEnd(end, rollout, output, view)
+}
+
+/** Like `followRollout`, but Ctrl-C does not end the wait. */
+export async function followToEnd(rollout: RolloutHandle, output: Output, view: WatchView): Promise<ExitCode> {
+  const over = new AbortController()
+  void pollProgress(rollout, view, over.signal)
+  const end = await untilEnd(rollout, over.signal).finally(() => over.abort())
+  return end === null ? EXIT.interrupted : showEnd(end, rollout, output, view)
+}
+
+export async function openView(output: Output): Promise<WatchView> {
+  return output.live ? (await import('../output/live-view.js')).liveView(output) : linesView(output)
+}
+
+async function showEnd(end: End, rollout: RolloutHandle, output: Output, view: WatchView): Promise<ExitCode> {
+  // Poll once more, so that the last steps are shown too.
+  await rollout.progress().then(view.show, () => undefined)
+  view.close('ended')
+  return sayEnd(end, output)
+}
+
+/** Returns the result of `act`, or null if the user presses Ctrl-C first. Aborts the signal `over` in both cases. */
+export async function unlessInterrupted<T>(act: (over: AbortSignal) => Promise<T>): Promise<T | null> {
+  const over = new AbortController()
+  const interrupt = () => over.abort()
+  // Do not use `process.once`, because it removes this listener before the package log-update checks for other
+  // listeners. log-update would then end the process.
+  process.on('SIGINT', interrupt)
+  try {
+    return await Promise.race([act(over.signal), once(over.signal, 'abort').then(() => null)])
+  } finally {
+    process.off('SIGINT', interrupt)
+    over.abort()
+  }
+}
+
+/** Explains after Ctrl-C that the rollout continues. */
+export function stopWatching({ cluster }: RolloutHandle, output: Output): ExitCode {
+  output.note(`noderoll: the rollout of ${cluster} continues; to watch it, run\n  noderoll watch ${cluster}`)
+  return EXIT.interrupted
+}
+
+/** The end of a rollout. A failed rollout has an error, and usually also a partial result. */
+interface End {
+  readonly result: RolloutResult | null
+  readonly error: unknown
+}
+
+/** Waits for the end of the rollout. Returns null if the user interrupted the command first. */
+async function untilEnd(rollout: RolloutHandle, over: AbortSignal): Promise<End | null> {
+  while (!over.aborted) {
+    try {
+      return { result: await rollout.result(), error: null }
+    } catch (error) {
+      if (!isOutage(error)) return { result: error instanceof NoderollError ? error.result : null, error }
+      await sleep(POLL_MS)
+    }
+  }
+  return null
+}
+
+/** Prints the result. If the rollout failed, throws its error, which the caller prints. */
+function sayEnd({ result, error }: End, output: Output): ExitCode {
+  if (result !== null) {
+    const end = error === null ? '' : '\n'
+    output.event({ kind: 'ended', result }, (ended) => `${resultText(ended.result)}${end}`)
+  }
+  if (error !== null) throw error
+  return result?.outcome === 'cancelled' ? EXIT.cancelled : EXIT.done
+}
+
+async function pollProgress(rollout: RolloutHandle, view: WatchView, over: AbortSignal): Promise<void> {
+  let lastError: string | null = null
+  let reported: string | null = null
+  while (!over.aborted) {
+    try {
+      const progress = await rollout.progress()
+      if (over.aborted) return
+      view.show(progress)
+      lastError = null
+      reported = null
+    } catch (error) {
+      if (over.aborted) return
+      const message = error instanceof Error ? error.message : String(error)
+      // Report an outage immediately. For any other error, wait for the next poll: the command may end first and print
+      // the same error.
+      if (reported !== message && (isOutage(error) || lastError === message)) {
+        view.note(`noderoll: ${message}`)
+        reported = message
+      }
+      lastError = message
+    }
+    await sleep(POLL_MS, undefined, { signal: over }).catch(() => undefined)
+  }
+}
+
+/** True if Temporal or the workers did not respond. False if the error has a `type`: the rollout itself then failed. */
+export function isOutage(error: unknown): boolean {
+  if (!(error instanceof NoderollError) || error.type !== null) return false
+  return error.kind === 'unreachable' || error.kind === 'noWorker'
+}

@@ -1,0 +1,57 @@
+import type { Client } from '@temporalio/client'
+import { connectClient } from '../../client/connect.js'
+import type { ConnectionSettings, Sources } from '../../client/connection-settings.js'
+import { LocalClient } from '../../local/local-client.js'
+import { isTemporalConfigured, settingsFor, withSharedServer } from '../../local/shared-server.js'
+import { stateFolder } from '../../local/state-folder.js'
+import { temporalProgram } from '../../local/temporal-program.js'
+import { agrees } from '../input/agree.js'
+import type { GlobalOptions } from '../input/options.js'
+import type { Output } from '../output/output.js'
+import { Interrupts } from './interrupts.js'
+
+export interface LocalSession {
+  readonly noderoll: LocalClient
+  readonly client: Client
+  readonly settings: ConnectionSettings
+  readonly output: Output
+  readonly interrupts: Interrupts
+}
+
+export interface Configured {
+  readonly sources: Sources
+  readonly options: GlobalOptions & { readonly yes?: true }
+  readonly settings: ConnectionSettings
+  readonly output: Output
+}
+
+/** Runs a command with its own workers. If no Temporal is configured, uses the local server. */
+export function withLocalSession<T>(configured: Configured, act: (session: LocalSession) => Promise<T>): Promise<T> {
+  const { sources, output } = configured
+  const folder = stateFolder(sources.env)
+  const interrupts = new Interrupts()
+  const note = (text: string): void => output.note(`noderoll: ${text}`)
+  const program = (): Promise<string> =>
+    interrupts.during(() => temporalProgram(folder, sources.env, (question) => agrees(question, configured.options)))
+
+  if (isTemporalConfigured(configured.settings)) return connectTo(configured.settings)
+  return withSharedServer({ folder, program, note }, (server) => connectTo(settingsFor(server, configured.settings)))
+
+  async function connectTo(settings: ConnectionSettings): Promise<T> {
+    const client = await connectClient(settings)
+    const noderoll = new LocalClient({
+      client,
+      settings,
+      sources,
+      folder,
+      note,
+      fail: (error) => interrupts.fail(error),
+    })
+    try {
+      return await interrupts.during(() => act({ noderoll, client, settings, output, interrupts }))
+    } finally {
+      await noderoll.close()
+      await client.connection.close()
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import { checkRollout } from '../../client/check-request.js'
+import { NoderollError } from '../../client/noderoll-error.js'
+import { untilNotificationsAreSent } from '../../client/pending-notifications.js'
+import type { RolloutHandle } from '../../client/rollout-handle.js'
+import { webUiPage } from '../../client/web-ui.js'
+import type { Unfinished } from '../../local/local-client.js'
+import type { RolloutRequest } from '../../spec/schema.js'
+import { agrees } from '../input/agree.js'
+import { type GlobalOptions, recordedName } from '../input/options.js'
+import { EXIT, type ExitCode } from '../output/exit-codes.js'
+import type { WatchView } from '../output/output.js'
+import { sayError } from '../output/say-error.js'
+import { planText, sayAction } from '../plan.js'
+import { followToEnd, isOutage, openView } from './follow-rollout.js'
+import type { LocalSession } from './local-session.js'
+
+const RETRY_MS = 1_000
+const STOPPING =
+  'noderoll: stopping safely. Machines that are off must start first, and their nodes must return to service. Please wait'
+
+export interface RunOptions extends GlobalOptions {
+  readonly yes?: true
+  readonly continue?: true
+  readonly by?: string
+}
+
+/** Plans, asks and rolls, or continues the rollout that an earlier command has not finished. */
+export async function runRollout(
+  request: RolloutRequest,
+  options: RunOptions,
+  session: LocalSession,
+): Promise<ExitCode> {
+  const { cluster } = request
+  const unfinished = await session.noderoll.unfinished(request)
+  if (unfinished === null && options.continue) {
+    throw new NoderollError('notFound', `${cluster} has no unfinished rollout; to start one, remove --continue`)
+  }
+  if (unfinished !== null && !options.continue) mustHaveSameSpec(unfinished, request)
+  const question = unfinished ? `Continue the unfinished rollout of ${cluster}?` : await showPlan(request, session)
+  if (question === null) return EXIT.refused
+  if (await agrees(question, options)) return roll(request, unfinished?.rollout ?? null, options, session)
+  if (process.stdin.isTTY) throw new NoderollError('cancelled', 'nothing was changed')
+  throw new NoderollError('usage', `could not ask "${question}" without a terminal; to agree, add --yes`)
+}
+
+function mustHaveSameSpec(unfinished: Unfinished, request: RolloutRequest): void {
+  if (isDeepStrictEqual(unfinished.request, JSON.parse(JSON.stringify(request)))) return
+  const { cluster } = request
+  throw new NoderollError(
+    'busy',
+    `the unfinished rollout of ${cluster} has another spec or other options; finish it with: noderoll run --file SPEC --continue. ` +
+      `To finish only its nodes in progress, first run: noderoll cancel ${cluster} --now`,
+  )
+}
+
+/** Prints the plan, and returns the question for the user. Returns null if the plan is refused. */
+async function showPlan(request: RolloutRequest, { noderoll, output }: LocalSession): Promise<string | null> {
+  const plan = await noderoll.planRollout(request)
+  output.event({ kind: 'plan', plan }, (event) => planText(event.plan))
+  if (plan.refusals.length > 0) return null
+  const { target, rollout } = checkRollout(request)
+  const missing = (plan.missingRecords ?? []).map((kind) => `the ${kind} ${target.kubernetes.namespace}/noderoll`)
+  const records = missing.length === 0 ? '' : `, and create ${missing.join(' and ')} for noderoll's records`
+  return `${sayAction(plan, rollout)} of ${target.cluster}${records}?`
+}
+
+async function roll(
+  request: RolloutRequest,
+  continued: RolloutHandle | null,
+  options: RunOptions,
+  { noderoll, client, settings, output, interrupts }: LocalSession,
+): Promise<ExitCode> {
+  const name = recordedName(options)
+  const by = name === null ? {} : { by: name }
+  const view = await openView(output)
+  let requestStop = (): void => undefined
+  const stopRequested = new Promise<void>((resolve) => {
+    requestStop = resolve
+  })
+  interrupts.divert(() => {
+    view.note(STOPPING)
+    requestStop()
+  })
+  await noderoll.workOn(request)
+  const rollout = continued ?? (await noderoll.startRollout(request, by))
+  void stopRequested.then(() => cancelNow(rollout, by, view))
+
+  const { cluster, workflowId, runId } = rollout
+  const webUi = await webUiPage(settings, workflowId)
+  output.event({ kind: continued ? 'continued' : 'started', cluster, workflowId, runId, webUi }, (event) =>
+    [`${event.kind} ${event.workflowId} (run ${runId})`, ...(webUi === null ? [] : [`Web UI: ${webUi}`])].join('\n'),
+  )
+  return followToEnd(rollout, output, view).finally(() => untilNotificationsAreSent(client, workflowId))
+}
+
+async function cancelNow(rollout: RolloutHandle, by: { readonly by?: string }, view: WatchView): Promise<void> {
+  for (;;) {
+    try {
+      return await rollout.cancel({ now: true, ...by })
+    } catch (error) {
+      if (!isOutage(error)) return view.note(sayError(error))
+      await sleep(RETRY_MS)
+    }
+  }
+}

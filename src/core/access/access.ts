@@ -1,0 +1,79 @@
+import type { Problem } from '../model/problem.js'
+import type { Target } from '../spec.js'
+import { isSameAddress } from './address.js'
+import type { NamedEndpoints } from './endpoints.js'
+
+/** Files, addresses and Azure subscriptions that a spec may use, from the worker's access file (docs/access.md). */
+export interface Access {
+  /** Kubeconfig files, or folders that contain them. */
+  readonly kubeconfigs?: readonly string[] | undefined
+  readonly endpoints?: readonly string[] | undefined
+  readonly etcd?: readonly string[] | undefined
+  /** Certificate and key files, or folders that contain them. */
+  readonly files?: readonly string[] | undefined
+  readonly azureSubscriptions?: readonly string[] | undefined
+  /** Addresses of simulated machines, for tests. */
+  readonly urls?: readonly string[] | undefined
+  readonly namedEndpoints?: NamedEndpoints | undefined
+}
+
+type Part = Exclude<keyof Access, 'namedEndpoints'>
+
+/** A file, address or Azure subscription in a field of the spec. */
+export interface Reference {
+  readonly where: string
+  readonly part: Part
+  readonly value: string
+}
+
+/** Maps each provider option to the list in the access file that must allow its value. */
+export type NamingOptions = Readonly<Record<string, Part>>
+
+/** Returns the files, addresses and subscriptions that a target uses, to compare them with the access file. */
+export function referencesIn(target: Target, machines: NamingOptions, etcd: NamingOptions): Reference[] {
+  const { kubernetes } = target
+  const { endpoints } = kubernetes
+  const kubeconfig = kubernetes.kind === 'inCluster' ? null : kubernetes.path
+  return [
+    ...inOptions('kubernetes', { kubeconfig, endpoints }, { kubeconfig: 'kubeconfigs', endpoints: 'endpoints' }),
+    ...inOptions('machines', target.machines.options, machines),
+    ...inOptions('etcd', target.etcd?.options ?? {}, etcd),
+  ]
+}
+
+function inOptions(where: string, options: Readonly<Record<string, unknown>>, naming: NamingOptions): Reference[] {
+  return Object.entries(naming).flatMap(([option, part]) =>
+    [options[option] ?? []].flat().map((value) => ({
+      where: `${where}.${option}`,
+      part,
+      // Remove the name from `name=https://address:port`, because the access file contains only the address.
+      value: String(value).replace(/^[^=/]+=(?=https?:)/, ''),
+    })),
+  )
+}
+
+/** True if the access file allows the value. The caller must resolve symbolic links in `value` and `access` first. */
+export function isListed({ part, value }: Reference, access: Access): boolean {
+  const listed = access[part]
+  if (part === 'azureSubscriptions') return listed?.some((id) => id.toLowerCase() === value.toLowerCase()) ?? true
+  if (part === 'kubeconfigs' || part === 'files')
+    return listed?.some((path) => value === path || value.startsWith(`${path}/`)) ?? false
+  return listed?.some((address) => isSameAddress(value, address)) ?? false
+}
+
+/** Returns one problem for each list in the access file that needs new entries. `fix` contains the line to add. */
+export function accessProblems(unlisted: readonly Reference[]): Problem[] {
+  return [...new Set(unlisted.map(({ part }) => part))].map((part) => {
+    const lacking = unlisted.filter((one) => one.part === part)
+    const values = [...new Set(lacking.map(({ value }) => value))]
+    return {
+      where: [...new Set(lacking.map(({ where }) => where))].join(', '),
+      what: `this worker is not allowed to use ${values.join(', ')}`,
+      fix: `to allow it, add this line to the access file (NODEROLL_ACCESS_FILE) of each worker: ${part}: [${values.map(inYaml).join(', ')}]`,
+    }
+  })
+}
+
+function inYaml(value: string): string {
+  return /^[\w/][\w./:@%+=-]*$/.test(value) ? value : JSON.stringify(value)
+}

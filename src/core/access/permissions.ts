@@ -1,0 +1,66 @@
+import type { RolloutSpec } from '../spec.js'
+
+/** One permission in Kubernetes. Without `namespace`, it applies to the whole cluster. */
+export interface Permission {
+  readonly verb: string
+  readonly group: string
+  readonly resource: string
+  readonly subresource?: string
+  readonly namespace?: string
+  readonly name?: string
+}
+
+export type RecordKind = 'ConfigMap' | 'Lease'
+
+export interface NeededPermission {
+  readonly permission: Permission
+  /** What fails without the permission, if a rollout can still succeed. */
+  readonly otherwise?: string
+}
+
+export const EVICT: Permission = { verb: 'create', group: '', resource: 'pods', subresource: 'eviction' }
+
+const RECORDS: Readonly<Record<RecordKind, Pick<Permission, 'group' | 'resource'>>> = {
+  ConfigMap: { group: '', resource: 'configmaps' },
+  Lease: { group: 'coordination.k8s.io', resource: 'leases' },
+}
+
+export function toCreate(kind: RecordKind, namespace: string): Permission {
+  return { verb: 'create', ...RECORDS[kind], namespace }
+}
+
+/** Returns the permissions that a rollout uses only after its start. `drains` is false if all pods stay. */
+export function* neededPermissions(
+  { target, rollout, drain }: RolloutSpec,
+  drains: boolean,
+): Iterable<NeededPermission> {
+  const { namespace } = target.kubernetes
+  const may = (verb: string, resource: string, group = ''): NeededPermission => ({
+    permission: { verb, group, resource },
+  })
+  for (const kind of Object.values(RECORDS))
+    yield { permission: { verb: 'update', ...kind, namespace, name: 'noderoll' } }
+  if (!rollout) return
+  yield* [may('get', 'nodes'), may('patch', 'nodes'), may('list', 'pods')]
+  for (const resource of ['nodes', 'pods'])
+    yield { ...may('watch', resource), otherwise: `noderoll cannot follow the changes of ${resource}` }
+  const events: Permission = { verb: 'create', group: '', resource: 'events', namespace: 'default' }
+  yield { permission: events, otherwise: 'the nodes get no events' }
+  if (!drains) return
+  yield* [{ permission: EVICT }, may('list', 'poddisruptionbudgets', 'policy')]
+  if (drain.volumes === 'detach') {
+    const otherwise = 'the drain of a node with volumes can fail'
+    yield { ...may('list', 'volumeattachments', 'storage.k8s.io'), otherwise }
+    yield { ...may('get', 'persistentvolumeclaims'), otherwise }
+  }
+  if (drain.onBlocked === 'force') yield { ...may('delete', 'pods'), otherwise: 'drain.onBlocked: force can fail' }
+}
+
+export function sayMissing({
+  permission: { verb, group, resource, subresource, namespace },
+  otherwise,
+}: NeededPermission): string {
+  const what = `${verb} ${resource}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`
+  const where = namespace === undefined ? '' : ` in the namespace ${namespace}`
+  return `noderoll may not ${what}${where}${otherwise ? `, so ${otherwise}` : ''}; grant this permission (deploy/rbac.yaml)`
+}

@@ -1,0 +1,57 @@
+import { isMarked } from '../model/marks.js'
+import { type Member, nameOf } from '../model/member.js'
+import { MOST_NAMES } from '../progress.js'
+import { whyNotReady } from '../safety/health.js'
+import type { WorkloadId } from '../workloads/workload.js'
+import { type Acceptance, type Change, union } from './change.js'
+import { keyOf } from './machine-key.js'
+import { isLeft, reachedBy } from './reach.js'
+
+/** An acceptance is part of the ConfigMap, so a change keeps only its latest ones. */
+const MOST_ACCEPTANCES = MOST_NAMES / 10
+
+/** Returns the machines of a change that a person accepts as they are: broken, cordoned, or restored after their failure. */
+export function machinesToAccept(change: Change, members: readonly Member[]): Member[] {
+  const isFailed = (member: Member): boolean =>
+    isOutOfService(member) || (isLeft(change, member) && change.failure?.nodes.includes(nameOf(member)) === true)
+  return reachedBy(change, members).filter(isFailed)
+}
+
+/** True if a person has accepted the failure of this machine, and nothing has repaired it since. */
+export function isStillAccepted({ accepted }: Change, member: Member): boolean {
+  return isOutOfService(member) && accepted.machines.includes(keyOf(member.machine.id))
+}
+
+function isOutOfService(member: Member): boolean {
+  return whyNotReady(member) !== null || (member.node !== null && isMarked(member.node.marks))
+}
+
+/**
+ * Makes the present damage the normal state, and waives the soak, the gates and the calls of the failure. Approvals and
+ * later stages stay. `harmed` are the workloads that lack pods now.
+ */
+export function withAcceptance(
+  change: Change,
+  acceptance: Acceptance,
+  members: readonly Member[],
+  harmed: readonly WorkloadId[],
+): Change {
+  const { failure, stage, accepted } = change
+  const machines = machinesToAccept(change, members).map(({ machine }) => keyOf(machine.id))
+  const isOfSoak = (failure?.soakSeconds ?? null) !== null
+  return {
+    ...change,
+    failure: null,
+    hooks: change.hooks.filter(({ data }) => data.result === undefined),
+    workloads: change.workloads.filter(({ id }) => !harmed.includes(id)),
+    // A machine that has failed before its soak is no canary.
+    stage: isOfSoak
+      ? { ...stage, soaked: stage.machines.length }
+      : { ...stage, machines: stage.machines.filter((key) => !machines.includes(key)) },
+    accepted: {
+      failures: [...accepted.failures, acceptance].slice(-MOST_ACCEPTANCES),
+      machines: union(accepted.machines, machines),
+      gates: union(accepted.gates, failure?.gates.map(({ name }) => name) ?? []),
+    },
+  }
+}

@@ -1,0 +1,168 @@
+import type { SettingsChange } from '../model/pool.js'
+import type { Gate, SteeringPolicy } from '../steering/policy.js'
+import type { Approval } from '../steering/state.js'
+import type { Disturbed } from '../workloads/ledger.js'
+import type { MachineKey } from './machine-key.js'
+
+/** An undo and a release of hosts are changes of the kind `settings`. */
+export type ChangeKind = 'settings' | 'reboot' | 'replace'
+
+/**
+ * What a change of one pool has touched, and what it has not proven yet. A rollout is one attempt at it. The ConfigMap
+ * holds it until a rollout is done with the whole pool (docs/open-change.md).
+ */
+export interface Change {
+  readonly pool: string
+  readonly kind: ChangeKind
+  readonly since: string
+  /** The rollout that works on the change. Null after its final cleanup. */
+  readonly rollout: string | null
+  /** The pools that the spec of its last rollout named. They tell that spec from others. */
+  readonly specPools: readonly string[]
+
+  /** The last proven settings of the pool, and the wanted ones. Null if they are the same. */
+  readonly settings: SettingsChange | null
+  /** The same for the models of groups, by group id. */
+  readonly models: Readonly<Record<string, SettingsChange>>
+  /** True if the machines go back to the proven settings. */
+  readonly isUndone: boolean
+  /** What others decide: the release of a host, or the image of a group. Another value is another change. */
+  readonly sources: Readonly<Record<string, string>>
+  /** For a reboot or a replacement: the machines that need it, each with the key of its old boot id. */
+  readonly due: Readonly<Record<MachineKey, string>>
+
+  /** The machines whose change has begun, and the new machines that have passed their verification. */
+  readonly touched: readonly MachineKey[]
+  /** Each machine of these groups that is not in `before` was created with the change. */
+  readonly groups: readonly string[]
+  readonly before: readonly MachineKey[]
+  /** The state of each disturbed workload before the damage. */
+  readonly workloads: readonly Disturbed[]
+  /** True once a new pod has started on a changed node. */
+  readonly hasRunPod: boolean
+  readonly hooks: readonly OwedHook[]
+
+  readonly rules: SteeringPolicy | null
+  readonly stage: StoredStage
+  readonly approvals: readonly Approval[]
+
+  /** When a rollout passed its last check. Null if the change has touched a machine since. */
+  readonly provenAt: string | null
+  /** True if that rollout left only nodes that the operator skips. Its settings then count as proven. */
+  readonly lacksOnlySkipped: boolean
+  readonly failure: ChangeFailure | null
+  readonly accepted: Accepted
+}
+
+export interface StoredStage {
+  readonly index: number
+  /** The size of the pool when its first node was chosen. Null until then. */
+  readonly poolSize: number | null
+  readonly isApproved: boolean
+  /** The machines that have used the room of this stage. */
+  readonly machines: readonly MachineKey[]
+  /** How many of them a soak has covered. */
+  readonly soaked: number
+}
+
+/** A call of `hooks.afterVerify` that has not succeeded yet. */
+export interface OwedHook {
+  readonly id: string
+  readonly endpoint: string
+  readonly limitSeconds: number
+  readonly machineId: string
+  /** Contains `result` once noderoll has tried the call. */
+  readonly data: { readonly node: string } & Readonly<Record<string, string | null>>
+}
+
+export interface ChangeFailure {
+  readonly id: string
+  readonly type: string
+  readonly message: string
+  readonly at: string
+  /** The kind of change that failed first. A change of another kind can take the failure over. */
+  readonly of: ChangeKind
+  /** The nodes on which a step has failed. */
+  readonly nodes: readonly string[]
+  /** The length of the soak that must pass, or null. It and the gates count even if the next spec lacks them. */
+  readonly soakSeconds: number | null
+  readonly gates: readonly Gate[]
+}
+
+/** The decision of a person to live with a failure. */
+export interface Acceptance {
+  /** The id of the failure. */
+  readonly id: string
+  readonly failure: string
+  /** The name that the operator gave. noderoll does not authenticate it. */
+  readonly by: string
+  readonly reason: string
+  readonly at: string
+}
+
+export interface Accepted {
+  readonly failures: readonly Acceptance[]
+  /** noderoll skips these machines, and does not check them. */
+  readonly machines: readonly MachineKey[]
+  /** These gates do not count until they have passed once. */
+  readonly gates: readonly string[]
+}
+
+export const FIRST_STAGE: StoredStage = { index: 0, poolSize: null, isApproved: false, machines: [], soaked: 0 }
+
+export function newChange(pool: string, kind: ChangeKind, since: string): Change {
+  return {
+    pool,
+    kind,
+    since,
+    rollout: null,
+    specPools: [],
+    settings: null,
+    models: {},
+    isUndone: false,
+    sources: {},
+    due: {},
+    touched: [],
+    groups: [],
+    before: [],
+    workloads: [],
+    hasRunPod: false,
+    hooks: [],
+    rules: null,
+    stage: FIRST_STAGE,
+    approvals: [],
+    provenAt: null,
+    lacksOnlySkipped: false,
+    failure: null,
+    accepted: { failures: [], machines: [], gates: [] },
+  }
+}
+
+/** A rollout fails only once, so its run gives the id. */
+export function failureIdOf({ firstRunId }: { readonly firstRunId: string }): string {
+  return firstRunId.slice(-8)
+}
+
+/** True if the change is proven, and stays open only for its skipped nodes. */
+export function isExhausted({ provenAt, lacksOnlySkipped }: Change): boolean {
+  return provenAt !== null && lacksOnlySkipped
+}
+
+export function changeIn(changes: readonly Change[], pool: string, kind: ChangeKind): Change | undefined {
+  return changes.find((change) => change.pool === pool && change.kind === kind)
+}
+
+/** True if the change has settings to which an undo can return. */
+export function hasWayBack({ settings, models }: Pick<Change, 'settings' | 'models'>): boolean {
+  return settings !== null || Object.keys(models).length > 0
+}
+
+/** False if the change is about scale sets of which the spec lists none. */
+export function isInSight({ groups }: Change, listed: readonly { readonly id: string }[]): boolean {
+  return groups.length === 0 || listed.some(({ id }) => groups.includes(id))
+}
+
+/** Returns the items of all lists, each once. */
+export function union<T>(...lists: readonly (readonly T[])[]): T[] {
+  return [...new Set(lists.flat())]
+}

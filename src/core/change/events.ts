@@ -1,0 +1,136 @@
+import { isSameRollout } from '../holder.js'
+import { bounded, MOST_NAMES } from '../progress.js'
+import type { Approval, PoolPosition } from '../steering/state.js'
+import { withBaselines } from '../workloads/baselines.js'
+import type { Disturbed } from '../workloads/ledger.js'
+import type { WorkloadId } from '../workloads/workload.js'
+import { type Change, type ChangeFailure, FIRST_STAGE, type OwedHook, union } from './change.js'
+import { keyOf } from './machine-key.js'
+
+/** What a rollout tells its changes. Each event may arrive twice. One without a pool is for all its changes. */
+export type ChangeEvent = { readonly pool?: string } & (
+  | { readonly kind: 'touched'; readonly machineId: string; readonly stage?: number }
+  /** The machine has stayed as it was, or is gone without a replacement. */
+  | { readonly kind: 'untouched'; readonly machineId: string }
+  | { readonly kind: 'disturbed'; readonly workloads: readonly Disturbed[] }
+  /** These workloads have lost pods, but not because of the change. */
+  | { readonly kind: 'excused'; readonly ids: readonly WorkloadId[] }
+  | { readonly kind: 'ranPod' }
+  | { readonly kind: 'hookOwed'; readonly hook: OwedHook }
+  | { readonly kind: 'hookRefused'; readonly id: string; readonly result: string }
+  | { readonly kind: 'hookDone'; readonly id: string }
+  | { readonly kind: 'staged'; readonly position: PoolPosition; readonly approvals: readonly Approval[] }
+  | { readonly kind: 'gatesPassed'; readonly names: readonly string[] }
+  /** Concerns each change that has touched a machine or has failed before, and that of the pool `blamed`. */
+  | { readonly kind: 'failed'; readonly failure: Omit<ChangeFailure, 'of'>; readonly blamed?: string }
+  /** All that the change had touched has passed its checks. */
+  | { readonly kind: 'settled' }
+)
+
+/** For all changes together, so that the ConfigMap stays small. */
+const MOST_BASELINES = 1_000
+
+export function isOwn(change: Change, holder: string): boolean {
+  return isSameRollout(change.rollout, holder)
+}
+
+/** Applies the events to the changes on which the rollout `holder` works. */
+export function withEvents(changes: readonly Change[], events: readonly ChangeEvent[], holder: string): Change[] {
+  const applied = changes.map((change) => {
+    const concerning = events.filter(({ pool = change.pool }) => pool === change.pool)
+    return isOwn(change, holder) ? concerning.reduce(withEvent, change) : change
+  })
+  return withinBounds(applied)
+}
+
+function withEvent(change: Change, event: ChangeEvent): Change {
+  const { touched, stage, hooks, accepted } = change
+  switch (event.kind) {
+    case 'touched': {
+      const key = keyOf(event.machineId)
+      const withKey = (keys: readonly string[]): readonly string[] => (keys.includes(key) ? keys : [...keys, key])
+      const machines = event.stage === stage.index ? withKey(stage.machines) : stage.machines
+      return { ...change, touched: withKey(touched), stage: { ...stage, machines }, provenAt: null }
+    }
+    case 'untouched': {
+      const isOther = (key: string): boolean => key !== keyOf(event.machineId)
+      return {
+        ...change,
+        touched: touched.filter(isOther),
+        stage: { ...stage, machines: stage.machines.filter(isOther) },
+      }
+    }
+    case 'disturbed':
+      return { ...change, workloads: withBaselines(change.workloads, event.workloads) }
+    case 'excused':
+      return { ...change, workloads: change.workloads.filter(({ id }) => !event.ids.includes(id)) }
+    case 'ranPod':
+      return { ...change, hasRunPod: true }
+    case 'hookOwed':
+      // A node that gets another turn also gets another pair of calls.
+      return { ...change, hooks: [...hooks.filter(({ machineId }) => machineId !== event.hook.machineId), event.hook] }
+    case 'hookRefused': {
+      const tried = (hook: OwedHook): OwedHook => ({ ...hook, data: { ...hook.data, result: event.result } })
+      return { ...change, hooks: hooks.map((hook) => (hook.id === event.id ? tried(hook) : hook)) }
+    }
+    case 'hookDone':
+      return { ...change, hooks: hooks.filter(({ id }) => id !== event.id) }
+    case 'staged':
+      return { ...withPosition(change, event.position), approvals: event.approvals.slice(-MOST_NAMES) }
+    case 'gatesPassed':
+      return {
+        ...change,
+        accepted: { ...accepted, gates: accepted.gates.filter((name) => !event.names.includes(name)) },
+      }
+    case 'failed':
+      if (!mayBeCause(change, event.blamed)) return change
+      return {
+        ...change,
+        failure: withEarlierDemands({ ...event.failure, of: change.failure?.of ?? change.kind }, change.failure),
+        provenAt: null,
+      }
+    case 'settled':
+      return { ...change, failure: null }
+  }
+}
+
+/** Without a pool to blame, a new machine of a group can be the cause, although nothing has touched it. */
+function mayBeCause({ pool, touched, workloads, hooks, groups, failure }: Change, blamed: string | undefined): boolean {
+  if (touched.length > 0 || failure !== null) return true
+  return blamed === undefined ? workloads.length + hooks.length + groups.length > 0 : blamed === pool
+}
+
+function withPosition(change: Change, { index, machines: poolSize, isApproved, soaked }: PoolPosition): Change {
+  const { stage, failure } = change
+  const { machines } = index === stage.index ? stage : FIRST_STAGE
+  const hasSoaked = index > stage.index || soaked > stage.soaked
+  return {
+    ...change,
+    stage: { index, poolSize, isApproved, machines, soaked },
+    failure: failure && hasSoaked ? { ...failure, soakSeconds: null } : failure,
+  }
+}
+
+/** A retry can fail before it has repeated the soak or read the gate of the earlier failure. */
+export function withEarlierDemands(failure: ChangeFailure, earlier: ChangeFailure | null): ChangeFailure {
+  const others = earlier?.gates.filter(({ name }) => !failure.gates.some((gate) => gate.name === name)) ?? []
+  return {
+    ...failure,
+    nodes: bounded(union(failure.nodes, earlier?.nodes ?? [])),
+    soakSeconds: failure.soakSeconds ?? earlier?.soakSeconds ?? null,
+    gates: [...others, ...failure.gates],
+  }
+}
+
+/** Forgets the baselines that were disturbed longest ago, first those of the change that has the most. */
+function withinBounds(changes: Change[]): Change[] {
+  const counts = changes.map(({ workloads }) => workloads.length)
+  const excess = counts.reduce((sum, count) => sum + count, 0) - MOST_BASELINES
+  if (excess <= 0) return changes
+  const fullest = counts.indexOf(Math.max(...counts))
+  return withinBounds(
+    changes.map((change, index) =>
+      index === fullest ? { ...change, workloads: change.workloads.slice(excess) } : change,
+    ),
+  )
+}

@@ -1,0 +1,144 @@
+import { isSameRollout } from '../holder.js'
+import type { Machine } from '../model/machine.js'
+import { isMarked } from '../model/marks.js'
+import type { PooledMachine } from '../model/member.js'
+import { settingDifferences } from '../pools/differences.js'
+import { addedMachines, type ClusterRecord } from '../record.js'
+import { type Change, type ChangeKind, changeIn, newChange, union } from './change.js'
+import { keyOf } from './machine-key.js'
+import { hasRebooted, reachOf } from './reach.js'
+
+/** Returns the open changes. Releases had none, so this also reads what they stored in `lastChange`, `reboot` and `unverified`. */
+export function changesOf(record: ClusterRecord, members: readonly PooledMachine[], nowMs: number): readonly Change[] {
+  if (record.changes !== undefined && !record.reboot && !record.unverified) return record.changes
+  let changes = record.changes ?? []
+  for (const pool of new Set(members.map((member) => member.pool))) {
+    const inPool = members.filter((member) => member.pool === pool)
+    for (const [kind, read] of READERS) {
+      const stored = changeIn(changes, pool, kind)
+      const start = stored ?? { ...newChange(pool, kind, new Date(nowMs).toISOString()), rollout: record.rollout }
+      const change = read(start, record, inPool)
+      if (change !== null) changes = [...changes.filter((one) => one !== stored), change]
+    }
+  }
+  return changes
+}
+
+/** Returns the record with these changes, and without the keys that they replace. */
+export function withStoredChanges(
+  record: ClusterRecord,
+  changes: readonly Change[],
+  machines: readonly Machine[],
+): ClusterRecord {
+  // A spec can leave out scale sets. Their machines wait for a spec that lists them.
+  const unseen = record.unverified?.filter((id) => !machines.some((machine) => machine.id === id)) ?? []
+  const needsPeers = unseen.length > 0 || changes.some(({ groups }) => groups.length > 0)
+  return {
+    ...record,
+    changes,
+    ...(record.reboot && { reboot: null }),
+    ...(record.unverified && { unverified: unseen.length === 0 ? null : unseen }),
+    ...(record.peers && !needsPeers && { peers: null }),
+  }
+}
+
+/** Returns the ids of the machines that a change has created. They may lack a Node. */
+export function createdMachines(record: ClusterRecord, machines: readonly Machine[]): Set<string> {
+  const reaches = (record.changes ?? []).map((change) => reachOf({ ...change, touched: [] }))
+  const created = machines.filter((machine) => reaches.some((reach) => reach(machine) === 'added'))
+  return new Set([
+    ...created.map(({ id }) => id),
+    ...addedMachines(record.groups, machines),
+    ...(record.unverified ?? []),
+  ])
+}
+
+type Reader = (start: Change, record: ClusterRecord, members: readonly PooledMachine[]) => Change | null
+
+/** The last change counts as open if a machine still has the settings from before it. */
+const fromLastChange: Reader = (start, { changes, lastChange }, members) => {
+  if (changes !== undefined || lastChange === undefined || lastChange.isUndone) return null
+  const models = Object.entries(lastChange.models).filter(([id]) =>
+    members.some(({ machine }) => machine.group?.id === id),
+  )
+  const change = {
+    ...start,
+    since: lastChange.at,
+    settings: lastChange.pools[start.pool] ?? null,
+    models: Object.fromEntries(models),
+  }
+  const has = ({ machine }: PooledMachine, side: 'from' | 'to'): boolean => {
+    const own = machine.group === undefined ? change.settings : change.models[machine.group.id]
+    return !!own && settingDifferences(machine, own[side]).length === 0
+  }
+  if (!members.some((member) => has(member, 'from') && !has(member, 'to'))) return null
+  // A step of the change can have failed after an earlier one, such as the resize, had worked.
+  const isBetween = (member: PooledMachine): boolean => !has(member, 'from') && !has(member, 'to')
+  const touched = members.filter(
+    (member) => has(member, 'to') || isBetween(member) || (member.node?.marks.acting ?? null) !== null,
+  )
+  return { ...change, touched: keysOf(touched) }
+}
+
+const fromUnverified: Reader = (start, { changes, unverified, groups }, members) => {
+  const added = addedMachines(
+    changes === undefined ? groups : undefined,
+    members.map(({ machine }) => machine),
+  )
+  const fresh = members.filter(({ machine: { id } }) => added.has(id) || unverified?.includes(id))
+  if (fresh.length === 0) return null
+  const keys = new Set(keysOf(fresh))
+  const isProven = (key: string): boolean => !keys.has(key)
+  return {
+    ...start,
+    groups: union(
+      start.groups,
+      members.flatMap(({ machine }) => machine.group?.id ?? []),
+    ),
+    before: union(start.before, keysOf(members)).filter(isProven),
+    touched: start.touched.filter(isProven),
+  }
+}
+
+const fromReboot: Reader = (start, record, members) => {
+  const due = members.flatMap(({ machine: { id } }) => {
+    const bootId = record.reboot?.bootIds[id]
+    return bootId === undefined ? [] : [[keyOf(id), keyOf(bootId)] as const]
+  })
+  if (due.length === 0) return null
+  const change = { ...ofReboot(start, record), due: Object.fromEntries(due) }
+  const begun = members.filter((member) => hasRebooted(change, member) || (member.node && isMarked(member.node.marks)))
+  return { ...change, touched: keysOf(begun) }
+}
+
+const fromReplace: Reader = (start, record, members) => {
+  const replaces = new Set(record.reboot?.replaces)
+  const old = keysOf(members.filter(({ machine }) => replaces.has(machine.id)))
+  const groups = union(members.flatMap(({ machine }) => machine.group?.id ?? []))
+  if (replaces.size === 0 || groups.length === 0) return null
+  const fresh = members.filter(({ machine }) => !replaces.has(machine.id) && !record.unverified?.includes(machine.id))
+  const due = Object.fromEntries(old.map((key) => [key, '']))
+  return { ...ofReboot(start, record), groups, before: old, due, touched: keysOf(fresh) }
+}
+
+/** A reboot without `endsWith` was a trial with `limit`, or has paused for a reboot of other nodes. */
+function ofReboot(start: Change, { reboot, rollout }: ClusterRecord): Change {
+  const endsWith = reboot?.endsWith ?? null
+  const isTrial = endsWith === null && rollout === null
+  return {
+    ...start,
+    rollout: isSameRollout(endsWith, rollout) ? rollout : null,
+    provenAt: isTrial ? start.since : null,
+  }
+}
+
+const READERS: readonly (readonly [ChangeKind, Reader])[] = [
+  ['settings', fromLastChange],
+  ['settings', fromUnverified],
+  ['reboot', fromReboot],
+  ['replace', fromReplace],
+]
+
+function keysOf(members: readonly PooledMachine[]): string[] {
+  return members.map(({ machine }) => keyOf(machine.id))
+}

@@ -1,0 +1,217 @@
+import type { Goal, GoalFacts, Wanted } from '../goals/goal.js'
+import { isSame } from '../goals/last-change.js'
+import { isOutOfDate, type Member } from '../model/member.js'
+import type { PoolSettings, SettingsChange } from '../model/pool.js'
+import { settingDifferences } from '../pools/differences.js'
+import { isRolled, type RolloutSpec } from '../spec.js'
+import type { SteeringPolicy } from '../steering/policy.js'
+import { withFirstBaselines } from '../workloads/baselines.js'
+import { type Change, FIRST_STAGE, hasWayBack, isExhausted, newChange, union } from './change.js'
+import { withEarlierDemands } from './events.js'
+import { keyOf } from './machine-key.js'
+import { isLeft, reachedBy } from './reach.js'
+import { overStored, rulesOfPool } from './rules.js'
+import { isEmpty } from './verdict.js'
+
+/** The rollout that opens or continues changes. */
+export interface Attempt {
+  readonly holder: string
+  readonly spec: RolloutSpec
+  readonly goal: Goal
+  readonly facts: GoalFacts
+}
+
+/** Returns the changes that the spec can see, as they are once this rollout has begun. */
+export function withOpened(attempt: Attempt): Change[] {
+  const { spec, goal, facts } = attempt
+  const kind = goal.kind(spec)
+  const pools = new Set(facts.pools.map(({ name }) => name))
+  let changes = facts.changes.filter(({ pool }) => pools.has(pool)).map((one): Change => ({ ...one, rollout: null }))
+  for (const pool of facts.pools) {
+    const wanted = goal.wanted(facts, spec, pool)
+    // Specs for different scale sets can give their pools the same name.
+    const alike = changes.filter((one) => one.pool === pool.name && one.kind === kind)
+    const stored = alike.length === 0 ? undefined : alike.reduce(merged)
+    const rolls = spec.rollout && isRolled(spec.only, pool.name)
+    if (wanted === null || !(rolls || hasWayBack(wanted))) continue
+    const isAnew = stored === undefined || wanted.beginsAgain || isObsolete(stored, wanted, facts)
+    const old = isAnew ? newChange(pool.name, kind, new Date(facts.nowMs).toISOString()) : stored
+    const own = withRules(withWanted(withGroups(old, facts), wanted, facts), attempt, old)
+    const others = changes.filter((one) => !alike.includes(one))
+    changes = rolls ? takenOver({ ...own, rollout: attempt.holder }, others, facts.members) : [...others, own]
+  }
+  return changes
+}
+
+/** Settings that were only stored count as proven once other tools have given them to every machine. */
+function isObsolete(change: Change, wanted: Wanted, facts: GoalFacts): boolean {
+  if (isExhausted(change)) return !wanted.isUndone && wantsOther(change, wanted)
+  if (!hasWayBack(change)) return isEmpty(change, facts.members)
+  const hasThem = ({ machine }: Member): boolean => {
+    const aim = (machine.group === undefined ? change.settings : change.models[machine.group.id])?.to
+    return aim === undefined || settingDifferences(machine, aim).length === 0
+  }
+  return (
+    change.touched.length === 0 &&
+    change.failure === null &&
+    !change.isUndone &&
+    membersOf(facts, change).every(hasThem)
+  )
+}
+
+function membersOf(facts: GoalFacts, { pool }: Pick<Change, 'pool'>): Member[] {
+  return facts.members.filter((member) => member.pool === pool)
+}
+
+/** Notes the machines of each group, so that every later machine is known as new. A reboot creates no machine. */
+function withGroups(change: Change, facts: GoalFacts): Change {
+  const fresh = membersOf(facts, change).flatMap(({ machine: { id, group } }) =>
+    group === undefined || change.kind === 'reboot' || change.groups.includes(group.id)
+      ? []
+      : [{ id, group: group.id }],
+  )
+  // A spare that an earlier rollout has left is new, too.
+  const old = fresh.filter(({ id, group }) => facts.record.value.groups?.[group]?.machines.includes(id) ?? true)
+  return {
+    ...change,
+    groups: union(
+      change.groups,
+      fresh.map(({ group }) => group),
+    ),
+    before: union(
+      change.before,
+      old.map(({ id }) => keyOf(id)),
+    ),
+  }
+}
+
+function withAim(old: Change, wanted: Wanted): Change {
+  const { isUndone = old.isUndone && !hasWayBack(wanted), sources = {}, due = {} } = wanted
+  const models = Object.entries(wanted.models).map(([id, model]) => [id, ofModel(old.models[id], model)] as const)
+  return {
+    ...old,
+    settings: wanted.settings ? { ...wanted.settings, from: (old.settings ?? wanted.settings).from } : old.settings,
+    models: { ...old.models, ...Object.fromEntries(models) },
+    isUndone,
+    sources,
+    due,
+  }
+}
+
+/** True if the request takes the change over, with other settings or as an undo. */
+export function wantsOther(change: Change, wanted: Wanted): boolean {
+  return !wantsTheSame(change, withAim(change, wanted))
+}
+
+/** Keeps the proven settings. If the change now wants something else, its stages begin again. */
+function withWanted(old: Change, wanted: Wanted, facts: GoalFacts): Change {
+  const change = withAim(old, wanted)
+  // The undo of a closed change concerns each machine that has its settings.
+  const going = change.isUndone && !hasWayBack(old) ? membersOf(facts, old).filter(isOutOfDate) : []
+  const touched = union(
+    change.touched,
+    going.map(({ machine }) => keyOf(machine.id)),
+  )
+  return wantsTheSame(old, change) ? withCanary(change, facts) : begunAgain({ ...change, touched }, facts)
+}
+
+/** The change of a model contains only the fields that differ. */
+function ofModel(old: SettingsChange | undefined, now: SettingsChange): SettingsChange {
+  const over = (first: PoolSettings | undefined, second: PoolSettings | undefined): PoolSettings => ({
+    offerings: first?.offerings ?? second?.offerings ?? null,
+    rootDiskGiB: first?.rootDiskGiB ?? second?.rootDiskGiB ?? null,
+    affinityGroups: null,
+    imageVersion: first?.imageVersion ?? second?.imageVersion,
+  })
+  return { from: over(old?.from, now.from), to: over(now.to, old?.to) }
+}
+
+function wantsTheSame(old: Change, now: Change): boolean {
+  const hasSameAim = (a: SettingsChange | null | undefined, b: SettingsChange | null): boolean =>
+    b === null || (!!a && isSame(a.to, b.to))
+  return (
+    old.isUndone === now.isUndone &&
+    hasSameAim(old.settings, now.settings) &&
+    Object.entries(now.models).every(([id, model]) => hasSameAim(old.models[id], model)) &&
+    Object.entries(now.sources).every(([name, value]) => (old.sources[name] ?? value) === value)
+  )
+}
+
+/** New settings keep the touched machines, the baselines and the failure: only evidence clears those. */
+function begunAgain(change: Change, facts: GoalFacts): Change {
+  const { failure, isUndone } = change
+  const accepted = { ...change.accepted, machines: [], gates: [] }
+  const reached = reachedBy({ ...change, accepted }, facts.members)
+  const isRedone = isUndone || reached.length === 0 || reached.some((member) => isLeft(change, member))
+  return {
+    ...change,
+    since: new Date(facts.nowMs).toISOString(),
+    stage: FIRST_STAGE,
+    hasRunPod: false,
+    // A hook that has refused the old settings has nothing more to hear about them.
+    hooks: change.hooks.filter(({ data }) => !isRedone || data.result === undefined),
+    provenAt: null,
+    failure: failure && {
+      ...failure,
+      soakSeconds: isRedone ? null : failure.soakSeconds,
+      gates: isUndone ? [] : failure.gates,
+    },
+    accepted,
+  }
+}
+
+/** If all machines of a failed soak are gone, their stage needs other machines. */
+function withCanary(change: Change, { members }: GoalFacts): Change {
+  const { failure, stage } = change
+  if (failure === null || failure.soakSeconds === null || reachedBy(change, members).length > 0) return change
+  return { ...change, stage: { ...stage, machines: [], soaked: 0 }, failure: { ...failure, soakSeconds: null } }
+}
+
+/** A spec without pools keeps each stored rule that it does not set. Other stages begin with their first one. */
+function withRules(change: Change, { spec }: Attempt, old: Change): Change {
+  const { pool, stage } = change
+  const continues = spec.pools.length === 0 && wantsTheSame(old, change)
+  const own = rulesOfPool(spec.steering, pool)
+  const rules = continues && own && old.rules ? overStored(own, old.rules) : continues ? (own ?? old.rules) : own
+  const shapeOf = (policy: SteeringPolicy | null): string =>
+    JSON.stringify((policy?.stages ?? []).map(({ nodes, approval }) => [nodes, approval !== null]))
+  const isSameShape = shapeOf(rules) === shapeOf(old.rules)
+  return {
+    ...change,
+    rules,
+    specPools: continues ? old.specPools : spec.pools.map(({ name }) => name),
+    stage: isSameShape ? stage : { ...FIRST_STAGE, machines: stage.machines },
+  }
+}
+
+/**
+ * Makes `own` answer for what other kinds of change have left unproven in its pool. New settings also restart the
+ * machines, so they end an unfinished reboot.
+ */
+function takenOver(own: Change, changes: readonly Change[], members: readonly Member[]): Change[] {
+  const endsOthers = own.kind === 'settings' && members.some((member) => isLeft(own, member))
+  let taker = own
+  const kept = changes.flatMap((other): Change[] => {
+    if (other.pool !== own.pool) return [other]
+    if (other.provenAt === null) taker = withTraces(taker, other)
+    if (endsOthers) return []
+    return [{ ...other, hooks: [], failure: null }]
+  })
+  return [...kept, taker]
+}
+
+function merged(first: Change, second: Change): Change {
+  const [groups, before] = [union(first.groups, second.groups), union(first.before, second.before)]
+  return { ...withTraces(first, second), groups, before, models: { ...second.models, ...first.models }, provenAt: null }
+}
+
+function withTraces(own: Change, other: Change): Change {
+  return {
+    ...own,
+    touched: union(own.touched, other.touched),
+    workloads: withFirstBaselines(other.workloads, own.workloads),
+    hooks: [...other.hooks, ...own.hooks],
+    failure: other.failure ? withEarlierDemands(other.failure, own.failure) : own.failure,
+    accepted: { ...own.accepted, machines: union(own.accepted.machines, other.accepted.machines) },
+  }
+}

@@ -1,0 +1,48 @@
+import type { Machine } from '../model/machine.js'
+import { bootIdOf, isOutOfDate, type Member, type PooledMachine, type Reach } from '../model/member.js'
+import type { Change } from './change.js'
+import { keyOf } from './machine-key.js'
+
+/** Replaces the old boot id after the reboot of a machine that reports none. */
+export const REBOOTED = 'rebooted'
+
+/** Returns a function that says whether the change has reached a machine. */
+export function reachOf(change: Change): (machine: Machine) => Reach | undefined {
+  const [touched, before] = [new Set(change.touched), new Set(change.before)]
+  return ({ id, group }) => {
+    const isInGroup = group !== undefined && change.groups.includes(group.id)
+    if (touched.size === 0 && !isInGroup) return undefined
+    const key = keyOf(id)
+    if (touched.has(key)) return 'touched'
+    return isInGroup && !before.has(key) ? 'added' : undefined
+  }
+}
+
+/** Returns the members that the change has reached, except those whose failure a person has accepted. */
+export function reachedBy<M extends PooledMachine>(change: Change, members: readonly M[], only?: Reach): M[] {
+  const reach = reachOf(change)
+  return members.filter(({ machine }) => {
+    const found = reach(machine)
+    return found !== undefined && found === (only ?? found) && !change.accepted.machines.includes(keyOf(machine.id))
+  })
+}
+
+/** True if the member still needs this change. For a change of settings, `member` must have the need of its goal. */
+export function isLeft(change: Change, member: Member): boolean {
+  if (member.pool !== change.pool) return false
+  if (change.kind === 'settings') return isOutOfDate(member)
+  return keyOf(member.machine.id) in change.due && (change.kind === 'replace' || !hasRebooted(change, member))
+}
+
+export function hasRebooted({ due }: Change, member: PooledMachine): boolean {
+  const [old, now] = [due[keyOf(member.machine.id)], bootIdOf(member)]
+  return old === REBOOTED || (old !== undefined && now !== null && keyOf(now) !== old)
+}
+
+/** False if no check is open: the change has disturbed nothing, owes nothing and has not failed. */
+export function hasTraces(change: Change, members: readonly PooledMachine[]): boolean {
+  const { touched, workloads, hooks, failure } = change
+  return (
+    touched.length + workloads.length + hooks.length > 0 || failure !== null || reachedBy(change, members).length > 0
+  )
+}

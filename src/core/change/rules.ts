@@ -1,0 +1,57 @@
+import { sayNames } from '../progress.js'
+import { isRolled, type JobSpec, type RolloutSpec } from '../spec.js'
+import { NO_STEERING, type SteeringPolicy } from '../steering/policy.js'
+import { stagesOf } from '../steering/stages.js'
+import { type Change, isExhausted } from './change.js'
+
+/** Returns the rules that a change stores: those of the spec, with only the stages of its own pool. */
+export function rulesOfPool(steering: SteeringPolicy | undefined, pool: string): SteeringPolicy | null {
+  return steering === undefined ? null : { ...steering, stages: stagesOf(steering, pool), stagesOfPools: {} }
+}
+
+/** Adding a window must not remove an approval. So each kind of rule that `own` lacks stays as stored. */
+export function overStored(own: SteeringPolicy, stored: SteeringPolicy): SteeringPolicy {
+  return {
+    ...own,
+    ...(own.stages.length === 0 && { stages: stored.stages, onSoakFailure: stored.onSoakFailure }),
+    windows: own.windows.length === 0 ? stored.windows : own.windows,
+    gates: own.gates.length === 0 ? stored.gates : own.gates,
+    hooks: own.hooks ?? stored.hooks,
+  }
+}
+
+/** Returns the rules of a rollout with these changes, or undefined if those of its spec apply as they are. */
+export function inheritedRules(
+  changes: readonly Change[],
+  { steering }: Pick<RolloutSpec, 'steering'>,
+): SteeringPolicy | undefined {
+  const isInherited = ({ pool, rules }: Change): boolean => textOf(rules) !== textOf(rulesOfPool(steering, pool))
+  const inherited = changes.filter(isInherited)
+  const shared = (inherited.find((change) => !isExhausted(change)) ?? inherited[0])?.rules
+  if (shared) {
+    const stagesOfPools = Object.fromEntries(changes.map(({ pool, rules }) => [pool, rules?.stages ?? []]))
+    return { ...shared, stages: [], stagesOfPools }
+  }
+  const owesRule = changes.some(({ failure }) => failure && (failure.soakSeconds !== null || failure.gates.length > 0))
+  return steering === undefined && owesRule ? NO_STEERING : undefined
+}
+
+/** One rollout has one set of windows, gates and hooks. So it cannot continue changes that have different ones. */
+export function* mixedRuleRefusals(changes: readonly Change[], { pools, only, job }: JobSpec): Iterable<string> {
+  if (pools?.length !== 0 || job?.undo) return
+  const continued = changes.filter((change) => isRolled(only, change.pool) && !isExhausted(change))
+  const sharedOf = ({ rules }: Change): string =>
+    textOf([rules?.windows ?? [], rules?.gates ?? [], rules?.hooks ?? null])
+  if (new Set(continued.map(sharedOf)).size <= 1) return
+  const names = sayNames(continued.map(({ pool }) => pool))
+  yield `pools: the open changes of ${names} have different windows, gates or hooks; continue one at a time, with its own spec or with --pool`
+}
+
+/** The order of the fields depends on who has read the value. */
+function textOf(value: unknown): string {
+  const sorted = (_key: string, one: unknown): unknown =>
+    typeof one === 'object' && one !== null && !Array.isArray(one)
+      ? Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1))
+      : one
+  return JSON.stringify(value, sorted)
+}

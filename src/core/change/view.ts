@@ -1,0 +1,70 @@
+import { type Member, nameOf } from '../model/member.js'
+import { bounded, counted, sayNames } from '../progress.js'
+import { stageAt } from '../steering/stages.js'
+import { brokenNodes, failedNodes } from '../workloads/changed-nodes.js'
+import { isStillAccepted } from './acceptance.js'
+import { type Acceptance, type Change, type ChangeFailure, type ChangeKind, hasWayBack } from './change.js'
+import { isLeft, reachedBy } from './reach.js'
+import { isEmpty } from './verdict.js'
+
+/** A change that no rollout has finished yet. The next rollout of its pool continues it. */
+export interface OpenChange {
+  readonly pool: string
+  readonly kind: ChangeKind
+  readonly since: string
+  /** True if an undo of the change has begun. */
+  readonly isUndone: boolean
+  /** The nodes that it has changed or added. At most 100 names. */
+  readonly changed: { readonly count: number; readonly names: readonly string[] }
+  /** What it needs before it is closed, as sentences. */
+  readonly lacks: readonly string[]
+  /** True if `noderoll undo` has settings to return to. */
+  readonly canUndo: boolean
+  /** `noderoll accept` needs the id. */
+  readonly failure?: Pick<ChangeFailure, 'id' | 'type' | 'message' | 'at'>
+  readonly accepted?: readonly Acceptance[]
+}
+
+/** Returns the field `openChanges` of a plan, a status or a result. `members` must have the needs of their settings. */
+export function showChanges(changes: readonly Change[], members: readonly Member[]): { openChanges?: OpenChange[] } {
+  const open = changes.filter((change) => !isEmpty(change, members))
+  return open.length === 0 ? {} : { openChanges: bounded(open).map((change) => shown(change, members)) }
+}
+
+function shown(change: Change, members: readonly Member[]): OpenChange {
+  const { pool, kind, since, isUndone, failure, accepted } = change
+  const names = reachedBy({ ...change, accepted: { ...accepted, machines: [] } }, members).map(nameOf)
+  return {
+    pool,
+    kind,
+    since,
+    isUndone,
+    changed: { count: names.length, names: bounded(names) },
+    lacks: bounded([...lacksOf(change, members)]),
+    canUndo: hasWayBack(change),
+    ...(failure && { failure: { id: failure.id, type: failure.type, message: failure.message, at: failure.at } }),
+    ...(accepted.failures.length > 0 && { accepted: accepted.failures }),
+  }
+}
+
+function* lacksOf(change: Change, members: readonly Member[]): Iterable<string> {
+  const { pool, rules, stage, failure, hooks, workloads } = change
+  const touched = reachedBy(change, members, 'touched')
+  yield* brokenNodes(touched)
+  yield* failedNodes(touched.filter(({ node }) => node?.ready === 'ready'))
+  const accepted = members.filter((member) => isStillAccepted(change, member)).map(nameOf)
+  if (accepted.length > 0) yield `the repair of ${sayNames(accepted)}, whose failure was accepted; name it with --node`
+  const unverified = reachedBy(change, members, 'added').map(nameOf)
+  if (unverified.length > 0) yield `the verification of ${sayNames(unverified)}`
+  if (hooks.length > 0) yield `the call of hooks.afterVerify for ${sayNames(hooks.map(({ data }) => data.node))}`
+  const current = rules && stageAt(rules, pool, stage.index)
+  const isUnsoaked = (current?.soakSeconds ?? 0) > 0 && stage.machines.length > stage.soaked
+  if (isUnsoaked || (failure?.soakSeconds ?? null) !== null) yield `the soak of stage ${stage.index + 1}`
+  for (const { name } of failure?.gates ?? []) yield `a passing gate ${name}`
+  if (change.provenAt === null && workloads.length > 0)
+    yield `a check of ${counted(workloads.length, 'disturbed workload')}`
+  const left = members.filter((member) => isLeft(change, member)).map(nameOf)
+  if (left.length > 0 && current?.approval && !stage.isApproved) yield `the approval of stage ${stage.index + 1}`
+  if (left.length > 0) yield `${counted(left.length, 'more node')}: ${sayNames(left)}`
+  else if (change.provenAt === null) yield 'a last check of the changed nodes'
+}

@@ -1,0 +1,33 @@
+import { TYPE_ORDER } from '../model/machine.js'
+import { type Member, nameOf } from '../model/member.js'
+import type { RolloutSpec } from '../spec.js'
+import { zoneOf } from './zones.js'
+
+const byNumber = new Intl.Collator('en', { numeric: true })
+
+/** Compares the numbers in names by value: `w-2` comes before `w-10`. */
+export function compareNames(a: string, b: string): number {
+  // `w-1` and `w-01` have the same value, but need a fixed order, too.
+  return byNumber.compare(a, b) || a.localeCompare(b, 'en')
+}
+
+export function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return compareNames(a.name, b.name)
+}
+
+/** Sorts by type, pool, zone and name (CKS-08). Nodes in `last`, such as the etcd leader, come last in their pool. */
+export function inRollOrder(
+  members: readonly Member[],
+  poolOrder: readonly string[],
+  last: readonly string[],
+  zones?: RolloutSpec['zones'],
+): Member[] {
+  return [...members].sort(
+    (a, b) =>
+      TYPE_ORDER.indexOf(a.type) - TYPE_ORDER.indexOf(b.type) ||
+      poolOrder.indexOf(a.pool) - poolOrder.indexOf(b.pool) ||
+      Number(last.includes(nameOf(a))) - Number(last.includes(nameOf(b))) ||
+      (zones === 'together' || zoneOf(a) === zoneOf(b) ? 0 : compareNames(zoneOf(a), zoneOf(b))) ||
+      compareNames(nameOf(a), nameOf(b)),
+  )
+}

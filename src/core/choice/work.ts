@@ -1,0 +1,110 @@
+import { isSameRollout } from '../holder.js'
+import { inRoleOrder } from '../hosts/role-order.js'
+import { sayDifferences } from '../model/difference.js'
+import { isMarked } from '../model/marks.js'
+import { type ClusterNodes, isOutOfDate, type Member, nameOf } from '../model/member.js'
+import type { EffectivePool } from '../pools/settings.js'
+import type { ClusterRecord } from '../record.js'
+import { cannotLoseANode } from '../safety/quorum.js'
+import { sayQuarantine } from '../safety/recovery.js'
+import { isIncluded, isRolled, type RolloutSpec } from '../spec.js'
+import { rulesOf } from '../strategies/rules.js'
+import type { Chosen } from '../strategies/strategy.js'
+import type { How, Position, RunningNode, Skip } from './batch.js'
+import { inRollOrder } from './order.js'
+
+/** The current state of the cluster, from which noderoll chooses the next nodes. */
+export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStopped' | 'only' | 'zones'> {
+  readonly pools: readonly EffectivePool[]
+  /** Pools whose stored settings noderoll cannot apply (CKS-04), with reasons. Their stopped nodes still start. */
+  readonly skippedPools: Readonly<Record<string, string>>
+  readonly groups?: ClusterRecord['groups']
+  /** Id of this rollout, to find the nodes that it put in quarantine. Missing if noderoll only makes a plan. */
+  readonly holder?: string
+  /** Nodes to roll last in their pool: the etcd leader, and the nodes that run noderoll's workers. */
+  readonly goLast: readonly string[]
+  /** Nodes that are being rolled now. Missing if an older noderoll version started the rollout. */
+  readonly running?: readonly RunningNode[]
+  /** Ids of machines that must wait because of a disruption budget. */
+  readonly postponed?: ReadonlySet<string>
+}
+
+export interface Work extends Chosen {
+  readonly how: How
+  readonly why: string
+}
+
+/** Finds all remaining work of a rollout. Each list is in the order in which noderoll does the work. */
+export function openWork(facts: RolloutFacts, position: Position) {
+  // Nodes that are stopped, or that an earlier rollout left unfinished. They come first (CKS-11).
+  const recovery: Work[] = []
+  const outOfDate: Work[] = []
+  // Nodes that this rollout put in quarantine. noderoll retries them once, after all other nodes.
+  const again: Work[] = []
+  const blocked: Skip[] = []
+  const skipped: Skip[] = []
+  const waiting: string[] = []
+  const running = new Set(facts.running?.map(({ machineId }) => machineId))
+  const poolOrder = facts.pools.map((pool) => pool.name)
+  for (const member of inRollOrder(facts.members, poolOrder, facts.goLast, facts.zones)) {
+    if (running.has(member.machine.id)) continue
+    const skip = (why: string) => skipped.push({ name: nameOf(member), pool: member.pool, why })
+    if (member.whySkipped !== undefined) {
+      if (needsWork(member, facts)) skip(member.whySkipped)
+      continue
+    }
+    const rolled = isIncluded(facts.only, member)
+    const found = rolled ? member.need.differences : []
+    const poolSkipped = facts.skippedPools[member.pool]
+    const toRecover = rulesOf(member.need).recoveryOf(member, {
+      differs: found.length > 0 && poolSkipped === undefined,
+      startStopped: facts.startStopped,
+      rolled,
+    })
+    if (toRecover.kind === 'wait') waiting.push(toRecover.why)
+    if (toRecover.kind === 'leave') skip(toRecover.why)
+    if (toRecover.kind === 'wait' || toRecover.kind === 'leave' || (toRecover.kind === 'none' && found.length === 0))
+      continue
+    const how = toRecover.kind === 'do' ? toRecover.how : 'roll'
+    const stays = how === 'roll' ? cannotLoseANode(member.type, facts) : null
+    if (stays !== null) skip(`noderoll must not stop ${stays}`)
+    else if (how === 'roll' && poolSkipped !== undefined) skip(poolSkipped)
+    else if (how === 'roll' && isOurQuarantine(facts, member)) {
+      if (position.retried?.includes(member.machine.id)) blocked.push(...inQuarantine([member]))
+      else again.push({ member, how, why: 'in quarantine, second attempt' })
+    } else if (toRecover.kind === 'none') {
+      const works = member.isBroken ? recovery : outOfDate
+      works.push({ member, how, why: sayDifferences(found) })
+    } else if (how !== 'start' && position.recovered?.includes(member.machine.id)) {
+      // Recover a node only once. Otherwise, the rollout would never end if another client kept restoring noderoll's
+      // annotations.
+      skip('another client added noderoll annotations to the node again after this rollout had removed them')
+    } else recovery.push({ member, how, why: toRecover.why })
+  }
+  // Nodes that need no drain come first, because they do not reduce the capacity.
+  recovery.sort((a, b) => Number(a.how === 'roll') - Number(b.how === 'roll'))
+  return { ...inRoleOrder(recovery, outOfDate), again, blocked, skipped, waiting }
+}
+
+/** Returns the machines that need a change. Ignores pools that `only` excludes (CKS-29). */
+export function outOfDate(facts: Pick<RolloutFacts, 'members' | 'only'>): Member[] {
+  return facts.members.filter((member) => isIncluded(facts.only, member) && isOutOfDate(member))
+}
+
+function needsWork(member: Member, { only }: RolloutFacts): boolean {
+  const { pool, machine, node } = member
+  const isDue = isRolled(only, pool) && (machine.power === 'stopped' || isOutOfDate(member))
+  return isDue || (node !== null && isMarked(node.marks))
+}
+
+export function inQuarantine(members: readonly Member[]): Skip[] {
+  return members.flatMap((member) => {
+    const mark = member.node?.marks.quarantine ?? null
+    return mark === null ? [] : [{ name: nameOf(member), pool: member.pool, why: sayQuarantine(mark) }]
+  })
+}
+
+function isOurQuarantine({ holder }: RolloutFacts, { node }: Member): boolean {
+  const mark = node?.marks.quarantine ?? null
+  return mark !== null && holder !== undefined && isSameRollout(mark.rollout, holder)
+}

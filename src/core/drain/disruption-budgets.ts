@@ -1,0 +1,113 @@
+import { type Batch, type BatchNode, batchNodeName } from '../choice/batch.js'
+import { type BudgetRecord, type PodRecord, selectsLabels } from '../pods.js'
+import { counted, sayNames } from '../progress.js'
+
+/** The pods of one node at the time when its batch is planned. */
+export interface NodePods {
+  readonly node: string
+  readonly pods: readonly PodRecord[]
+}
+
+/** A disruption budget without a selector protects no pod. An empty selector protects every pod of the namespace. */
+export function selectsPod(budget: BudgetRecord, pod: Pick<PodRecord, 'namespace' | 'labels'>): boolean {
+  const { namespace, selector } = budget
+  return namespace === pod.namespace && selector !== null && selectsLabels(selector, pod.labels)
+}
+
+/** True if the budget can never allow an eviction, because it needs all its pods to be healthy. */
+export function isHopeless(budget: BudgetRecord): boolean {
+  const { expectedPods, currentHealthy, desiredHealthy, disruptionsAllowed } = budget
+  const needsAll = currentHealthy >= expectedPods && desiredHealthy >= expectedPods
+  return expectedPods > 0 && disruptionsAllowed === 0 && needsAll
+}
+
+/** `nodes`: the nodes that noderoll cannot drain because of this budget. Empty if they are not known. */
+export function sayHopeless(budget: BudgetRecord, nodes: readonly string[]): string {
+  const { desiredHealthy, expectedPods, currentHealthy } = budget
+  const where = nodes.length === 0 ? 'some nodes' : sayNames(nodes)
+  return (
+    `noderoll cannot drain ${where}: disruption budget ${budgetName(budget)} never allows an eviction ` +
+    `(needs ${desiredHealthy} healthy of ${expectedPods} pods, has ${currentHealthy}). ` +
+    `Add a replica, or set maxUnavailable of the budget to at least 1`
+  )
+}
+
+/**
+ * Removes the warnings of `sayHopeless` after a successful rollout: an operator or a successor has lifted these budgets.
+ * Keeps a warning if noderoll deleted a pod despite the budget.
+ */
+export function withoutPassedBudgets(warnings: readonly string[]): string[] {
+  return warnings.filter((warning) => {
+    const budget = /^noderoll cannot drain .* disruption budget (\S+) never allows/.exec(warning)?.[1]
+    return budget === undefined || warnings.some((other) => other.includes(`protected by budget ${budget} `))
+  })
+}
+
+/** Removes nodes from the batch if a disruption budget allows too few evictions to drain them at the same time. */
+export function withoutSharedBudgets(
+  batch: Batch,
+  podsOf: readonly NodePods[],
+  budgets: readonly BudgetRecord[],
+  draining: readonly NodePods[] = [],
+  mayWait = draining.length === 0,
+): { readonly batch: Batch; readonly notes: readonly string[] } {
+  const protects = budgets.map((budget) => ({ budget, users: usersOf(budget, [...draining, ...podsOf]) }))
+  const drained = new Set(draining.map(({ node }) => node))
+  const together: BatchNode[] = []
+  const notes: string[] = []
+  for (const node of batch.nodes) {
+    const name = batchNodeName(node)
+    const clash = protects.find(({ budget, users }) => {
+      const others = users.filter((one) => drained.has(one.node))
+      // The first node with protected pods stays in the batch. Its drain can wait until the budget allows evictions.
+      const mayStay = others.length === 0 && mayWait
+      const own = users.filter((one) => one.node === name)
+      return own.length > 0 && !mayStay && podCount([...others, ...own]) > budget.disruptionsAllowed
+    })
+    if (clash === undefined) {
+      together.push(node)
+      drained.add(name)
+    } else {
+      const { budget, users } = clash
+      const others = users.flatMap((one) => (drained.has(one.node) ? [one.node] : []))
+      notes.push(
+        `${name} waits${others.length === 0 ? '' : ` for ${sayNames(others)}`}: disruption budget ${budgetName(budget)} ` +
+          `protects its pods, and allows ${counted(budget.disruptionsAllowed, 'eviction')} now`,
+      )
+    }
+  }
+  return { batch: { ...batch, nodes: together }, notes }
+}
+
+/** Returns one sentence for each disruption budget that does not allow draining these nodes at the same time. */
+export function sharedBudgets(podsOf: readonly NodePods[], budgets: readonly BudgetRecord[]): string[] {
+  return budgets.flatMap((budget) => {
+    const users = usersOf(budget, podsOf)
+    if (users.length < 2 || podCount(users) <= budget.disruptionsAllowed || isHopeless(budget)) return []
+    const nodes = sayNames(users.map(({ node }) => node))
+    return [
+      `noderoll cannot drain ${nodes} at the same time: they share disruption budget ${budgetName(budget)}, which allows ${counted(budget.disruptionsAllowed, 'eviction')} at a time`,
+    ]
+  })
+}
+
+/** Returns the nodes with pods that this disruption budget protects. `pods` contains only these pods. */
+export function usersOf(budget: BudgetRecord, podsOf: readonly NodePods[]): NodePods[] {
+  return podsOf
+    .map(({ node, pods }) => ({ node, pods: pods.filter((pod) => needsItsBudget(pod) && selectsPod(budget, pod)) }))
+    .filter(({ pods }) => pods.length > 0)
+}
+
+function podCount(users: readonly NodePods[]): number {
+  return users.flatMap(({ pods }) => pods).length
+}
+
+/** True if a disruption budget can block the eviction of this pod. Budgets do not protect pending or finished pods. */
+function needsItsBudget({ mirror, terminating, phase, controller }: PodRecord): boolean {
+  const stays = mirror || controller?.kind === 'DaemonSet'
+  return !stays && !terminating && !['Pending', 'Succeeded', 'Failed'].includes(phase)
+}
+
+function budgetName({ namespace, name }: BudgetRecord): string {
+  return `${namespace}/${name}`
+}

@@ -1,0 +1,57 @@
+import type { Change } from '../change/change.js'
+import { wantsOther } from '../change/opening.js'
+import { removedChangeRefusals } from '../change/other-specs.js'
+import { mixedRuleRefusals } from '../change/rules.js'
+import { withChanges } from '../change/selection.js'
+import { isEmpty } from '../change/verdict.js'
+import type { PooledMachine } from '../model/member.js'
+import type { PooledNodes } from '../pools/settings.js'
+import type { ClusterRecord } from '../record.js'
+import type { Job, JobSpec } from '../spec.js'
+import type { GoalFacts, GoalSpec } from './goal.js'
+import { withLimit, withSelection } from './selection.js'
+import { goalOf } from './table.js'
+
+export function withoutRemovedPools(record: ClusterRecord, { removePools = [] }: Job): ClusterRecord {
+  return { ...record, poolOrder: record.poolOrder.filter((name) => !removePools.includes(name)) }
+}
+
+/** Selects the machines of a job, and gives each machine the need that the goal of the job sees. */
+export function assessJob(facts: GoalFacts<PooledMachine>, spec: JobSpec): PooledNodes {
+  const goal = goalOf(spec)
+  const cluster = goal.assess({ ...facts, members: withSelection(facts, spec.job ?? {}) }, spec)
+  const changes = changesOfGoal(facts, spec).map((change) => {
+    const pool = cluster.pools.find(({ name }) => name === change.pool)
+    const wanted = pool && change.accepted.machines.length > 0 && goal.wanted({ ...facts, ...cluster }, spec, pool)
+    // Other settings also go to the accepted machines. The plan must know that before the change is taken over.
+    return wanted && wantsOther(change, wanted) ? { ...change, accepted: { ...change.accepted, machines: [] } } : change
+  })
+  const members = withChanges(cluster.members, changes, facts.record.value, spec)
+  return { ...cluster, members: withLimit({ ...cluster, members }, spec) }
+}
+
+function changesOfGoal({ changes }: Pick<GoalFacts, 'changes'>, spec: JobSpec): Change[] {
+  return changes.filter(({ kind }) => kind === goalOf(spec).kind(spec))
+}
+
+/** Returns why this job cannot begin. `facts` contains the result of `assessJob`. */
+export function jobRefusals(facts: GoalFacts, spec: JobSpec, holder: string): string[] {
+  if (spec.job?.hasBegun) return []
+  return [
+    ...goalOf(spec).refusals(facts, spec, holder),
+    ...removedChangeRefusals(facts.changes, facts.members, spec),
+    ...mixedRuleRefusals(
+      changesOfGoal(facts, spec).filter((change) => !isEmpty(change, facts.members)),
+      spec,
+    ),
+  ]
+}
+
+/** Returns what this job leaves undone. */
+export function jobWarnings(facts: GoalFacts, spec: GoalSpec): string[] {
+  const unknown = (spec.job?.removePools ?? []).filter((name) => facts.record.value.pools[name] === undefined)
+  return [
+    ...goalOf(spec).warnings(facts, spec),
+    ...unknown.map((name) => `removePools: the cluster has no pool ${name}`),
+  ]
+}

@@ -1,0 +1,87 @@
+import { type Change, changeIn, hasWayBack } from '../change/change.js'
+import { type GroupModel, modelChange } from '../groups/group-model.js'
+import { isSameRollout } from '../holder.js'
+import type { PooledMachine } from '../model/member.js'
+import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
+import type { EffectivePool } from '../pools/settings.js'
+import type { LastChange } from '../record.js'
+import { isRolled, type JobSpec } from '../spec.js'
+import type { GoalFacts, Wanted } from './goal.js'
+
+type Facts = Omit<GoalFacts<PooledMachine>, 'signals'>
+
+/** Returns how the request changes the settings of a pool, or the models of its groups. */
+export function requestedChange({ members, machineGroups }: Facts, pool: EffectivePool): Wanted {
+  const { name, asked, previous, settings } = pool
+  const ids = new Set(members.flatMap(({ pool, machine }) => (pool === name ? (machine.group?.id ?? []) : [])))
+  const models = machineGroups.flatMap(({ id, model }) => {
+    const change = ids.has(id) ? modelChange(asked, model) : null
+    if (change === null) return []
+    const to = { ...asSettings(change, change), ...(change.offering && { offerings: asked.offerings }) }
+    return [[id, { from: asSettings(model, change), to }] as const]
+  })
+  const isChanged = ids.size === 0 && !isSame(previous, settings)
+  return { settings: isChanged ? { from: previous, to: settings } : null, models: Object.fromEntries(models) }
+}
+
+/** Returns what an undo takes back after this request. Null if the request changes no setting. */
+export function lastChangeOf(facts: Facts, by: Pick<LastChange, 'rollout' | 'at'>): LastChange | null {
+  const changed = facts.pools.flatMap((pool) => {
+    const requested = requestedChange(facts, pool)
+    if (!hasWayBack(requested)) return []
+    // The open change knows the last proven settings.
+    const open = changeIn(facts.changes, pool.name, 'settings')
+    return [open !== undefined && hasWayBack(open) ? open : { ...requested, pool: pool.name }]
+  })
+  return changed.length === 0 ? null : { ...by, ...together(changed) }
+}
+
+/**
+ * Returns what an undo takes back: the open changes of the pools in its spec, with the request that they were part of.
+ * Without an open change, it is the last request.
+ */
+export function changeToUndo({ changes, record }: Facts, { job, only, pools = [] }: JobSpec): LastChange | undefined {
+  const { lastChange, rollout } = record.value
+  const isMeant = (change: Change): boolean =>
+    job?.undo === 'own'
+      ? isSameRollout(change.rollout, rollout)
+      : isRolled(only, change.pool) && (pools.length === 0 || pools.some(({ name }) => name === change.pool))
+  const open = changes.filter((change) => hasWayBack(change) && isMeant(change))
+  const [first] = open
+  if (first === undefined) return lastChange
+  const own = together(open)
+  const shares = (side: 'pools' | 'models'): boolean => Object.keys(own[side]).some((key) => lastChange?.[side][key])
+  const last = (shares('pools') || shares('models')) && job?.undo !== 'own' ? lastChange : undefined
+  return {
+    rollout: first.rollout ?? last?.rollout ?? '',
+    at: last?.at ?? first.since,
+    pools: { ...last?.pools, ...own.pools },
+    models: { ...last?.models, ...own.models },
+    ...(last?.isUndone && { isUndone: true }),
+  }
+}
+
+function together(
+  changes: readonly Pick<Change, 'pool' | 'settings' | 'models'>[],
+): Pick<LastChange, 'pools' | 'models'> {
+  return {
+    pools: Object.fromEntries(changes.flatMap(({ pool, settings }) => (settings === null ? [] : [[pool, settings]]))),
+    models: Object.fromEntries(changes.flatMap(({ models }) => Object.entries(models))),
+  }
+}
+
+/** Returns the values of `model` for the fields that are in `change`. */
+function asSettings(model: Partial<GroupModel>, change: Partial<GroupModel>): PoolSettings {
+  return {
+    ...NO_SETTINGS,
+    ...(change.offering && model.offering && { offerings: [model.offering] }),
+    ...(change.rootDiskGiB && model.rootDiskGiB && { rootDiskGiB: model.rootDiskGiB }),
+    ...(change.imageVersion && model.imageVersion && { imageVersion: model.imageVersion }),
+  }
+}
+
+export function isSame(a: PoolSettings, b: PoolSettings): boolean {
+  const textOf = ({ offerings, rootDiskGiB, affinityGroups, imageVersion }: PoolSettings): string =>
+    JSON.stringify([offerings, rootDiskGiB, [...(affinityGroups ?? [])].sort(), imageVersion])
+  return textOf(a) === textOf(b)
+}

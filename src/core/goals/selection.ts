@@ -1,0 +1,96 @@
+import { inRollOrder } from '../choice/order.js'
+import { nodesOfHosts } from '../hosts/whole-hosts.js'
+import { isMarked } from '../model/marks.js'
+import { type ClusterNodes, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
+import type { PooledNodes } from '../pools/settings.js'
+import { counted, sayNames } from '../progress.js'
+import { cannotLoseANode } from '../safety/quorum.js'
+import { isIncluded, isRolled, type Job, type JobSpec } from '../spec.js'
+
+/** Operators set this annotation on a Node. noderoll only reads it. */
+export const EXCLUDE_KEY = 'noderoll.io/exclude'
+
+/** Applies `nodes`, `skipNodes` and the annotation. A name stands for all roles of a host. */
+export function withSelection(cluster: ClusterNodes<PooledMachine>, { nodes, skipNodes = [] }: Job): PooledMachine[] {
+  const ofHost = nodesOfHosts(cluster)
+  const [wanted, skipped] = [nodes && new Set(nodes), new Set(skipNodes)]
+  return cluster.members.map((member): PooledMachine => {
+    const { name } = member.machine
+    const node = member.node ?? ofHost.get(name)
+    const isIn = (names: ReadonlySet<string>): boolean => names.has(name) || names.has(node?.name ?? name)
+    if (isIn(skipped)) return { ...member, whySkipped: 'it is in skipNodes (--skip-node)' }
+    if (node?.isExcluded) return { ...member, whySkipped: `it has the annotation ${EXCLUDE_KEY}` }
+    return wanted === undefined || isIn(wanted) ? member : { ...member, isUnselected: true }
+  })
+}
+
+/** Selects the first `limit` machines that need work. Unfinished nodes come first, as in the rollout. */
+export function withLimit(cluster: PooledNodes, { job, only, zones }: JobSpec): readonly Member[] {
+  const { members, pools } = cluster
+  if (job?.limit === undefined) return members
+  const poolOrder = pools.map(({ name }) => name)
+  const candidates = inRollOrder(members, poolOrder, [], zones).filter(
+    (member) => isIncluded(only, member) && isOutOfDate(member) && cannotLoseANode(member.type, cluster) === null,
+  )
+  const unfinished = candidates.filter(
+    ({ node, isBroken, reach }) => isBroken || reach || (node !== null && isMarked(node.marks)),
+  )
+  const names = [...new Set([...unfinished, ...candidates].map(({ machine }) => machine.name))]
+  if (names.length <= job.limit) return members
+  const chosen = new Set(names.slice(0, job.limit))
+  const isOver = ({ machine, whySkipped }: Member): boolean => !chosen.has(machine.name) && whySkipped === undefined
+  return members.map((member) => (isOver(member) ? { ...member, isUnselected: true } : member))
+}
+
+/** Replaces `limit` with the names of its machines. Otherwise, each choice of nodes would select further machines. */
+export function begunJob({ limit, ...job }: Job, { members }: ClusterNodes, only: JobSpec['only']): Job {
+  if (limit === undefined) return { ...job, hasBegun: true }
+  const chosen = members.filter((member) => isIncluded(only, member) && isOutOfDate(member))
+  return { ...job, hasBegun: true, nodes: [...new Set(chosen.map(({ machine }) => machine.name))] }
+}
+
+/** Refuses names in `nodes` and `skipNodes` that are unknown, or that contradict each other. */
+export function* selectionRefusals(facts: ClusterNodes, { job = {}, only }: JobSpec): Iterable<string> {
+  const { members, outsiders } = facts
+  const missing = unknownNames(job.nodes ?? [], facts)
+  if (missing.length > 0)
+    yield `nodes (--node): no pool contains ${sayNames(missing)}; correct the name, or the selector of its pool`
+  // After a typo, noderoll would change the very node that the operator wants to protect.
+  const unknown = unknownNames(job.skipNodes ?? [], facts).filter((name) => !outsiders.some((one) => one.name === name))
+  if (unknown.length > 0)
+    yield `skipNodes (--skip-node): the cluster has no node ${sayNames(unknown)}; correct or remove the name`
+  const named = new Set(job.nodes)
+  for (const member of members.filter((one) => named.has(nameOf(one)) || named.has(one.machine.name))) {
+    const hasOtherRole = members.some((one) => one.machine.name === member.machine.name && isRolled(only, one.pool))
+    const why = member.whySkipped ?? (hasOtherRole ? null : `its pool ${member.pool} is not in only (--pool)`)
+    if (why !== null) yield `nodes (--node): contains ${nameOf(member)}, but ${why}; remove one of the two`
+  }
+}
+
+export function* removalRefusals({ outsiders }: ClusterNodes, { job }: JobSpec): Iterable<string> {
+  const unfinished = outsiders.filter(({ marks }) => isMarked(marks)).map(({ name }) => name)
+  if (job?.removePools && unfinished.length > 0)
+    yield `removePools: no pool would contain ${sayNames(unfinished)}, which a rollout left unfinished; finish that rollout first`
+}
+
+/** Names the nodes that the selection leaves out of date. `expected` names the work, if the operator expects some. */
+export function* leftOutWarnings(
+  { members }: ClusterNodes,
+  { only }: JobSpec,
+  expected: string | null,
+): Iterable<string> {
+  const due = members.filter((member) => isRolled(only, member.pool) && isOutOfDate(member))
+  const left = [...new Set(due.filter(({ isUnselected }) => isUnselected).map(nameOf))]
+  if (left.length > 0)
+    yield `this rollout leaves ${counted(left.length, 'node')} for a later rollout: ${sayNames(left)}`
+  if (expected !== null && !due.some((member) => isIncluded(only, member))) yield `no selected node needs a ${expected}`
+}
+
+/** Returns the names that belong to no machine in a pool. */
+function unknownNames(names: readonly string[], cluster: ClusterNodes): string[] {
+  const known = new Set([
+    ...cluster.members.flatMap(({ machine, node }) => [machine.name, node?.name]),
+    ...[...nodesOfHosts(cluster).values()].map(({ name }) => name),
+  ])
+  return names.filter((name) => !known.has(name))
+}

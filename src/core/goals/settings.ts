@@ -1,0 +1,46 @@
+import { knownBehind } from '../groups/bootstrap.js'
+import { asksAnything } from '../pools/check-settings.js'
+import { withoutAcceptedOffering } from '../pools/differences.js'
+import { poolWarnings } from '../pools/pool-scope.js'
+import { poolsToStore, settingsOfPool } from '../pools/settings.js'
+import type { Goal } from './goal.js'
+import { lastChangeOf, requestedChange } from './last-change.js'
+import { needOf } from './need.js'
+import { leftOutWarnings, removalRefusals, selectionRefusals } from './selection.js'
+import { sourcesOf } from './sources.js'
+
+/** Gives machines the settings of their pool, the model of their group, or the release of their host. */
+export const settings: Goal = {
+  isAskedBy: () => true,
+  kind: () => 'settings',
+  does: ({ rollout }) => (rollout ? 'roll' : 'store settings of'),
+  appliesSpecSettings: true,
+  carriesOtherPools: true,
+  installsRelease: true,
+  askedPools: (pools) => pools,
+  assess: ({ pools, members, outsiders, record }) => ({
+    pools,
+    outsiders,
+    members: members.map((member) => {
+      const { machine } = member
+      const wants = settingsOfPool(pools, member.pool)
+      const behind = withoutAcceptedOffering(knownBehind(machine, record.value.bootstrap), machine, wants)
+      return { ...member, need: needOf(machine, wants, behind) }
+    }),
+  }),
+  refusals: (facts, spec) => [...selectionRefusals(facts, spec), ...removalRefusals(facts, spec)],
+  *warnings(facts, spec) {
+    for (const pool of spec.pools.filter(asksAnything)) yield* poolWarnings(facts, pool)
+    yield* leftOutWarnings(facts, spec, spec.job?.nodes ? 'change' : null)
+  },
+  wanted: (facts, _spec, pool) => ({ ...requestedChange(facts, pool), sources: sourcesOf(facts, pool) }),
+  modelSettings: ({ pools, members }, _spec, groupId) =>
+    pools
+      .filter(asksAnything)
+      .filter(({ name }) => members.some(({ pool, machine }) => pool === name && machine.group?.id === groupId))
+      .map(({ asked }) => asked),
+  recordAtStart: (facts, _spec, { rollout, at }) => {
+    const lastChange = lastChangeOf(facts, { rollout, at })
+    return { ...poolsToStore(facts.pools), ...(lastChange && { lastChange }) }
+  },
+}

@@ -1,0 +1,12 @@
+import type { JobSpec } from '../spec.js'
+import type { Goal } from './goal.js'
+import { reboot } from './reboot.js'
+import { settings } from './settings.js'
+import { undo } from './undo.js'
+
+/** The first goal that a job asks for applies. */
+const GOALS: readonly Goal[] = [undo, reboot, settings]
+
+export function goalOf({ job = {} }: Pick<JobSpec, 'job'>): Goal {
+  return GOALS.find((goal) => goal.isAskedBy(job)) ?? settings
+}

@@ -1,0 +1,48 @@
+import type { Machine } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
+
+/** Returns the texts by which a Node and a host can match. */
+type Rule = readonly [(node: NodeRecord) => readonly string[], (host: Machine) => readonly string[]]
+
+const fullName = ({ name }: { readonly name: string }): string[] => [name]
+const shortName = ({ name }: { readonly name: string }): string[] => (/^[\d.]+$/.test(name) ? [] : name.split('.', 1))
+
+/** The most reliable rule comes first. Two long names with different domains never match. */
+const RULES: readonly Rule[] = [
+  [fullName, fullName],
+  [({ name, addresses = [] }) => [name, ...addresses], ({ name, host }) => [name, host?.address ?? name]],
+  [fullName, shortName],
+  [shortName, fullName],
+]
+
+/** Finds the machines of each Node among the hosts of an inventory. A match counts only if it is unique on both sides. */
+export function matchHosts(nodes: readonly NodeRecord[], machines: readonly Machine[]): Map<string, Machine[]> {
+  const matches = new Map<string, Machine[]>()
+  let free = machines.filter(({ host }) => host !== undefined)
+  for (const [ofNode, ofHost] of RULES) {
+    if (free.length === 0) break
+    const hostsAt = indexed(free, ofHost)
+    const candidates = nodes
+      .filter(({ name }) => !matches.has(name))
+      .map((node) => ({
+        node,
+        hosts: [...new Set(ofNode(node).flatMap((key) => hostsAt.get(key.toLowerCase()) ?? []))],
+      }))
+    for (const [only, ...rivals] of indexed(candidates, ({ hosts }) => hosts.flatMap(fullName)).values()) {
+      // A host with several roles has one machine for each role.
+      if (only !== undefined && rivals.length === 0 && new Set(only.hosts.flatMap(fullName)).size === 1)
+        matches.set(only.node.name, only.hosts)
+    }
+    const taken = new Set([...matches.values()].flat())
+    free = free.filter((machine) => !taken.has(machine))
+  }
+  return matches
+}
+
+function indexed<T>(items: readonly T[], keysOf: (item: T) => readonly string[]): Map<string, T[]> {
+  const index = new Map<string, T[]>()
+  for (const item of items)
+    for (const key of new Set(keysOf(item).map((one) => one.toLowerCase())))
+      index.set(key, [...(index.get(key) ?? []), item])
+  return index
+}

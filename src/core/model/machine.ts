@@ -1,0 +1,131 @@
+import type { Difference } from './difference.js'
+
+/** The role of a pool's machines. `etcd` is for machines that run etcd but no other part of the control plane. */
+export type MachineType = 'control' | 'worker' | 'etcd'
+
+/** noderoll rolls the machine types in this order (CKS-08). */
+export const TYPE_ORDER: readonly MachineType[] = ['etcd', 'control', 'worker']
+
+/** `unknown`: the state could not be read. Never treat it as one of the other states. */
+export type PowerState = 'running' | 'stopped' | 'starting' | 'stopping' | 'unknown'
+
+export interface AffinityGroup {
+  readonly name: string
+  /** True if the group reserves dedicated hardware. noderoll never compares or changes such a group (CKS-05). */
+  readonly explicitDedication: boolean
+}
+
+/** How noderoll brings a node up to date. `core/strategies` and `workflows/strategies` contain the code. */
+export type StrategyName = 'restart' | 'reimage' | 'replace' | 'services' | 'powerCycle' | 'reboot'
+
+/** A VM or one role of a host, as its provider reports it. What a rollout wants from it is in a `Need`. */
+export interface Machine extends Size {
+  /** The machine's id at the provider. It does not change when the machine is stopped, resized or started. */
+  readonly id: string
+  readonly name: string
+  /** Equal to `spec.providerID` of the Node. If it is null, noderoll compares the names of the machine and the Node. */
+  readonly providerId: string | null
+  readonly power: PowerState
+  /** The provider operation that is in progress on this machine, such as `deleting`. Null if there is none. */
+  readonly operation: string | null
+  readonly offering: string
+  /** The id of the offering, if a spec can use it instead of the name. */
+  readonly offeringId?: string
+  /** Names of the cluster's machines that run only etcd. Missing if the provider knows of none. */
+  readonly externalEtcd?: readonly string[]
+  readonly rootDiskGiB: number | null
+  /** Why the root disk can never change its size (CKS-04). Null if the disk can grow. */
+  readonly rootDiskFixed: string | null
+  readonly affinityGroups: readonly AffinityGroup[]
+  /** Why the provider's last operation on this machine has failed, for example its creation. */
+  readonly failure?: { readonly why: string; readonly isCapacity: boolean }
+  /** Why the provider cannot read the state of the machine. Set only if `power` is `unknown`. */
+  readonly whyUnknown?: string
+  /** True if a stop erases a temporary disk of the machine. */
+  readonly hasTempDisk?: true
+  readonly group?: GroupFacts
+  readonly host?: HostFacts
+}
+
+/** The facts about a machine that the provider creates from the model of a group, such as an Azure scale set. */
+export interface GroupFacts {
+  readonly id: string
+  /** How a machine of this group gets a new model. */
+  readonly updatesBy: Extract<StrategyName, 'replace' | 'restart' | 'reimage'>
+  /** How the machine differs from the model. */
+  readonly behind: readonly Difference[]
+  /** The image version of this machine. */
+  readonly imageVersion?: string
+  /** Hash of the bootstrap data in the model. */
+  readonly bootstrap?: string
+  /** True if an autoscaler at the provider must not delete the machine. */
+  readonly isProtected?: boolean
+}
+
+/** The facts about one role of a host, whose operating system noderoll can reach. */
+export interface HostFacts {
+  /** The address or the DNS name to which noderoll connects. */
+  readonly address: string
+  /** The role decides the pool of the machine. */
+  readonly role: MachineType
+  /** How many hosts of this role noderoll updates at the same time, as in Ansible's `serial`. */
+  readonly serial: readonly (number | string)[]
+  /** How the services of this role differ from the release. Empty if noderoll could not read the host. */
+  readonly behind: readonly Difference[]
+  /** A hash of what the release wants from this role of the host. Missing if noderoll could not read the release. */
+  readonly release?: string
+  /** False if the pods can stay on the node during the update of these services. */
+  readonly needsDrain: boolean
+  /** Missing if noderoll could not read the host. */
+  readonly bootId?: string
+  /** True if noderoll has neither confirmed nor reverted the last update. */
+  readonly isUnconfirmed: boolean
+  /** The running version of each service, and its version in the release. Null means unknown. */
+  readonly versions: readonly {
+    readonly service: string
+    readonly now: string | null
+    readonly wanted: string | null
+  }[]
+  /** A mistake in the release or on the host that an administrator must correct. */
+  readonly refusal?: string
+}
+
+/** Whether the operating system of a host asks for a reboot. */
+export type RebootSignal = { readonly kind: 'yes' | 'no' } | { readonly kind: 'unknown'; readonly why: string }
+
+/** CPU and memory of a machine or a node. Null means unknown. */
+export interface Size {
+  readonly cpu: number | null
+  readonly memoryMiB: number | null
+}
+
+/** Returns how this machine gets new settings or a new release. A goal can choose another strategy. */
+export function usualStrategy({ group, host }: Machine): StrategyName {
+  return host === undefined ? (group?.updatesBy ?? 'restart') : 'services'
+}
+
+/** Returns the differences that the provider reports: from the model of a group, or from the release of a host. */
+export function reportedBehind({ group, host }: Machine): readonly Difference[] {
+  return (group ?? host)?.behind ?? []
+}
+
+/** True if the provider compares this machine with the model of a group, or with a release. */
+export function hasModelOrRelease({ group, host }: Machine): boolean {
+  return (group ?? host) !== undefined
+}
+
+export function hasOffering({ offering, offeringId }: Machine, nameOrId: string): boolean {
+  return nameOrId === offering || nameOrId === offeringId
+}
+
+/** Describes the power state of a machine, for example "machine w-1 is stopped". */
+export function sayPower(what: string, { power, whyUnknown }: Pick<Machine, 'power' | 'whyUnknown'>): string {
+  if (power !== 'unknown') return `${what} is ${power}`
+  const why = whyUnknown === undefined ? '' : `: ${whyUnknown}`
+  return `the provider does not report whether ${what} is running${why}`
+}
+
+/** True if the provider is deleting the machine. noderoll or another client may have requested the deletion. */
+export function isBeingDeleted({ operation }: Machine): boolean {
+  return operation === 'deleting'
+}

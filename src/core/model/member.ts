@@ -1,0 +1,59 @@
+import type { Difference } from './difference.js'
+import type { Machine, MachineType, StrategyName } from './machine.js'
+import type { NodeRecord } from './node.js'
+import type { PoolSettings } from './pool.js'
+
+/** `added`: the machine was created with a change, but has not passed a verification. */
+export type Reach = 'touched' | 'added'
+
+/** A machine in its pool, with its Node. */
+export interface PooledMachine {
+  readonly pool: string
+  readonly type: MachineType
+  readonly machine: Machine
+  readonly node: NodeRecord | null
+  /** Why the operator keeps this rollout away from the node. */
+  readonly whySkipped?: string
+  /** True if the rollout is for other nodes. It then only finishes what an earlier rollout began on this node. */
+  readonly isUnselected?: true
+  /** True if the node is not Ready or was never verified, and has settings that this rollout takes back. */
+  readonly isBroken?: true
+  /** Missing if no open change has reached the machine. */
+  readonly reach?: Reach | undefined
+}
+
+/** What the goal of a rollout wants from one machine. */
+export interface Need {
+  readonly strategy: StrategyName
+  /** What the machine must have after its change. */
+  readonly wants: PoolSettings
+  /** What is due apart from the settings of the pool: the model of a group, a release, or a reboot. */
+  readonly behind: readonly Difference[]
+  /** All that is due: the differences from the settings of the pool, then `behind`. Empty if the machine is up to date. */
+  readonly differences: readonly Difference[]
+  /** False if the pods can stay on the node. noderoll then cordons the node, but does not drain it. */
+  readonly drains: boolean
+}
+
+export interface Member extends PooledMachine {
+  readonly need: Need
+}
+
+/** All nodes of a cluster. noderoll never rolls `outsiders`, which are in no pool, but they count for the quorum. */
+export interface ClusterNodes<M extends PooledMachine = Member> {
+  readonly members: readonly M[]
+  readonly outsiders: readonly NodeRecord[]
+}
+
+export function isOutOfDate({ need }: Member): boolean {
+  return need.differences.length > 0
+}
+
+export function bootIdOf({ machine, node }: Pick<PooledMachine, 'machine' | 'node'>): string | null {
+  return (machine.host === undefined ? node?.bootId : machine.host.bootId) ?? null
+}
+
+/** Returns the name to show to operators: the name of the Node, or of the machine if it has no Node. */
+export function nameOf(member: PooledMachine): string {
+  return member.node?.name ?? member.machine.name
+}

@@ -1,0 +1,55 @@
+import type { Notice } from '../notices/notice.js'
+import type { Size } from './machine.js'
+import type { Marks, NoticeMark } from './marks.js'
+
+export type Readiness = 'ready' | 'notReady' | 'unknown'
+
+/** A Kubernetes Node. `cpu` and `memoryMiB` are the capacity that the kubelet reports. */
+export interface NodeRecord extends Size {
+  readonly name: string
+  readonly uid: string
+  readonly resourceVersion: string
+  readonly providerId: string | null
+  /** Not always unique: machines that were cloned from one image can have the same UUID. */
+  readonly systemUuid: string | null
+  readonly labels: Readonly<Record<string, string>>
+  /** Only the annotations that protect the node from autoscalers (`ADDED_ANNOTATIONS`). */
+  readonly annotations: Readonly<Record<string, string>>
+  /** Null if the boot id is not usable: empty, a placeholder such as `masked`, or the same on several nodes. */
+  readonly bootId: string | null
+  readonly kubeletVersion?: string
+  /** The IP addresses and host names that the kubelet reports. */
+  readonly addresses?: readonly string[]
+  readonly ready: Readiness
+  /** Time when `ready` became `unknown`, by the clock of the Kubernetes control plane. */
+  readonly unknownSince?: string
+  /** True if the kubelet reports that it cannot reach the container runtime. */
+  readonly hasNoRuntime?: true
+  readonly unschedulable: boolean
+  /** Taints with the effect `NoSchedule` or `NoExecute`, each as `key:effect`. */
+  readonly taints: readonly string[]
+  readonly controlPlane: boolean
+  /** True if the node has the etcd role label. Without a control-plane label, the node runs only etcd. */
+  readonly etcdRole: boolean
+  readonly ephemeralStorageKiB: number | null
+  /** The part of the capacity that pods can request. */
+  readonly allocatable?: Size
+  readonly createdAtMs?: number
+  /** Another tool that is taking this node down. Its name comes from taints or annotations. Null if there is none. */
+  readonly busyWith: string | null
+  /** True if an operator has set the annotation `noderoll.io/exclude`. */
+  readonly isExcluded?: true
+  readonly marks: Marks
+  /** What the agent reports. Missing if the node has no agent, or if its report is not valid. */
+  readonly notices?: readonly Notice[]
+  readonly noticeMark?: NoticeMark
+  /** Who has announced that the machine goes down soon. A rollout counts such a node as down. */
+  readonly announcedBy?: string
+}
+
+/** One update of a Node, sent as one merge patch. Null removes an annotation or label. */
+export interface NodeChange {
+  readonly unschedulable?: boolean
+  readonly annotations?: Readonly<Record<string, string | null>>
+  readonly labels?: Readonly<Record<string, string | null>>
+}

@@ -1,0 +1,68 @@
+import { nodesOfHosts } from '../hosts/whole-hosts.js'
+import type { PoolSpec, Selector } from '../model/pool.js'
+import { bounded, counted, sayNames } from '../progress.js'
+import type { ClusterRecord } from '../record.js'
+import { isRolled, type RolloutSpec } from '../spec.js'
+import { asksAnything } from './check-settings.js'
+import type { PooledNodes } from './settings.js'
+
+/** Which nodes the pools cover. */
+export interface PoolScope {
+  /** The selectors that come from the ConfigMap, not from the spec, by pool. Omits the default selectors. */
+  readonly storedSelectors: Readonly<Record<string, string>>
+  /** The nodes that are in no pool. noderoll never changes them. */
+  readonly outside: { readonly count: number; readonly names: readonly string[] }
+}
+
+export function poolScope(facts: PooledNodes, asked: readonly PoolSpec[]): PoolScope {
+  const stored = facts.pools
+    .filter(({ name }) => !asked.some((pool) => pool.name === name && pool.select !== null))
+    .map(({ name, select }) => [name, saySelector(select)] as const)
+  const onHosts = new Set(nodesOfHosts(facts).values())
+  const names = facts.outsiders.filter((node) => !onHosts.has(node)).map(({ name }) => name)
+  return {
+    storedSelectors: Object.fromEntries(stored.filter(([, text]) => text !== '')),
+    outside: { count: names.length, names: bounded(names) },
+  }
+}
+
+function saySelector(select: Selector): string {
+  if (select.kind === 'machines') return select.names.join(',')
+  const labels = select.kind === 'labels' ? Object.entries(select.labels) : []
+  return labels
+    .map((label) => label.join('='))
+    .sort()
+    .join(',')
+}
+
+/**
+ * Refuses a rollout whose settings are all for new selectors that match no node. Other empty pools only get a warning,
+ * because an autoscaler can shrink a pool to zero.
+ */
+export function scopeRefusals(
+  { pools, members }: PooledNodes,
+  record: ClusterRecord,
+  { rollout, only }: RolloutSpec,
+): string[] {
+  const asking = pools.filter((pool) => rollout && isRolled(only, pool.name) && asksAnything(pool))
+  if (asking.some(({ name }) => members.some(({ pool }) => pool === name))) return []
+  return asking.flatMap(({ name, select }) => {
+    const stored = record.pools[name]?.select
+    if (select.kind !== 'labels' || (stored && saySelector(stored) === saySelector(select))) return []
+    return `pools.${name}.select: no node has the labels ${saySelector(select)}; correct them, or set rollout to false to store the settings for future nodes`
+  })
+}
+
+/** Warns if a pool of the spec reaches fewer nodes than the spec suggests. */
+export function* poolWarnings(
+  { pools, members, outsiders }: PooledNodes,
+  { name, type, select }: PoolSpec,
+): Iterable<string> {
+  if (!members.some(({ pool }) => pool === name))
+    yield `pool ${name} selects no node, so noderoll changes nothing in it`
+  const inForce = pools.find((pool) => pool.name === name)?.select
+  const stored = select === null && inForce !== undefined ? saySelector(inForce) : ''
+  const missed = outsiders.filter(({ controlPlane }) => controlPlane === (type === 'control'))
+  if (stored !== '' && missed.length > 0)
+    yield `pool ${name} keeps its stored selector ${stored}, which leaves ${counted(missed.length, 'node')} in no pool: ${sayNames(missed.map((node) => node.name))}. To remove the selector, write select: {all: true}`
+}

@@ -1,0 +1,130 @@
+import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../choice/batch.js'
+import { waitsForRole } from '../hosts/role-order.js'
+import type { EtcdMember, EtcdView, Health } from '../model/etcd.js'
+import { isMarked } from '../model/marks.js'
+import { type ClusterNodes, type Member, nameOf } from '../model/member.js'
+import { isIncluded, type RolloutSpec } from '../spec.js'
+import { rulesOf } from '../strategies/rules.js'
+import { sayReadiness, whyNotReady } from './health.js'
+import { controlNodes, expectedVoters, hasDedicatedEtcd, whyNoQuorum } from './quorum.js'
+
+export interface PreflightFacts extends ClusterNodes {
+  /** Missing if the batch contains only workers, because they need no etcd check. */
+  readonly etcd?: EtcdView | undefined
+  readonly etcdReady?: Health
+  /** Health of the API servers, by the name of their control-plane node. */
+  readonly apiServers: Readonly<Record<string, Health>>
+}
+
+export interface PreflightOptions extends Pick<RolloutSpec, 'tolerateUnready' | 'startStopped' | 'only'> {
+  /** Nodes that this rollout is already changing. They do not block the next batch. */
+  readonly running?: readonly RunningNode[] | undefined
+}
+
+const NO_RESULT = { kind: 'unknown', why: 'no result' } as const
+
+/** Returns the reasons why the batch must wait. Empty if the batch may start (CKS-12, CKS-13). */
+export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightOptions): string[] {
+  const ours = new Set([...batch.nodes, ...(options.running ?? [])].map((node) => node.machineId))
+  const why: string[] = []
+  const unreadyWorkers: string[] = []
+  for (const member of facts.members) {
+    // The platform could restart an announced node of the batch in the middle of its change.
+    const isContested =
+      member.node?.announcedBy !== undefined &&
+      batch.nodes.some((node) => node.machineId === member.machine.id && takesDown(node))
+    if (ours.has(member.machine.id) && !isContested) continue
+    const rules = rulesOf(member.need)
+    if (rules.countsExactly || (member.type === 'worker' && member.whySkipped !== undefined)) continue
+    // Ignore nodes that only an administrator can fix. Otherwise, they would block every batch.
+    const rolled = isIncluded(options.only, member)
+    const recovery = rules.recoveryOf(member, { differs: false, startStopped: options.startStopped, rolled }).kind
+    if (recovery === 'leave' || (recovery === 'do' && waitsForRole(member, batch.type))) continue
+    const holdup = whyNotThere(member)
+    const isRunning = member.machine.power === 'running'
+    const isRecovering = recovery === 'do' || !isRunning || (member.node !== null && isMarked(member.node.marks))
+    if (holdup === null || (batch.recovery && (isRecovering || member.isBroken))) continue
+    if (member.type === 'worker' && isRunning) unreadyWorkers.push(holdup)
+    else why.push(holdup)
+  }
+  if (unreadyWorkers.length > options.tolerateUnready) why.push(...unreadyWorkers)
+  if (unreadyWorkers.length > options.tolerateUnready && facts.members.some(({ machine }) => machine.host))
+    why.push(
+      `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length}`,
+    )
+  for (const node of facts.outsiders) {
+    if (node.controlPlane && node.ready !== 'ready') why.push(`control-plane node ${node.name} ${sayReadiness(node)}`)
+  }
+  why.push(...quorumHoldups(batch.nodes, facts))
+  return why
+}
+
+/** Returns why these nodes must not stop: etcd needs its quorum, and another API server must be healthy (CKS-13). */
+export function quorumHoldups(nodes: readonly BatchNode[], facts: PreflightFacts): string[] {
+  const leaving = nodes.filter((node) => takesDown(node) && node.type !== 'worker')
+  const [first] = leaving
+  if (first === undefined) return []
+  const why: string[] = []
+  const names = leaving.map(serverName)
+  const isDedicated = hasDedicatedEtcd(facts)
+  const voters = expectedVoters(facts)
+  const holdsEtcd = first.type === 'etcd' || !isDedicated || leaving.some(({ etcdMember }) => etcdMember)
+  const { etcd = NO_RESULT, etcdReady = NO_RESULT } = facts
+  if (holdsEtcd) {
+    const lost = whyNoQuorum(voters, etcd, names)
+    if (lost !== null) why.push(lost)
+    if (etcd.kind === 'members' && !isDedicated) why.push(...withoutNode(etcd.members, voters))
+  }
+  if (etcdReady.kind === 'notOk')
+    why.push(`the API server reports that etcd is not ready (/readyz/etcd): ${etcdReady.why}`)
+  if (etcdReady.kind === 'unknown') why.push(`could not check etcd at the API server (/readyz/etcd): ${etcdReady.why}`)
+  const control = first.type === 'control' ? controlNodes(facts) : []
+  const alike = new Set([...control, ...(holdsEtcd ? voters : [])])
+  for (const name of names) alike.delete(name)
+  why.push(...goingDownElsewhere(alike, facts))
+  if (first.type === 'control') why.push(...apiHoldups(names, facts))
+  return why
+}
+
+/** True if the state of etcd or of an API server is unknown. A retry of the preflight may then succeed. */
+export function isUnsure({ etcd, etcdReady, apiServers }: PreflightFacts): boolean {
+  const members = etcd?.kind === 'members' ? etcd.members : []
+  const isSilent = members.some(({ health, behind }) => health === 'unknown' || behind === null)
+  return isSilent || [etcd, etcdReady, ...Object.values(apiServers)].some((one) => one?.kind === 'unknown')
+}
+
+/** Returns one problem for each node in `alike` that another client has cordoned or is taking down. */
+function goingDownElsewhere(alike: ReadonlySet<string>, { members, outsiders }: PreflightFacts): string[] {
+  return [...members.map((member) => member.node), ...outsiders].flatMap((node) => {
+    // Ignore nodes with noderoll's annotations, because noderoll recovers them itself.
+    if (node === null || !alike.has(node.name) || (isMarked(node.marks) && !node.announcedBy)) return []
+    const what = `${node.controlPlane ? 'control-plane' : 'etcd'} node ${node.name}`
+    if (node.busyWith !== null)
+      return [`${what} is being taken down by ${node.busyWith}; wait until this tool has finished`]
+    return node.unschedulable ? [`${what} is cordoned; uncordon it after its maintenance`] : []
+  })
+}
+
+function apiHoldups(leaving: readonly string[], facts: PreflightFacts): string[] {
+  const others = Object.entries(facts.apiServers).filter(([name]) => !leaving.includes(name))
+  if (others.some(([, health]) => health.kind === 'ok')) return []
+  const said = others.map(([name, health]) => `${name}: ${health.kind === 'ok' ? 'ok' : health.why}`)
+  return [`no other API server is healthy${said.length === 0 ? '' : ` (${said.join('; ')})`}`]
+}
+
+function whyNotThere(member: Member): string | null {
+  const { power, operation } = member.machine
+  const by = member.node?.announcedBy
+  if (by !== undefined) return `node ${nameOf(member)} is being taken down by ${by}; wait until the event is over`
+  if (power !== 'running' || operation === null) return whyNotReady(member)
+  return `the machine of ${nameOf(member)} has an operation in progress: ${operation}`
+}
+
+function withoutNode(members: readonly EtcdMember[], expected: readonly string[]): string[] {
+  return members
+    .filter((m) => !m.learner && !expected.includes(m.name))
+    .map(
+      (m) =>
+        `etcd member ${m.name} has no control-plane node; remove the member from etcd, or add its node to the cluster again`,
+    )
+}

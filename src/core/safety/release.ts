@@ -1,0 +1,110 @@
+import type { Skip } from '../choice/batch.js'
+import { matchMachines } from '../membership.js'
+import { type Machine, sayPower } from '../model/machine.js'
+import { baselineBootId, isMarked } from '../model/marks.js'
+import type { NodeRecord } from '../model/node.js'
+import type { Capacity, ClusterRecord } from '../record.js'
+import { usualRules } from '../strategies/rules.js'
+import { whyUnfitForPods } from './fit-for-pods.js'
+import { unsettled } from './quorum.js'
+import { bootedSince, sayQuarantine, sayUnreadable } from './recovery.js'
+
+/** What noderoll does with one node at the end of a rollout (CKS-21). */
+export type ReleaseDecision =
+  | { readonly kind: 'nothing' }
+  | { readonly kind: 'giveBack'; readonly why: string }
+  | { readonly kind: 'leave'; readonly why: string }
+
+/** Decides whether noderoll uncordons a node at the end of a rollout. CKS-21 in docs/requirements.md has the rules. */
+export function releaseDecision(
+  node: NodeRecord,
+  machine: Machine | null,
+  startupTaints: readonly string[] = [],
+): ReleaseDecision {
+  if (!isMarked(node.marks)) return { kind: 'nothing' }
+  const why = whyLeftCordoned(node, machine, startupTaints)
+  if (why !== null) return { kind: 'leave', why }
+  const hasRestarted = node.ready === 'ready' && bootedSince(node)
+  return { kind: 'giveBack', why: hasRestarted ? 'ready after a restart' : 'its machine was not changed' }
+}
+
+function whyLeftCordoned(node: NodeRecord, machine: Machine | null, startupTaints: readonly string[]): string | null {
+  const { marks } = node
+  const { acting, failure, quarantine } = marks
+  if (marks.unreadable.length > 0) return sayUnreadable(marks)
+  if (failure !== null) return `the step "${failure.step}" failed: ${failure.reason}`
+  // noderoll could not drain this node. It stays in quarantine until a later rollout drains it.
+  if (quarantine !== null) return sayQuarantine(quarantine)
+  if (acting !== null && machine !== null && !usualRules(machine).showsChange)
+    return `a rollout began to ${acting.act} its machine, but did not finish the change`
+  const hasRestarted = bootedSince(node)
+  if (hasRestarted && node.ready === 'ready')
+    return whyUnfitForPods(node, machine, marks.attempt?.before, startupTaints).join('; ') || null
+  if (acting !== null) {
+    const since = hasRestarted
+      ? '; the node has restarted since, but is not ready'
+      : ', and the node has not restarted since'
+    return `a rollout began to change its machine (${acting.act})${since}`
+  }
+  if (machine === null) return 'the provider does not list its machine'
+  const busy = unsettled(machine)
+  if (busy !== null) return busy
+  if (machine.power !== 'running') return sayPower('its machine', machine)
+  const before = baselineBootId(marks)
+  const isUnchanged = node.bootId === before || before === null
+  return isUnchanged ? null : 'the node has restarted since noderoll cordoned it, but is not ready'
+}
+
+/** Decides what happens to each node with noderoll's annotations at the end of a rollout (CKS-21). */
+export function releaseDecisions(
+  nodes: readonly NodeRecord[],
+  machines: readonly Machine[],
+  startupTaints?: readonly string[],
+) {
+  const machinesOf = matchMachines(nodes, machines)
+  return nodes
+    .filter((node) => isMarked(node.marks))
+    .map((node) => {
+      const machine = machinesOf.get(node.name)?.[0] ?? null
+      return { node, machine, decision: releaseDecision(node, machine, startupTaints) }
+    })
+}
+
+/** Returns the nodes that stay cordoned until an administrator checks them, with the reasons. */
+export function leftCordoned(decided: ReturnType<typeof releaseDecisions>): Skip[] {
+  return decided.flatMap(({ node, decision }) =>
+    decision.kind === 'leave' ? [{ name: node.name, pool: '', why: decision.why }] : [],
+  )
+}
+
+/** True if the last rollout ended without its final cleanup. `ended` is the record that this cleanup would store. */
+export function isUnfinished(stored: ClusterRecord, ended: ClusterRecord): boolean {
+  return Object.keys(stored.groups ?? {}).length > 0 || JSON.stringify(ended) !== JSON.stringify(stored)
+}
+
+export interface OutcomeToStore {
+  /** Replaces the stored `lastError`. If null, the stored error stays unless `clearLastError` is true. */
+  readonly lastError: string | null
+  readonly clearLastError: boolean
+  /** Average number of seconds for one node, by pool. Older noderoll versions do not set this field. */
+  readonly nodeSeconds?: Readonly<Record<string, number>>
+}
+
+/** Returns the cluster record for the end of a rollout (CKS-21). Keeps the stored capacity if `capacity` is null. */
+export function endRecord(
+  record: ClusterRecord,
+  unhealthy: readonly string[],
+  capacity: Capacity | null,
+  outcome: OutcomeToStore | null,
+): ClusterRecord {
+  const kept = outcome?.clearLastError ? null : record.lastError
+  return {
+    ...record,
+    state: unhealthy.length === 0 ? 'Running' : 'Alert',
+    rollout: null,
+    before: null,
+    capacity: capacity ?? record.capacity,
+    lastError: outcome?.lastError ?? kept,
+    nodeSeconds: { ...record.nodeSeconds, ...outcome?.nodeSeconds },
+  }
+}

@@ -1,0 +1,81 @@
+import type { z } from 'zod'
+import type { MachinesAccess } from '../../core/spec.js'
+import type { Cluster } from '../../ports/cluster.js'
+import { PortError } from '../../ports/errors.js'
+import type { ControlPlane } from '../../ports/etcd.js'
+import type { Machines } from '../../ports/machines.js'
+import { type Addresses, addressesOf, apiServerUrl, clientUrl, metricsUrl } from './addresses.js'
+import { apiServerMembers } from './api-server-members.js'
+import { type ApiServers, apiServerHealth, apiServers } from './api-servers.js'
+import { HttpClient } from './ask.js'
+import { clientMembers } from './client-members.js'
+import { metricsMembers } from './metrics-members.js'
+import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions } from './schema.js'
+
+type Access = Pick<MachinesAccess, 'options'>
+
+export type EtcdCluster = Pick<Cluster, 'controlPlanePods' | 'recentNodes' | 'readyzAt' | 'proxyTo'>
+
+/** `provider: etcd` reads the state of the etcd members from their client URLs. It can also move the leadership. */
+export function openEtcd(
+  access: Access,
+  cluster: EtcdCluster,
+  machines?: Pick<Machines, 'etcdAddresses'>,
+): ControlPlane {
+  const options = etcdOptions.parse(access.options)
+  const listedOrInPods = addressesOf(options.members, cluster, 'etcd', clientUrl)
+  const addresses: Addresses = async (signal) => {
+    const external = options.members === undefined ? await machines?.etcdAddresses?.(signal) : []
+    return external?.length ? external : await listedOrInPods(signal)
+  }
+  return controlPlane(apiServersOf(options, cluster), clientMembers(addresses, new HttpClient(options, cluster)))
+}
+
+/** `provider: etcd-metrics` reads health, role and lag from the etcd metrics URLs. It cannot move the leadership. */
+export function openEtcdMetrics(access: Access, cluster: EtcdCluster): ControlPlane {
+  const options = etcdMetricsOptions.parse(access.options)
+  const members = metricsMembers(
+    addressesOf(options.members, cluster, 'etcd', metricsUrl),
+    new HttpClient(options, cluster),
+  )
+  return controlPlane(apiServersOf(options, cluster), { members })
+}
+
+/** `provider: etcd-api-server` reads the health of each etcd member from the API server on the same machine. */
+export function openEtcdApiServer(access: Access, cluster: EtcdCluster): ControlPlane {
+  const options = etcdApiServerOptions.parse(access.options)
+  const servers = apiServersOf(options, cluster)
+  return controlPlane(servers, { members: apiServerMembers(servers, cluster, options.localMembers === true) })
+}
+
+function apiServersOf(options: z.output<typeof etcdApiServerOptions>, cluster: EtcdCluster): ApiServers {
+  const addresses = addressesOf(options.apiServers, cluster, 'kube-apiserver', apiServerUrl)
+  return apiServers(addresses, options.apiServerCaFile, cluster)
+}
+
+const cannotHandOver: ControlPlane['handOverFrom'] = async () => ({
+  kind: 'cannot',
+  why: 'moving the leadership requires etcd.provider "etcd"',
+})
+
+function controlPlane(
+  servers: ApiServers,
+  { members, handOverFrom = cannotHandOver }: Pick<ControlPlane, 'members'> & Partial<ControlPlane>,
+): ControlPlane {
+  return {
+    members: (signal) => orWhy('unknown', signal, members(signal)),
+    apiServer: (name, signal) => orWhy('unknown', signal, apiServerHealth(servers, name, signal)),
+    handOverFrom: (name, signal) => orWhy('cannot', signal, handOverFrom(name, signal)),
+  }
+}
+
+/** Returns the result of `answer`. If `answer` fails with a `PortError`, returns `kind` and the error message. */
+async function orWhy<T, Kind extends string>(kind: Kind, signal: AbortSignal, answer: Promise<T>) {
+  const found = await answer.catch((error: unknown) => {
+    if (error instanceof PortError) return { kind, why: error.message }
+    throw error
+  })
+  // Do not report an aborted request as a failure of the server.
+  signal.throwIfAborted()
+  return found
+}

@@ -1,0 +1,143 @@
+import type { Readable } from 'node:stream'
+import { setTimeout as wait } from 'node:timers/promises'
+import { z } from 'zod'
+import type { Watching } from '../../../ports/cluster.js'
+import type { KubernetesApi } from './api.js'
+import { answerError } from './errors.js'
+import { METADATA } from './objects.js'
+
+/** The collection to watch. `query` may contain a field selector that limits the watch to some objects. */
+export interface Watched {
+  /** Name of the collection in error messages, such as "the nodes". */
+  readonly what: string
+  readonly path: string
+  readonly query: Readonly<Record<string, string>>
+  /** The watch calls `begin` again at this interval, because events can be lost without an error. */
+  readonly beginsEverySeconds?: number
+}
+
+/** The API server ends each watch after this time. `beginsEverySeconds` replaces this default. */
+const SERVER_ENDS_AFTER_SECONDS = 50
+/** If a watch receives no data for its time limit plus this time, its connection is broken. noderoll then closes it. */
+const GRACE_MS = 10_000
+/** Pause between `begin` and the watch request. Many callers close the watch during this pause. */
+const OPENS_AFTER_MS = 20
+const FIRST_PAUSE_MS = 100
+const LONGEST_PAUSE_MS = 10_000
+/** Each failure makes the next pause longer. A connection that lasts longer than this resets the pause. */
+const GOOD_AFTER_MS = 5_000
+
+const EVENT = z.object({
+  type: z.string(),
+  object: z.looseObject({ metadata: METADATA.partial().loose().nullish() }),
+})
+
+export type WatchEvent = z.infer<typeof EVENT>
+
+/** Receives the events of a watch, and decides where the watch starts. */
+export interface Follower {
+  /**
+   * Returns the resource version at which the watch starts. The watch reports only later changes, so the follower must
+   * read the current objects itself.
+   */
+  begin(signal: AbortSignal): Promise<string>
+  /** Receives each new event, also bookmarks. If this method throws, the watch calls `begin` again. */
+  tell(event: WatchEvent): void
+}
+
+/** Passes every event of a collection to `follower`, until `close` is called. Reconnects after every error. */
+export class Watch implements Watching {
+  readonly #api: KubernetesApi
+  readonly #watched: Watched
+  readonly #follower: Follower
+  /** The follower has received all changes up to this resource version. Null if changes may be missing. */
+  #position: string | null = null
+  #connection = new AbortController()
+  #isClosed = false
+
+  constructor(api: KubernetesApi, watched: Watched, follower: Follower) {
+    this.#api = api
+    this.#watched = watched
+    this.#follower = follower
+    void this.#run()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#connection.abort()
+  }
+
+  /** Reconnects, for example after the process was paused. The API server then sends the events that were missed. */
+  renew(): void {
+    this.#connection.abort()
+  }
+
+  async #run(): Promise<void> {
+    let failures = 0
+    while (!this.#isClosed) {
+      this.#connection = new AbortController()
+      const beganMs = performance.now()
+      await this.#connect(this.#connection).catch(() => undefined)
+      if (performance.now() - beganMs > GOOD_AFTER_MS) failures = 0
+      // Without a pause, noderoll could reconnect in a fast loop.
+      const pauseMs = Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * 2 ** failures) * (0.5 + Math.random() / 2)
+      failures++
+      await wait(pauseMs, undefined, { signal: this.#connection.signal, ref: false }).catch(() => undefined)
+    }
+  }
+
+  async #connect(connection: AbortController): Promise<void> {
+    const { signal } = connection
+    const { beginsEverySeconds } = this.#watched
+    const endsAfterSeconds = beginsEverySeconds ?? SERVER_ENDS_AFTER_SECONDS
+    const silence = setTimeout(() => connection.abort(), endsAfterSeconds * 1000 + GRACE_MS)
+    try {
+      if (beginsEverySeconds !== undefined) this.#position = null
+      if (this.#position === null) {
+        this.#position = await this.#follower.begin(signal)
+        await wait(OPENS_AFTER_MS, undefined, { signal })
+      }
+      for await (const line of lines(await this.#open(this.#position, endsAfterSeconds, signal))) {
+        signal.throwIfAborted()
+        silence.refresh()
+        this.#tell(line)
+      }
+    } finally {
+      clearTimeout(silence)
+    }
+  }
+
+  async #open(resourceVersion: string, endsAfterSeconds: number, signal: AbortSignal) {
+    const { what, path, query } = this.#watched
+    const doing = `watch ${what}`
+    const timeoutSeconds = `${endsAfterSeconds}`
+    const options = { watch: 'true', resourceVersion, allowWatchBookmarks: 'true', timeoutSeconds }
+    const answer = await this.#api.stream({ doing, path, query: { ...query, ...options } }, signal)
+    if (!('code' in answer)) return answer
+    // After status 410 (version too old) or 403 (no permission to watch), changes may be missing. Call `begin` again.
+    if (answer.code === 410 || answer.code === 403) this.#position = null
+    throw answerError(answer, doing)
+  }
+
+  #tell(line: string): void {
+    try {
+      const event = EVENT.parse(JSON.parse(line))
+      if (event.type === 'ERROR') throw new Error('the watch ended with an error event')
+      this.#follower.tell(event)
+      this.#position = event.object.metadata?.resourceVersion ?? this.#position
+    } catch (error) {
+      this.#position = null
+      throw error
+    }
+  }
+}
+
+/** Splits a stream into lines. Drops an unfinished last line. */
+async function* lines(body: Readable): AsyncGenerator<string> {
+  let rest = ''
+  for await (const text of body.setEncoding('utf8')) {
+    const parts = `${rest}${text}`.split('\n')
+    rest = parts.pop() ?? ''
+    yield* parts
+  }
+}

@@ -1,0 +1,100 @@
+import '../client/node-20.js'
+import { readFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import type { OutgoingHttpHeaders } from 'node:http'
+import type { RequestOptions } from 'node:https'
+import { KubeConfig } from '@kubernetes/client-node'
+import type { ClusterEntry, UserEntry } from './kubeconfig-file.js'
+
+export interface Context {
+  readonly name: string
+  readonly clusterName: string
+  readonly cluster: ClusterEntry & { readonly server: string }
+  readonly user: Partial<UserEntry>
+}
+
+/** One context of a kubeconfig. Adds the fields that kubectl supports and the library client-node ignores. */
+export class ContextConfig extends KubeConfig {
+  readonly #context: Context
+
+  constructor(context: Context) {
+    super()
+    this.#context = context
+    const { name, clusterName, cluster, user } = context
+    const hasToken = (user.token ?? user.tokenFile) !== undefined
+    this.loadFromOptions({
+      currentContext: name,
+      contexts: [{ name, cluster: clusterName, user: name }],
+      clusters: [
+        {
+          name: clusterName,
+          server: cluster.server,
+          caFile: cluster['certificate-authority'],
+          caData: cluster['certificate-authority-data'],
+          tlsServerName: cluster['tls-server-name'],
+          proxyUrl: cluster['proxy-url'],
+          // Without `skipTLSVerify`, client-node refuses plain HTTP even to localhost.
+          skipTLSVerify: cluster.server.startsWith('http:'),
+        },
+      ],
+      users: [
+        {
+          name,
+          certFile: user['client-certificate'],
+          certData: user['client-certificate-data'],
+          keyFile: user['client-key'],
+          keyData: user['client-key-data'],
+          authProvider: user['auth-provider'],
+          exec: user.exec && !hasToken ? { ...user.exec } : undefined,
+        },
+      ],
+    })
+  }
+
+  override async applyToHTTPSOptions(options: RequestOptions): Promise<void> {
+    const { cluster, user } = this.#context
+    const plugin = this.getCurrentUser()?.exec
+    if (plugin && user.exec)
+      plugin.env = [...user.exec.env, { name: 'KUBERNETES_EXEC_INFO', value: execInfo(user.exec, cluster) }]
+    await super.applyToHTTPSOptions(options)
+    const Authorization = await authorizationOf(user)
+    options.headers = {
+      ...options.headers,
+      ...impersonationOf(user),
+      ...(Authorization && { Authorization }),
+    } as OutgoingHttpHeaders
+  }
+}
+
+/** Reads the token file for each request, because another program renews it. */
+async function authorizationOf(user: Context['user']): Promise<string | undefined> {
+  const file = user.tokenFile ?? (user.token === undefined ? user['token-file'] : undefined)
+  const orInline = (error: unknown) => user.token ?? Promise.reject(error)
+  const token = file === undefined ? user.token : await readFile(file, 'utf8').catch(orInline)
+  if (token !== undefined) return `Bearer ${token.trim()}`
+  return user.username && `Basic ${Buffer.from(`${user.username}:${user.password ?? ''}`).toString('base64')}`
+}
+
+function impersonationOf(user: Context['user']): OutgoingHttpHeaders {
+  const extras = Object.entries(user['as-user-extra'] ?? {})
+  return {
+    ...(user.as && { 'Impersonate-User': user.as }),
+    ...(user['as-uid'] && { 'Impersonate-Uid': user['as-uid'] }),
+    ...(user['as-groups'] && { 'Impersonate-Group': user['as-groups'] }),
+    ...Object.fromEntries(extras.map(([key, values]) => [`Impersonate-Extra-${encodeURIComponent(key)}`, values])),
+  }
+}
+
+/** Returns the input of a credential plugin. */
+function execInfo({ apiVersion, provideClusterInfo }: NonNullable<UserEntry['exec']>, cluster: ClusterEntry): string {
+  const caFile = cluster['certificate-authority']
+  const info = {
+    server: cluster.server,
+    'tls-server-name': cluster['tls-server-name'],
+    'certificate-authority-data': caFile ? readFileSync(caFile, 'base64') : cluster['certificate-authority-data'],
+    'proxy-url': cluster['proxy-url'],
+    config: cluster.extensions.find(({ name }) => name === 'client.authentication.k8s.io/exec')?.extension ?? null,
+  }
+  const spec = { ...(provideClusterInfo && { cluster: info }), interactive: false }
+  return JSON.stringify({ kind: 'ExecCredential', apiVersion, spec })
+}

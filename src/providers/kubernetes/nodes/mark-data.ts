@@ -1,0 +1,55 @@
+import { z } from 'zod'
+import { MARK_KEYS } from '../../../core/marks/marks.js'
+import type { Marks } from '../../../core/model/marks.js'
+import { json } from '../records/record-data.js'
+
+/** Maximum length of an annotation that noderoll parses. Longer ones could exceed Temporal's payload limit. */
+const LONGEST_MARK = 8_192
+
+const TEXT = z.string()
+const SIZE = z.object({ cpu: z.number().nullable(), memoryMiB: z.number().nullable() })
+const VALUES = z.record(TEXT, TEXT.nullable())
+
+// An empty boot id is invalid. It differs from every real boot id, so the node would seem to have rebooted.
+const BOOT_ID = TEXT.regex(/\S/)
+const ATTEMPT = json(
+  z.object({
+    rollout: TEXT,
+    run: TEXT,
+    token: TEXT,
+    at: TEXT,
+    bootId: TEXT.nullable(),
+    uid: TEXT,
+    added: z.object({ labels: VALUES, annotations: VALUES }),
+    // Older noderoll versions do not write the last two fields. Ignore invalid values.
+    before: z
+      .object({ taints: z.array(TEXT), node: SIZE, machine: SIZE })
+      .optional()
+      .catch(undefined),
+    returning: z.record(TEXT, z.array(TEXT)).optional(),
+    foundMarked: z.boolean().optional().catch(undefined),
+  }),
+)
+const ACTING = json(z.object({ act: TEXT, at: TEXT, rollout: TEXT, token: TEXT }))
+const FAILURE = json(z.object({ step: TEXT, reason: TEXT, machine: TEXT, at: TEXT, rollout: TEXT }))
+const QUARANTINE = json(z.object({ reason: TEXT, at: TEXT, rollout: TEXT }))
+
+/** Parses noderoll's annotations on a node. `unreadable` has the keys of the annotations that are not valid. */
+export function parseMarks(annotations: Readonly<Record<string, string>>): Marks {
+  const unreadable: string[] = []
+  const read = <T>(key: string, schema: z.ZodType<T>): T | null => {
+    const text = annotations[key]
+    if (text === undefined) return null
+    const value = text.length > LONGEST_MARK ? null : (schema.safeParse(text).data ?? null)
+    if (value === null) unreadable.push(key)
+    return value
+  }
+  return {
+    bootId: read(MARK_KEYS.bootId, BOOT_ID),
+    attempt: read(MARK_KEYS.attempt, ATTEMPT),
+    acting: read(MARK_KEYS.acting, ACTING),
+    failure: read(MARK_KEYS.failure, FAILURE),
+    quarantine: read(MARK_KEYS.quarantine, QUARANTINE),
+    unreadable,
+  }
+}

@@ -1,0 +1,111 @@
+import { z } from 'zod'
+import { EXCLUDE_KEY } from '../../../core/goals/selection.js'
+import { ADDED_ANNOTATIONS } from '../../../core/marks/additions.js'
+import type { Size } from '../../../core/model/machine.js'
+import type { NodeRecord, Readiness } from '../../../core/model/node.js'
+import { METADATA, understood } from '../client/objects.js'
+import { isBlank } from './boot-ids.js'
+import { parseMarks } from './mark-data.js'
+import { withNotices } from './notice-data.js'
+import { otherToolAt } from './other-tools.js'
+
+const TEXT = z.string().nullish()
+const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
+const CONDITION = z.object({ type: z.string(), status: z.string(), lastTransitionTime: TEXT, message: TEXT })
+
+/** The fields of a Node that noderoll reads. `nodeRecord` treats missing fields as unknown. */
+export const NODE = z.object({
+  metadata: METADATA.extend({ creationTimestamp: TEXT }),
+  spec: z
+    .object({
+      providerID: TEXT,
+      unschedulable: z.boolean().nullish(),
+      taints: z.array(z.object({ key: z.string(), effect: TEXT })).nullish(),
+    })
+    .nullish(),
+  status: z
+    .object({
+      conditions: z.array(CONDITION).nullish(),
+      addresses: z.array(z.object({ address: TEXT })).nullish(),
+      nodeInfo: z
+        .object({ bootID: TEXT, kubeletVersion: TEXT, systemUUID: TEXT, containerRuntimeVersion: TEXT })
+        .nullish(),
+      capacity: AMOUNTS,
+      allocatable: AMOUNTS,
+    })
+    .nullish(),
+})
+
+export type WireNode = z.infer<typeof NODE>
+
+/** kubeadm uses the role `control-plane`, old versions of kubeadm use `master`, and RKE uses `controlplane`. */
+const CONTROL_PLANE_LABEL = /^node-role\.kubernetes\.io\/(control-plane|master|controlplane)$/
+
+const READINESS: Readonly<Record<string, Readiness>> = { True: 'ready', False: 'notReady' }
+
+export function readNode(item: unknown): NodeRecord {
+  return nodeRecord(understood(item, NODE, 'read the nodes'))
+}
+
+/** Copies only the fields that noderoll needs, because 5,000 complete Node objects need 100 MB of memory. */
+export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
+  const labels = metadata.labels ?? {}
+  const annotations = metadata.annotations ?? {}
+  const taints = spec?.taints ?? []
+  const said = status?.conditions?.find(({ type }) => type === 'Ready')
+  const systemUuid = status?.nodeInfo?.systemUUID ?? ''
+  const ready = READINESS[said?.status ?? ''] ?? 'unknown'
+  const plain: NodeRecord = {
+    name: metadata.name,
+    uid: metadata.uid ?? '',
+    resourceVersion: metadata.resourceVersion ?? '',
+    providerId: spec?.providerID || null,
+    systemUuid: isBlank(systemUuid) ? null : systemUuid,
+    labels,
+    // Keep only the annotations that noderoll uses, because the cache stores them for every node.
+    annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => ADDED_ANNOTATIONS.includes(key))),
+    bootId: status?.nodeInfo?.bootID ?? null,
+    ...(status?.nodeInfo?.kubeletVersion ? { kubeletVersion: status.nodeInfo.kubeletVersion } : {}),
+    ...(status?.addresses ? { addresses: status.addresses.flatMap(({ address }) => address || []) } : {}),
+    ready,
+    ...(ready === 'unknown' && said?.lastTransitionTime ? { unknownSince: said.lastTransitionTime } : {}),
+    // The kubelet reports, for example, `containerd://Unknown` long before it sets the node to NotReady.
+    ...(status?.nodeInfo?.containerRuntimeVersion?.endsWith('://Unknown') ? { hasNoRuntime: true as const } : {}),
+    unschedulable: spec?.unschedulable === true,
+    taints: taints
+      .filter(({ effect }) => effect === 'NoSchedule' || effect === 'NoExecute')
+      .map(({ key, effect }) => `${key}:${effect}`),
+    controlPlane:
+      Object.keys(labels).some((label) => CONTROL_PLANE_LABEL.test(label)) || labels['kubernetes.io/role'] === 'master',
+    etcdRole: 'node-role.kubernetes.io/etcd' in labels,
+    ...sizeIn(status?.capacity),
+    ...(status?.allocatable ? { allocatable: sizeIn(status.allocatable) } : {}),
+    ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
+    ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),
+    busyWith: otherToolAt(taints, annotations),
+    ...((annotations[EXCLUDE_KEY] ?? 'false').toLowerCase() === 'false' ? {} : { isExcluded: true as const }),
+    marks: parseMarks(annotations),
+  }
+  return withNotices(plain, { conditions: status?.conditions ?? [], taints, annotations })
+}
+
+function sizeIn(amounts: z.infer<typeof AMOUNTS>): Size {
+  const memoryKiB = kibibytes(amounts?.memory)
+  return { cpu: quantity(amounts?.cpu), memoryMiB: memoryKiB === null ? null : Math.floor(memoryKiB / 1024) }
+}
+
+/** Converts a Kubernetes quantity, such as `8Gi` or `500m`, to a number; null if it is missing or invalid. */
+export function quantity(text: string | number | undefined): number | null {
+  const parts = /^(\d+(?:\.\d+)?(?:[eE][+-]?\d+)?)(m|k|[MGTP]|[KMGTP]i)?$/.exec(String(text ?? ''))
+  if (parts === null) return null
+  const [, digits, unit = ''] = parts
+  if (unit === 'm') return Number(digits) / 1000
+  const power = ['', 'K', 'M', 'G', 'T', 'P'].indexOf(unit.charAt(0).toUpperCase())
+  return Number(digits) * (unit.endsWith('i') ? 1024 : 1000) ** power
+}
+
+/** Converts a Kubernetes quantity of bytes to whole KiB; null if it is missing or invalid. */
+export function kibibytes(text: string | number | undefined): number | null {
+  const bytes = quantity(text)
+  return bytes === null ? null : Math.floor(bytes / 1024)
+}

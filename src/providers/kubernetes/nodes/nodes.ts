@@ -1,0 +1,50 @@
+import type { NodeChange } from '../../../core/model/node.js'
+import { PortError } from '../../../ports/errors.js'
+import type { KubernetesApi } from '../client/api.js'
+import { get, objectIn } from '../client/objects.js'
+import { NODE, type WireNode } from './node-record.js'
+
+export function nodePath(name: string): string {
+  return `/api/v1/nodes/${encodeURIComponent(name)}`
+}
+
+/**
+ * Sends a merge patch. Throws a `PortError` of kind `conflict` if another client changed the node, or if the API server
+ * did not store the whole patch.
+ */
+export async function patchNode(
+  api: KubernetesApi,
+  name: string,
+  resourceVersion: string,
+  change: NodeChange,
+  signal: AbortSignal,
+): Promise<WireNode> {
+  const doing = `patch node ${name}`
+  const path = nodePath(name)
+  const { unschedulable, labels, annotations } = change
+  const spec = unschedulable === undefined ? undefined : { unschedulable }
+  const body = { metadata: { resourceVersion, labels, annotations }, spec }
+  const answered = objectIn(await api.call({ doing, method: 'PATCH', path, body }, signal), NODE, doing)
+  const stored = await get(api, { doing: `read node ${name} after the patch`, path }, NODE, signal)
+  const missing = new Set([...missingIn(answered, change), ...missingIn(stored, change)])
+  if (missing.size === 0) return stored
+  const why = `the API server accepted the patch, but did not store ${[...missing].join(', ')}`
+  throw new PortError('conflict', `could not ${doing}: ${why}`)
+}
+
+/** Compares the node with `change`, and returns the names of the fields that differ. */
+function missingIn({ metadata, spec }: WireNode, change: NodeChange): string[] {
+  const isCordonMissing = change.unschedulable !== undefined && change.unschedulable !== (spec?.unschedulable === true)
+  return [
+    ...(isCordonMissing ? ['spec.unschedulable'] : []),
+    ...differing(metadata.labels, change.labels),
+    ...differing(metadata.annotations, change.annotations),
+  ]
+}
+
+function differing(
+  stored: Readonly<Record<string, string>> | null | undefined,
+  wanted: Readonly<Record<string, string | null>> = {},
+): string[] {
+  return Object.keys(wanted).filter((key) => (stored?.[key] ?? null) !== wanted[key])
+}

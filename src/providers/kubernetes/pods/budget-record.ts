@@ -1,0 +1,29 @@
+import { z } from 'zod'
+import type { BudgetRecord } from '../../../core/pods.js'
+import { labelSelector, SELECTOR } from '../client/label-selector.js'
+import { METADATA, understood } from '../client/objects.js'
+
+const COUNT = z.number().nullish()
+const BUDGET = z.object({
+  metadata: METADATA,
+  spec: z.object({ selector: SELECTOR.nullish() }).nullish(),
+  status: z
+    .object({ disruptionsAllowed: COUNT, currentHealthy: COUNT, desiredHealthy: COUNT, expectedPods: COUNT })
+    .nullish(),
+})
+
+/** Reads one PodDisruptionBudget. A budget without a status allows no evictions. */
+export function readBudget(item: unknown): BudgetRecord {
+  const { metadata, spec, status } = understood(item, BUDGET, 'read the disruption budgets')
+  const selector = spec?.selector
+  return {
+    namespace: metadata.namespace ?? 'default',
+    name: metadata.name,
+    // A missing selector matches no pods. An empty selector matches all pods in the namespace.
+    selector: selector ? labelSelector(selector) : null,
+    disruptionsAllowed: status?.disruptionsAllowed ?? 0,
+    currentHealthy: status?.currentHealthy ?? 0,
+    desiredHealthy: status?.desiredHealthy ?? 0,
+    expectedPods: status?.expectedPods ?? 0,
+  }
+}

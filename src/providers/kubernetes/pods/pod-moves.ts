@@ -1,0 +1,78 @@
+import { z } from 'zod'
+import type { DeploymentRecord } from '../../../core/drain/start-first.js'
+import { podName } from '../../../core/pods.js'
+import type { PodMoves } from '../../../ports/pod-moves.js'
+import type { KubernetesApi } from '../client/api.js'
+import { type Call, objectPath } from '../client/call.js'
+import { labelSelector, SELECTOR, selectorText } from '../client/label-selector.js'
+import { find, list, METADATA } from '../client/objects.js'
+import { podRecord, readPod } from './pod-record.js'
+
+const OBJECT = z.object({ metadata: METADATA.extend({ deletionTimestamp: z.string().nullish() }) })
+const CLAIM = z.object({ spec: z.object({ accessModes: z.array(z.string()).nullish() }) })
+const ROLLING_UPDATE = z.object({ maxSurge: z.union([z.number(), z.string()]).nullish() })
+const DEPLOYMENT = OBJECT.extend({
+  spec: z.object({
+    replicas: z.number().nullish(),
+    selector: SELECTOR,
+    strategy: z.object({ type: z.string().nullish(), rollingUpdate: ROLLING_UPDATE.nullish() }).nullish(),
+  }),
+  status: z.object({ availableReplicas: z.number().nullish() }).nullish(),
+})
+
+export function podMoves(api: KubernetesApi): PodMoves {
+  return {
+    selectedPods: async ({ namespace, ...selector }, signal) => {
+      const within = namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`
+      const query = { labelSelector: selectorText(selector) }
+      const call: Call = {
+        doing: `list the pods of ${namespace ?? 'the cluster'}`,
+        path: `/api/v1${within}/pods`,
+        query,
+      }
+      const { items, dateMs } = await list(api, call, readPod, signal)
+      return items.map((pod) => podRecord(pod, dateMs ?? Date.now()))
+    },
+    patchPod: async (pod, change, signal) => {
+      const path = objectPath('/api/v1', 'pods', pod.namespace, pod.name)
+      const request =
+        change === 'dryRun'
+          ? { query: { dryRun: 'All' }, body: {} }
+          : { body: { metadata: { uid: pod.uid, ...change } } }
+      await find(api, { doing: `patch pod ${podName(pod)}`, method: 'PATCH', path, ...request }, OBJECT, signal)
+    },
+    replicaSetExists: async (namespace, name, signal) => {
+      // The name comes from an annotation, which the owner of the pod can change.
+      if (!NAME.test(name)) return false
+      const path = objectPath('/apis/apps/v1', 'replicasets', namespace, name)
+      const found = await find(api, { doing: `read ReplicaSet ${namespace}/${name}`, path }, OBJECT, signal)
+      return found !== null && !found.metadata.deletionTimestamp
+    },
+    deploymentOf: async (namespace, replicaSet, signal) => {
+      const name = NAME.exec(replicaSet)?.[1]
+      if (name === undefined) return null
+      const path = objectPath('/apis/apps/v1', 'deployments', namespace, name)
+      const found = await find(api, { doing: `read Deployment ${namespace}/${name}`, path }, DEPLOYMENT, signal)
+      return found === null || found.metadata.deletionTimestamp ? null : deploymentRecord(found)
+    },
+    accessModesOf: async (namespace, claim, signal) => {
+      const path = objectPath('/api/v1', 'persistentvolumeclaims', namespace, claim)
+      const found = await find(api, { doing: `read PersistentVolumeClaim ${namespace}/${claim}`, path }, CLAIM, signal)
+      return found?.spec.accessModes ?? []
+    },
+  }
+}
+
+/** Kubernetes names the ReplicaSets of a Deployment `<deployment>-<hash>`. */
+const NAME = /^([a-z0-9][a-z0-9.-]*)-[a-z0-9]+$/
+
+function deploymentRecord({ metadata, spec, status }: z.infer<typeof DEPLOYMENT>): DeploymentRecord {
+  const maxSurge = spec.strategy?.rollingUpdate?.maxSurge
+  return {
+    name: metadata.name,
+    selector: labelSelector(spec.selector),
+    replicas: spec.replicas ?? 1,
+    availableReplicas: status?.availableReplicas ?? 0,
+    allowsExtraPod: spec.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%',
+  }
+}

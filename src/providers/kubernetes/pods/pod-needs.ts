@@ -1,0 +1,66 @@
+import { z } from 'zod'
+import type { PodRecord } from '../../../core/pods.js'
+import { EXPRESSIONS, labelSelector, SELECTOR } from '../client/label-selector.js'
+import { quantity } from '../nodes/node-record.js'
+
+const TEXT = z.string().nullish()
+const AMOUNT = z.union([z.string(), z.number()]).optional()
+const AMOUNTS = z.object({ cpu: AMOUNT, memory: AMOUNT }).nullish()
+const RESOURCES = z.object({ requests: AMOUNTS }).nullish()
+const CONTAINERS = z.array(z.object({ restartPolicy: TEXT, resources: RESOURCES })).nullish()
+const NODE_TERMS = z.array(z.object({ matchExpressions: EXPRESSIONS, matchFields: EXPRESSIONS })).nullish()
+const POD_TERMS = z.array(z.object({ topologyKey: TEXT, labelSelector: SELECTOR.nullish() }))
+const required = <T>(schema: z.ZodType<T>) =>
+  z.object({ requiredDuringSchedulingIgnoredDuringExecution: schema.nullish() }).nullish()
+
+/** The fields of a pod's spec that decide on which nodes the pod can run. */
+export const NEEDS = z.object({
+  containers: CONTAINERS,
+  initContainers: CONTAINERS,
+  resources: RESOURCES,
+  overhead: AMOUNTS,
+  tolerations: z.array(z.object({ key: TEXT, operator: TEXT, value: TEXT, effect: TEXT })).nullish(),
+  nodeSelector: z.record(z.string(), z.string()).nullish(),
+  affinity: z
+    .object({
+      nodeAffinity: required(z.object({ nodeSelectorTerms: NODE_TERMS })),
+      podAntiAffinity: required(POD_TERMS),
+    })
+    .nullish(),
+})
+
+type Needs = z.infer<typeof NEEDS>
+
+export function podNeeds(spec: Needs): Pick<PodRecord, 'requests' | 'tolerations' | 'nodeTerms' | 'avoids'> {
+  const { nodeSelector: matchLabels, affinity } = spec
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
+  const apart = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  return {
+    requests: { cpu: requested(spec, 'cpu'), memoryMiB: requested(spec, 'memory') / 2 ** 20 },
+    tolerations: (spec.tolerations ?? []).map(({ key, operator, value, effect }) => ({
+      key: key ?? '',
+      operator: operator || 'Equal',
+      value: value ?? '',
+      effect: effect ?? '',
+    })),
+    nodeTerms: (terms ?? (matchLabels ? [{}] : [])).map(({ matchExpressions, matchFields }) =>
+      labelSelector({ matchLabels, matchExpressions: [...(matchExpressions ?? []), ...(matchFields ?? [])] }),
+    ),
+    avoids: apart.flatMap((term) =>
+      term.topologyKey === 'kubernetes.io/hostname' && term.labelSelector ? [labelSelector(term.labelSelector)] : [],
+    ),
+  }
+}
+
+/** Adds up the requests as the scheduler does (`PodRequests` in k8s.io/component-helpers). */
+function requested(spec: Needs, resource: 'cpu' | 'memory'): number {
+  const of = ({ resources }: Pick<Needs, 'resources'>) => quantity(resources?.requests?.[resource])
+  let sidecars = 0
+  let duringInit = 0
+  for (const container of spec.initContainers ?? []) {
+    duringInit = Math.max(duringInit, sidecars + (of(container) ?? 0))
+    if (container.restartPolicy === 'Always') sidecars += of(container) ?? 0
+  }
+  const afterInit = (spec.containers ?? []).reduce((sum, container) => sum + (of(container) ?? 0), sidecars)
+  return (of(spec) ?? Math.max(duringInit, afterInit)) + (quantity(spec.overhead?.[resource]) ?? 0)
+}

@@ -1,0 +1,97 @@
+import { z } from 'zod'
+import type { PodRecord } from '../../../core/pods.js'
+import { METADATA, understood } from '../client/objects.js'
+import { NEEDS, podNeeds } from './pod-needs.js'
+import { POD_STATUS, podStatus } from './pod-status.js'
+
+const TEXT = z.string().nullish()
+const COUNT = z.number().nullish()
+/** A list that may be missing: the API server omits empty lists. */
+const listOf = <T>(schema: z.ZodType<T>) => z.array(schema).nullish()
+
+const OWNER = z.object({
+  apiVersion: TEXT,
+  kind: z.string(),
+  name: z.string(),
+  controller: z.boolean().nullish(),
+})
+const VOLUME = z.object({
+  name: TEXT,
+  emptyDir: z.unknown().nullish(),
+  ephemeral: z.unknown().nullish(),
+  persistentVolumeClaim: z.object({ claimName: z.string() }).nullish(),
+})
+const POD = z.object({
+  metadata: METADATA.extend({
+    creationTimestamp: TEXT,
+    deletionTimestamp: TEXT,
+    deletionGracePeriodSeconds: COUNT,
+    finalizers: listOf(z.string()),
+    ownerReferences: listOf(OWNER),
+  }),
+  spec: NEEDS.extend({
+    nodeName: TEXT,
+    restartPolicy: TEXT,
+    hostNetwork: z.boolean().nullish(),
+    priority: COUNT,
+    terminationGracePeriodSeconds: COUNT,
+    priorityClassName: TEXT,
+    volumes: listOf(VOLUME),
+  }).nullish(),
+  status: POD_STATUS.nullish(),
+})
+
+const KEPT_ANNOTATION =
+  /^(karpenter\.sh\/do-not-disrupt$|cluster-autoscaler\.kubernetes\.io\/safe-to-evict$|noderoll\.io\/)/
+
+export type WirePod = z.infer<typeof POD>
+
+export function readPod(item: unknown): WirePod {
+  return understood(item, POD, 'read the pods')
+}
+
+/** Calculates ages from `nowMs`, the current time of the API server, because the worker's clock may be wrong. */
+export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): PodRecord {
+  const controller = metadata.ownerReferences?.find((owner) => owner.controller === true)
+  const volumes = spec?.volumes ?? []
+  // `deletionTimestamp` is the time when the grace period ends, not the time of the delete request.
+  const graceEndsMs = Date.parse(metadata.deletionTimestamp ?? '')
+  const deletedAtMs = graceEndsMs - (metadata.deletionGracePeriodSeconds ?? 0) * 1000
+  return {
+    namespace: metadata.namespace ?? 'default',
+    name: metadata.name,
+    uid: metadata.uid ?? '',
+    nodeName: spec?.nodeName || null,
+    labels: metadata.labels ?? {},
+    annotations: Object.fromEntries(
+      Object.entries(metadata.annotations ?? {}).filter(([key]) => KEPT_ANNOTATION.test(key)),
+    ),
+    ...podStatus(status ?? {}),
+    ...podNeeds(spec ?? {}),
+    ...((spec?.restartPolicy ?? 'Always') === 'Always' ? {} : { runsToEnd: true }),
+    hostNetwork: spec?.hostNetwork === true,
+    terminating: typeof metadata.deletionTimestamp === 'string',
+    ageSeconds: secondsSince(Date.parse(metadata.creationTimestamp ?? ''), nowMs),
+    deletionAgeSeconds: secondsSince(deletedAtMs, nowMs),
+    overdueSeconds: secondsSince(graceEndsMs, nowMs),
+    graceSeconds: spec?.terminationGracePeriodSeconds ?? undefined,
+    finalizers: metadata.finalizers ?? [],
+    mirror: 'kubernetes.io/config.mirror' in (metadata.annotations ?? {}),
+    controller:
+      controller === undefined
+        ? null
+        : { apiVersion: controller.apiVersion ?? '', kind: controller.kind, name: controller.name },
+    emptyDir: volumes.some(({ emptyDir }) => emptyDir !== undefined && emptyDir !== null),
+    claims: volumes.flatMap(({ name, ephemeral, persistentVolumeClaim }) => {
+      if (persistentVolumeClaim) return [persistentVolumeClaim.claimName]
+      // For a generic ephemeral volume, Kubernetes creates a claim with the name `<pod>-<volume>`.
+      return ephemeral ? [`${metadata.name}-${name ?? ''}`] : []
+    }),
+    priority: spec?.priority ?? 0,
+    priorityClass: spec?.priorityClassName || null,
+  }
+}
+
+function secondsSince(atMs: number, nowMs: number): number | null {
+  return Number.isNaN(atMs) ? null : Math.max(0, Math.round((nowMs - atMs) / 1000))
+}

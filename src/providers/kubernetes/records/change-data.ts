@@ -1,0 +1,108 @@
+import { z } from 'zod'
+import type { Change } from '../../../core/change/change.js'
+
+const TEXTS = z.array(z.string())
+const TEXT_BY_NAME = z.record(z.string(), z.string())
+
+export const SETTINGS = z.object({
+  offerings: TEXTS.nullable(),
+  rootDiskGiB: z.number().nullable(),
+  affinityGroups: TEXTS.nullable(),
+  imageVersion: z.string().optional(),
+})
+export const SETTINGS_CHANGE = z.object({ from: SETTINGS, to: SETTINGS })
+
+const KIND = z.enum(['settings', 'reboot', 'replace'])
+const GATE = z.object({
+  name: z.string(),
+  endpoint: z.string(),
+  query: z.string(),
+  min: z.number().nullable(),
+  max: z.number().nullable(),
+  onFail: z.enum(['stop', 'hold']),
+})
+const STAGES = z.array(
+  z.object({
+    nodes: z.union([z.object({ count: z.number() }), z.object({ percent: z.number() })]).nullable(),
+    soakSeconds: z.number(),
+    approval: z.object({ timeoutSeconds: z.number().nullable() }).nullable(),
+    ignoresWindows: z.boolean(),
+  }),
+)
+const WINDOW = z.object({
+  days: z.array(z.number()),
+  start: z.string(),
+  seconds: z.number(),
+  timeZone: z.string(),
+  except: z.array(z.object({ first: z.string(), last: z.string() })),
+})
+const RULES = z.object({
+  stages: STAGES,
+  stagesOfPools: z.record(z.string(), STAGES),
+  onSoakFailure: z.enum(['stop', 'undo']),
+  windows: z.array(WINDOW),
+  nodeSeconds: z.number().nullable(),
+  gates: z.array(GATE),
+  checkSeconds: z.number(),
+  hooks: z
+    .object({ beforeDrain: z.string().nullable(), afterVerify: z.string().nullable(), timeoutSeconds: z.number() })
+    .nullable(),
+})
+const BASELINE = z.object({
+  id: z.string(),
+  ready: z.number(),
+  wanted: z.number(),
+  revision: z.string(),
+  atMs: z.number(),
+})
+const HOOK = z.object({
+  id: z.string(),
+  endpoint: z.string(),
+  limitSeconds: z.number(),
+  machineId: z.string(),
+  data: z.object({ node: z.string() }).catchall(z.string().nullable()),
+})
+const FAILURE = z.object({
+  id: z.string(),
+  type: z.string(),
+  message: z.string(),
+  at: z.string(),
+  of: KIND,
+  nodes: TEXTS,
+  soakSeconds: z.number().nullable(),
+  gates: z.array(GATE),
+})
+const ACCEPTANCE = z.object({ id: z.string(), failure: z.string(), by: z.string(), reason: z.string(), at: z.string() })
+
+/** One entry of the key `changes` in the ConfigMap. */
+export const CHANGE: z.ZodType<Change> = z.object({
+  pool: z.string(),
+  kind: KIND,
+  since: z.string(),
+  rollout: z.string().nullable(),
+  specPools: TEXTS,
+  settings: SETTINGS_CHANGE.nullable(),
+  models: z.record(z.string(), SETTINGS_CHANGE),
+  isUndone: z.boolean(),
+  sources: TEXT_BY_NAME,
+  due: TEXT_BY_NAME,
+  touched: TEXTS,
+  groups: TEXTS,
+  before: TEXTS,
+  workloads: z.array(BASELINE),
+  hasRunPod: z.boolean(),
+  hooks: z.array(HOOK),
+  rules: RULES.nullable(),
+  stage: z.object({
+    index: z.number(),
+    poolSize: z.number().nullable(),
+    isApproved: z.boolean(),
+    machines: TEXTS,
+    soaked: z.number(),
+  }),
+  approvals: z.array(z.object({ stage: z.string(), by: z.string(), at: z.string() })),
+  provenAt: z.string().nullable(),
+  lacksOnlySkipped: z.boolean(),
+  failure: FAILURE.nullable(),
+  accepted: z.object({ failures: z.array(ACCEPTANCE), machines: TEXTS, gates: TEXTS }),
+})

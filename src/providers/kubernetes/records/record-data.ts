@@ -1,0 +1,120 @@
+import { z } from 'zod'
+import { type ClusterRecord, EMPTY_RECORD } from '../../../core/record.js'
+import { PortError } from '../../../ports/errors.js'
+import { oneLine } from '../client/errors.js'
+import { CHANGE, SETTINGS, SETTINGS_CHANGE } from './change-data.js'
+
+/** Version of the data in the ConfigMap. Increase it if an older noderoll would misread the new data. */
+const VERSION = '1'
+
+const TEXTS = z.array(z.string())
+const SELECTOR = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('controlPlaneRole') }),
+  z.object({ kind: z.literal('rest') }),
+  z.object({ kind: z.literal('labels'), labels: z.record(z.string(), z.string()) }),
+  z.object({ kind: z.literal('machines'), names: TEXTS }),
+])
+const POOLS = z.record(
+  z.string(),
+  z.object({ type: z.enum(['control', 'worker', 'etcd']), select: SELECTOR, settings: SETTINGS }),
+)
+const STATE = z.enum(['Running', 'Updating', 'Alert']).nullable()
+const CAPACITY = z.object({ machines: z.number(), cpu: z.number(), memoryMiB: z.number() })
+const BEFORE = z.object({
+  rollout: z.string(),
+  state: STATE,
+  pools: POOLS,
+  poolOrder: TEXTS,
+  lastError: z.string().nullable(),
+})
+const GROUP = z.object({
+  wanted: z.number(),
+  capacity: z.number(),
+  writes: z.array(z.object({ capacity: z.number(), version: z.string() })),
+  removing: TEXTS,
+  machines: TEXTS,
+  protected: TEXTS.optional(),
+})
+const PEERS = z.object({ taints: TEXTS, daemonSets: z.array(z.object({ namespace: z.string(), name: z.string() })) })
+const CHANGES = z.record(z.string(), SETTINGS_CHANGE)
+const LAST_CHANGE = z.object({
+  rollout: z.string(),
+  at: z.string(),
+  pools: CHANGES,
+  models: CHANGES,
+  isUndone: z.boolean().optional(),
+})
+const REBOOT = z.object({
+  endsWith: z.string().nullable(),
+  bootIds: z.record(z.string(), z.string()),
+  others: TEXTS,
+  replaces: TEXTS.optional(),
+})
+const FORCED = z.object({ at: z.string(), pod: z.string(), node: z.string() })
+
+/** Schema for a text that contains JSON of the given shape. */
+export const json = <T>(schema: z.ZodType<T>) =>
+  z
+    .string()
+    .transform((text, context): unknown => {
+      try {
+        return JSON.parse(text)
+      } catch {
+        context.addIssue({ code: 'custom', message: 'is not valid JSON' })
+        return z.NEVER
+      }
+    })
+    .pipe(schema)
+
+const TEXT = z.string().nullable().default(null)
+
+/** The keys of the ConfigMap `noderoll`. A missing key becomes null or an empty value in the record. */
+const DATA = z.object({
+  cluster: TEXT,
+  identity: TEXT,
+  state: STATE.default(null),
+  rollout: TEXT,
+  lastError: TEXT,
+  pools: json(POOLS).default({}),
+  poolOrder: json(TEXTS).default([]),
+  capacity: json(CAPACITY).nullable().default(null),
+  before: json(BEFORE).nullable().default(null),
+  lastForced: json(FORCED).nullable().default(null),
+  nodeSeconds: json(z.record(z.string(), z.number())).default({}),
+  groups: json(z.record(z.string(), GROUP)).optional(),
+  bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
+  changes: json(z.array(CHANGE)).optional(),
+  unverified: json(TEXTS).optional(),
+  peers: json(z.record(z.string(), PEERS)).optional(),
+  lastChange: json(LAST_CHANGE).optional(),
+  reboot: json(REBOOT).optional(),
+})
+
+export type Data = Readonly<Record<string, string>>
+
+/**
+ * Reads the record from the data of a ConfigMap. Throws a `PortError` of kind `refused` if this noderoll version cannot
+ * read the data.
+ */
+export function recordOf(data: Data, where: string): ClusterRecord {
+  if (Object.keys(data).length === 0) return EMPTY_RECORD
+  if (data.version !== VERSION) {
+    const found = data.version === undefined ? 'no version' : `version ${JSON.stringify(data.version)}`
+    const fix = 'use the noderoll version that wrote the data'
+    throw new PortError('refused', `${where} has ${found}, but this noderoll needs version "${VERSION}"; ${fix}`)
+  }
+  const parsed = DATA.safeParse(data)
+  if (parsed.success) return parsed.data
+  const { path = [], message = '' } = parsed.error.issues[0] ?? {}
+  throw new PortError('refused', `${where} has an invalid value at ${path.join('.')}: ${oneLine(message)}`)
+}
+
+/** Converts a record to ConfigMap data. Keeps the keys of other clients in `data`. */
+export function dataOf(record: ClusterRecord, data: Data): Data {
+  const nodeSeconds = Object.keys(record.nodeSeconds).length === 0 ? null : record.nodeSeconds
+  const groups = Object.keys(record.groups ?? {}).length === 0 ? null : record.groups
+  const entries = Object.entries({ ...data, version: VERSION, ...record, nodeSeconds, groups })
+    .filter(([, value]) => value !== null)
+    .map(([key, value]) => [key, typeof value === 'string' ? value : JSON.stringify(value)])
+  return Object.fromEntries(entries)
+}

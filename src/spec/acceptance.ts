@@ -1,0 +1,18 @@
+import { z } from 'zod'
+import type { Acceptance } from '../core/change/change.js'
+import { type Parsed, read } from './read.js'
+import { targetInSchema } from './schema.js'
+
+const text = (longest: number): z.ZodString => z.string().trim().min(1).max(longest)
+
+/** The input of the workflow `acceptFailure`. Of `spec`, it reads only how noderoll reaches the cluster. */
+const acceptSchema = z.strictObject({ spec: targetInSchema, id: text(64), by: text(200), reason: text(500) })
+
+export type AcceptRequest = z.input<typeof acceptSchema>
+
+export function parseAcceptance(
+  request: unknown,
+): Parsed<Pick<Acceptance, 'id' | 'by' | 'reason'> & { spec: unknown }> {
+  const parsed = read(acceptSchema, request)
+  return parsed.ok ? { ok: true, value: { ...parsed.value, spec: (request as AcceptRequest).spec } } : parsed
+}

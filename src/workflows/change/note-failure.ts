@@ -1,0 +1,39 @@
+import type { FailureType } from '../../api/failures.js'
+import { failureIdOf } from '../../core/change/change.js'
+import { currentStage } from '../../core/steering/stages.js'
+import { type BatchFailure, withNode } from '../outcome.js'
+import type { Rollout } from '../rollout.js'
+import { gatesInForce } from '../steering/gates.js'
+
+const LONGEST_MESSAGE = 1_000
+/** A check has found damage. */
+const OF_CHECKS: readonly FailureType[] = ['VerifyFailed', 'WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
+/** The change of a machine had begun. */
+const AFTER_ACT: readonly BatchFailure['outcome'][] = ['failed', 'asBefore', 'unmarked', 'givenBack', 'hookOwed']
+
+/**
+ * Tells the open changes that this rollout has failed, if they can be the cause. A blocked drain or a missing approval
+ * is no failure of the change.
+ */
+export function noteFailure(rollout: Rollout): void {
+  const { ending, control, policy } = rollout
+  const failures = ending.kind === 'failed' ? ending.failures : []
+  const cause = failures.find(({ type, outcome }) => OF_CHECKS.includes(type) || AFTER_ACT.includes(outcome))
+  const { soak, gates: readings, hasChanged } = control.steering
+  const isOfGate = cause?.type === 'GateFailed'
+  if (cause === undefined || (isOfGate && !hasChanged && soak === null && control.settling === null)) return
+  const isOpen = (name: string): boolean => readings.some((one) => one.name === name && one.verdict !== 'pass')
+  const failure = {
+    id: failureIdOf(rollout.id),
+    type: cause.type,
+    message: (cause.node === control.cluster ? cause.message : withNode(cause)).slice(0, LONGEST_MESSAGE),
+    at: new Date().toISOString(),
+    nodes: failures.filter(({ outcome }) => AFTER_ACT.includes(outcome)).map(({ node }) => node),
+    soakSeconds: null,
+    gates: isOfGate || cause.type === 'SoakFailed' ? gatesInForce(rollout).filter(({ name }) => isOpen(name)) : [],
+  }
+  control.changeLog.add({ kind: 'failed', failure, ...(control.lastPool !== null && { blamed: control.lastPool }) })
+  if (soak === null) return
+  const soakSeconds = Math.max(currentStage(policy, control.steering, soak.pool).soakSeconds, soak.leftMs / 1000)
+  control.changeLog.add({ kind: 'failed', pool: soak.pool, blamed: soak.pool, failure: { ...failure, soakSeconds } })
+}

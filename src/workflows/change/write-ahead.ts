@@ -1,0 +1,27 @@
+import { takesDown } from '../../core/choice/batch.js'
+import { positionIn } from '../../core/steering/stages.js'
+import type { RollingNode } from '../node/rolling-node.js'
+import { asStepOf } from '../node/step-failed.js'
+
+/** Waits until the open change has all events so far. A node that only returns to service does not give up. */
+export function writeAhead({ name, job, rollout }: RollingNode): Promise<void> {
+  return asStepOf(name, 'cordon', takesDown(job.node) ? rollout.untilStored() : rollout.storeChange())
+}
+
+/** Stores that the machine gets the change, before it does. So no later rollout can take it for an unchanged one. */
+export async function noteTouched(node: RollingNode): Promise<void> {
+  const { control, spec } = node.rollout
+  const { pool, machineId, how } = node.job.node
+  if (how === 'return') return
+  const usesStage = spec.steering !== undefined && takesDown(node.job.node)
+  const stage = usesStage && { stage: positionIn(control.steering, pool).index }
+  control.changeLog.add({ kind: 'touched', pool, machineId, ...stage })
+  node.isNoted = true
+  await writeAhead(node)
+}
+
+/** While a rollout settles a change, each of its machines was touched before. */
+export function noteUntouched({ isNoted, job, rollout: { control } }: RollingNode): void {
+  const { pool, machineId } = job.node
+  if (isNoted && control.settling === null) control.changeLog.add({ kind: 'untouched', pool, machineId })
+}

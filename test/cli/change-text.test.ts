@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest'
+import { acceptText, changeLines, waysOn } from '../../src/cli/output/change-text.js'
+import { foldLines } from '../../src/cli/output/layout.js'
+import { statusText } from '../../src/cli/status.js'
+import type { ClusterStatus, OpenChange } from '../../src/client/index.js'
+import { ACCEPTANCE, FAILED_CHANGE, FAILURE, OPEN_CHANGE } from './open-changes.js'
+
+const status = (changes: Partial<ClusterStatus> = {}): ClusterStatus => ({
+  ...{ cluster: 'prod', state: 'Alert', holder: null, holderSince: null, lastError: null, capacity: null },
+  ...{ pools: [], marked: [], problems: [], nextPage: null, openChanges: [FAILED_CHANGE] },
+  ...changes,
+})
+
+describe('the printed open change', () => {
+  it('follows the state in the status, with its failure first and the three ways on', () => {
+    expect(statusText(status()).split('\n')).toEqual([
+      'prod: Alert',
+      '',
+      'open change of pool worker, since 2026-01-02 03:00:00Z',
+      '  failure 5f3a9c1e (WorkloadsUnhealthy): shop/web has 1 of 2 pods Ready',
+      '  changed: 1 node (w-1)',
+      '  still open: 2 more nodes: w-2, w-3',
+      '',
+      'Next: fix the cause, then start the same rollout again',
+      'Or go back to the last proven settings:',
+      '  noderoll undo --file SPEC',
+      'Or live with the failure:',
+      '  noderoll accept prod 5f3a9c1e --reason TEXT',
+    ])
+  })
+
+  it('does not repeat the last error', () => {
+    const text = statusText(status({ lastError: `recovery failed: ${FAILURE.message}` }))
+
+    expect(text.split(FAILURE.message)).toHaveLength(2)
+    expect(text).toContain('failure 5f3a9c1e')
+  })
+
+  it('has no ways on while a rollout holds the cluster', () => {
+    expect(statusText(status({ holder: 'server/ns/id/run' }))).not.toMatch(/Next|noderoll/)
+  })
+
+  const otherFailure = { ...FAILED_CHANGE, pool: 'batch', failure: { ...FAILURE, id: '00c0ffee' } }
+  it.each<[string, OpenChange[], string[]]>([
+    ['no failure', [OPEN_CHANGE], ['undo --file']],
+    ['a failed reboot', [{ ...FAILED_CHANGE, kind: 'reboot', canUndo: false }], ['accept prod 5f3a9c1e']],
+    ['an unfinished undo', [{ ...OPEN_CHANGE, isUndone: true }], []],
+    ['one failure in two pools', [FAILED_CHANGE, FAILED_CHANGE], ['undo --file', 'accept prod 5f3a9c1e']],
+    ['two failures', [FAILED_CHANGE, otherFailure], ['undo --file', 'accept prod 5f3a9c1e', 'accept prod 00c0ffee']],
+  ])('offers only the commands that can work: %s', (_, changes, commands) => {
+    const offered = waysOn('prod', changes).flatMap((line) => /noderoll (.*?)( SPEC| --reason)/.exec(line)?.[1] ?? [])
+
+    expect(offered).toEqual(commands)
+  })
+
+  it('stays short for a large pool', () => {
+    const names = Array.from({ length: 100 }, (_, index) => `w-${index}`)
+    const lines = changeLines([{ ...OPEN_CHANGE, changed: { count: 5_000, names }, lacks: names }])
+
+    expect(lines[1]).toBe('  changed: 5000 nodes (w-0, w-1, w-2, w-3, w-4 and 4995 more)')
+    expect(lines.slice(8)).toEqual(['  and 94 more; -o json lists them'])
+  })
+
+  it('fits 80 columns, but no command is broken across lines', () => {
+    const cluster = 'c'.repeat(63)
+    const openChanges = [{ ...FAILED_CHANGE, failure: { ...FAILURE, message: 'a long message '.repeat(20) } }]
+
+    const lines = foldLines(statusText(status({ cluster, openChanges })), 80).split('\n')
+
+    expect(lines.filter((line) => line.length > 80)).toEqual([`  noderoll accept ${cluster} 5f3a9c1e --reason TEXT`])
+  })
+
+  it('after an acceptance, names what was accepted and what to do next', () => {
+    const lists = { nodes: ['w-1'], workloads: ['Deployment shop/web'], gates: [] }
+
+    const lines = acceptText({ cluster: 'prod', accepted: ACCEPTANCE, ...lists, openChanges: [OPEN_CHANGE] }).split(
+      '\n',
+    )
+
+    expect(lines.slice(0, 5)).toEqual([
+      'prod: ada accepted failure 5f3a9c1e at 2026-01-02 04:00:00Z: not in use',
+      '  failure: shop/web has 1 of 2 pods Ready',
+      '  nodes that the change now skips: w-1',
+      '  workloads whose present state counts as normal: Deployment shop/web',
+      '',
+    ])
+    expect(lines).toContain('Next: start the same rollout again. It continues at the stored stage')
+  })
+})

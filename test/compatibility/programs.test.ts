@@ -1,0 +1,47 @@
+import { join } from 'node:path'
+import ts from 'typescript'
+import { expect, it } from 'vitest'
+import { ROOT } from './releases.js'
+
+/** Returns the type errors of a program that imports the current client as `noderoll`. */
+function errorsOf(text: string): string[] {
+  const file = join(ROOT, 'program.ts')
+  const paths = { noderoll: [join(ROOT, 'src/client/index.ts')] }
+  const options = { strict: true, module: ts.ModuleKind.NodeNext, target: ts.ScriptTarget.ES2023, types: [], paths }
+  const host = ts.createCompilerHost(options)
+  const { readFile } = host
+  host.readFile = (name) => (name === file ? text : readFile(name))
+  const program = ts.createProgram([file], options, host)
+  const errors = ts.getPreEmitDiagnostics(program, program.getSourceFile(file))
+  return errors.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))
+}
+
+it('a program for the release 28dbdbb5 that builds a PlanReport still compiles', () => {
+  const program = `
+    import type { PlanReport } from 'noderoll'
+
+    export const plan: PlanReport = {
+      cluster: 'prod',
+      order: [{ pool: 'worker', recovery: false, nodeCount: 1, atOnce: 1, nodes: ['w-1: offering small → large'] }],
+      nodeCount: 1,
+      expectedSeconds: 300,
+      notMeasured: ['worker'],
+      startsStopped: [],
+      skipped: [],
+      notes: [],
+      warnings: [],
+      refusals: [],
+      pools: [],
+    }`
+
+  expect(errorsOf(program)).toEqual([])
+})
+
+it('a program for the other releases that reads the batches of a PlanReport still compiles', () => {
+  const program = `
+    import type { PlanReport } from 'noderoll'
+
+    export const sizes = (plan: PlanReport): number[] => [plan.batchCount, ...plan.batches.map(({ nodes }) => nodes.length)]`
+
+  expect(errorsOf(program)).toEqual([])
+})

@@ -1,0 +1,3 @@
+import { describeChains } from '../../support/chains/describe-chains.js'
+
+describeChains(4)

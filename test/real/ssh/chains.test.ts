@@ -1,0 +1,3 @@
+import { describeSshChains } from '../../support/chains/describe-chains.js'
+
+describeSshChains()

@@ -1,0 +1,64 @@
+import type { Server, Workload, World } from './world.js'
+
+/** Returns each way in which the world is less healthy than before. `excused` has names of nodes and workloads. */
+export function harmBetween(before: World, after: World, excused: ReadonlySet<string> = new Set()): string[] {
+  return [
+    ...harmedServers(before, after, excused),
+    ...missingReplacements(before, after, excused),
+    ...harmedWorkloads(before, after, excused),
+  ]
+}
+
+/** Returns this world without any fault. It is the strictest baseline. */
+export function asIfHealthy({ servers, workloads }: World): World {
+  return {
+    servers: servers.map((server) => ({ ...server, isRunning: true, isReady: true, isLeftCordoned: false })),
+    workloads: workloads.map((one) => ({ ...one, pods: one.pods.map((pod) => ({ ...pod, isReady: true })) })),
+  }
+}
+
+function harmedServers(before: World, after: World, excused: ReadonlySet<string>): string[] {
+  const earlier = new Map(before.servers.map((server) => [server.name, server]))
+  return after.servers.flatMap(({ name, isRunning, isReady, isLeftCordoned }) => {
+    const was = earlier.get(name)
+    if (was === undefined || excused.has(name)) return []
+    if (was.isRunning && !isRunning) return `the machine of ${name} is not running`
+    if (was.isReady && !isReady) return `node ${name} is not Ready`
+    return isInService(was) && isLeftCordoned ? `node ${name} is still cordoned` : []
+  })
+}
+
+function missingReplacements(before: World, after: World, excused: ReadonlySet<string>): string[] {
+  const lost = onlyIn(before, after).filter((server) => isInService(server) && !excused.has(server.name))
+  const gained = onlyIn(after, before).filter((server) => isInService(server) || excused.has(server.name))
+  return [...new Set(lost.map(({ group }) => group))].flatMap((group) => {
+    const names = lost.filter((server) => server.group === group).map(({ name }) => name)
+    const count = gained.filter((server) => server.group === group).length
+    return count < names.length ? `deleted: ${names.join(', ')}; replacements in service: ${count}` : []
+  })
+}
+
+function harmedWorkloads(before: World, after: World, excused: ReadonlySet<string>): string[] {
+  const earlier = new Map(before.workloads.map((workload) => [titleOf(workload), workload]))
+  const fewerServers = Math.max(0, before.servers.length - after.servers.length)
+  return after.workloads.flatMap((workload) => {
+    const had = earlier.get(titleOf(workload))?.pods.filter(({ isReady }) => isReady).length ?? 0
+    const needs = workload.kind === 'DaemonSet' ? had - fewerServers : Math.min(had, workload.replicas ?? had)
+    const has = workload.pods.filter(({ isReady, node }) => isReady || excused.has(node)).length
+    if (has >= needs || excused.has(workload.name)) return []
+    return `${titleOf(workload)} has ${has} Ready pods, and had ${had}`
+  })
+}
+
+function onlyIn(world: World, other: World): Server[] {
+  const names = new Set(other.servers.map(({ name }) => name))
+  return world.servers.filter(({ name }) => !names.has(name))
+}
+
+function isInService({ isReady, isLeftCordoned }: Server): boolean {
+  return isReady && !isLeftCordoned
+}
+
+function titleOf({ kind, namespace, name }: Workload): string {
+  return `${kind} ${namespace}/${name}`
+}

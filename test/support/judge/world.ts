@@ -1,0 +1,116 @@
+import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
+import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
+
+/** A machine with its Node. One of the two can be missing. */
+export interface Server {
+  readonly name: string
+  /** Servers of the same group, such as a scale set, can replace each other. */
+  readonly group: string
+  readonly isRunning: boolean
+  readonly isReady: boolean
+  /** True if a rollout has cordoned the node, and has neither returned it nor put it into quarantine. */
+  readonly isLeftCordoned: boolean
+}
+
+export interface Workload {
+  readonly kind: string
+  readonly namespace: string
+  readonly name: string
+  /** Null if the workload has no number of replicas, such as a DaemonSet. */
+  readonly replicas: number | null
+  readonly pods: { readonly node: string; readonly isReady: boolean }[]
+}
+
+export interface World {
+  readonly servers: readonly Server[]
+  readonly workloads: readonly Workload[]
+}
+
+interface Owner {
+  readonly kind: string
+  readonly name: string
+  readonly controller?: boolean
+}
+
+const APPS = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']
+/** The pods of these owners are not meant to run again. */
+const NO_WORKLOADS = ['Job', 'Node']
+
+export async function readWorld(api: KubeApi, machines: readonly SimulatedMachine[], limitMs = 30_000): Promise<World> {
+  const signal = AbortSignal.timeout(limitMs)
+  const list = async (path: string): Promise<KubeObject[]> =>
+    (await api.ok('GET', path, undefined, { signal })).items ?? []
+  const listApps = async (kind: string) =>
+    (await list(`/apis/apps/v1/${kind.toLowerCase()}s`)).map((app) => ({ ...app, kind }))
+  const [nodes, pods, ...apps] = await Promise.all([list('/api/v1/nodes'), list('/api/v1/pods'), ...APPS.map(listApps)])
+  // The pods of a deleted Node stay until Kubernetes collects them.
+  const places = new Set([undefined, ...nodes.map(({ metadata }) => metadata.name)])
+  const livePods = pods.filter(({ spec }) => places.has(spec.nodeName))
+  return { servers: serversOf(machines, nodes), workloads: workloadsOf(apps.flat(), livePods) }
+}
+
+function serversOf(machines: readonly SimulatedMachine[], nodes: readonly KubeObject[]): Server[] {
+  const byName = new Map(nodes.map((node) => [node.metadata.name, node]))
+  const byProviderId = new Map(nodes.map((node) => [node.spec?.providerID, node]))
+  const unmatched = new Set(nodes)
+  const servers = machines.map(({ name, providerId, power, runsKubelet }): Server => {
+    const node = byName.get(name) ?? byProviderId.get(providerId)
+    if (node !== undefined) unmatched.delete(node)
+    const isRunning = power === 'running'
+    const isReady = isRunning && (node === undefined ? !runsKubelet : hasReadyCondition(node))
+    return { name, group: groupOf(providerId), isRunning, isReady, isLeftCordoned: isLeftCordoned(node) }
+  })
+  const groups = new Set(servers.map(({ group }) => group))
+  // The Node of a deleted machine stays for a moment, and can still look Ready.
+  const withoutMachine = [...unmatched].filter(({ spec }) => !groups.has(groupOf(spec?.providerID ?? '')))
+  return servers.concat(
+    withoutMachine.map((node) => ({
+      ...{ name: node.metadata.name, group: node.metadata.name, isRunning: true },
+      ...{ isReady: hasReadyCondition(node), isLeftCordoned: isLeftCordoned(node) },
+    })),
+  )
+}
+
+function groupOf(providerId: string): string {
+  return providerId.slice(0, providerId.lastIndexOf('/')).toLowerCase()
+}
+
+function isLeftCordoned(node: KubeObject | undefined): boolean {
+  const has = (mark: string) => node?.metadata.annotations?.[`noderoll.io/${mark}`] !== undefined
+  return node?.spec?.unschedulable === true && (has('attempt') || has('failure')) && !has('quarantine')
+}
+
+function workloadsOf(apps: readonly KubeObject[], pods: readonly KubeObject[]): Workload[] {
+  const keyOf = (kind: string | undefined, namespace: string | undefined, name: string) =>
+    [kind, namespace, name].join()
+  const objects = new Map(apps.map((app) => [keyOf(app.kind, app.metadata.namespace, app.metadata.name), app]))
+  const workloads = new Map<string, Workload>()
+  for (const [key, app] of objects) {
+    const { name, namespace = '', deletionTimestamp } = app.metadata
+    if (deletionTimestamp !== undefined || ownerOf(app)?.kind === 'Deployment') continue
+    workloads.set(key, { kind: app.kind ?? '', namespace, name, replicas: app.spec.replicas ?? null, pods: [] })
+  }
+  for (const pod of pods) {
+    const { namespace = '', deletionTimestamp } = pod.metadata
+    const direct = ownerOf(pod)
+    if (direct === undefined || NO_WORKLOADS.includes(direct.kind)) continue
+    const above = ownerOf(objects.get(keyOf(direct.kind, namespace, direct.name)))
+    const { kind, name } = above?.kind === 'Deployment' ? above : direct
+    const key = keyOf(kind, namespace, name)
+    if (!APPS.includes(kind) && !workloads.has(key))
+      workloads.set(key, { kind, namespace, name, replicas: null, pods: [] })
+    const isReady = deletionTimestamp === undefined && hasReadyCondition(pod)
+    workloads.get(key)?.pods.push({ node: pod.spec.nodeName ?? '', isReady })
+  }
+  return [...workloads.values()]
+}
+
+function ownerOf(object: KubeObject | undefined): Owner | undefined {
+  const { ownerReferences = [] } = (object?.metadata ?? {}) as { readonly ownerReferences?: readonly Owner[] }
+  return ownerReferences.find(({ controller }) => controller)
+}
+
+function hasReadyCondition({ status }: KubeObject): boolean {
+  const conditions: { type: string; status: string }[] = status?.conditions ?? []
+  return conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True')
+}

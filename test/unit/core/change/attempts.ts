@@ -1,0 +1,106 @@
+import type { Change } from '../../../../src/core/change/change.js'
+import { type ChangeEvent, withEvents } from '../../../../src/core/change/events.js'
+import { changesOf } from '../../../../src/core/change/migration.js'
+import { withOpened } from '../../../../src/core/change/opening.js'
+import { type Ended, verdictOf } from '../../../../src/core/change/verdict.js'
+import type { GoalFacts } from '../../../../src/core/goals/goal.js'
+import { assessJob } from '../../../../src/core/goals/job.js'
+import { goalOf } from '../../../../src/core/goals/table.js'
+import { isOutOfDate, type Member, nameOf } from '../../../../src/core/model/member.js'
+import { effectivePools } from '../../../../src/core/pools/settings.js'
+import type { ClusterRecord } from '../../../../src/core/record.js'
+import { isIncluded, type RolloutSpec } from '../../../../src/core/spec.js'
+import { parseRollout } from '../../../../src/spec/parse.js'
+import type { RolloutRequest } from '../../../../src/spec/schema.js'
+import { aRecord } from '../../../support/builders.js'
+
+export const HOLDER = 'server/default/rollout/run'
+export const NOW = '2026-03-01T00:00:00.000Z'
+export const FAILURE = {
+  id: 'f1',
+  type: 'SoakFailed',
+  message: 'w-1 fails',
+  at: NOW,
+  nodes: [],
+  soakSeconds: 60,
+  gates: [],
+}
+
+export function specOf(request: Partial<RolloutRequest>): RolloutSpec {
+  const target = { cluster: 'prod', kubernetes: { inCluster: true }, machines: { provider: 'simulated' } }
+  const parsed = parseRollout({ ...target, rollout: true, pools: { worker: {} }, ...request })
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
+  return parsed.value
+}
+
+/** The decisions of rollouts about one cluster, without Temporal and Kubernetes. */
+export class Attempts {
+  record: ClusterRecord
+  members: readonly Member[]
+  machineGroups: GoalFacts['machineGroups'] = []
+  nowMs = Date.parse(NOW)
+
+  constructor(members: readonly Member[], record: Partial<ClusterRecord> = {}) {
+    this.members = members
+    this.record = aRecord(record)
+  }
+
+  get changes(): readonly Change[] {
+    return changesOf(this.record, this.members, this.nowMs)
+  }
+
+  facts(spec: RolloutSpec): GoalFacts {
+    const { members, record, changes, machineGroups, nowMs } = this
+    const pools = effectivePools(goalOf(spec).askedPools(spec.pools, record), record, members)
+    const facts = { members, outsiders: [], pools, record: { value: record }, changes, machineGroups, nowMs }
+    const known = { ...facts, signals: new Map() }
+    return { ...known, ...assessJob(known, spec) }
+  }
+
+  /** Returns the names of the machines that a rollout with this request would change. */
+  due(request: Partial<RolloutRequest>): string[] {
+    const spec = specOf(request)
+    return this.facts(spec)
+      .members.filter((one) => isOutOfDate(one) && isIncluded(spec.only, one))
+      .map(nameOf)
+  }
+
+  begin(request: Partial<RolloutRequest>): this {
+    const spec = specOf(request)
+    const goal = goalOf(spec)
+    const changes = withOpened({ holder: HOLDER, spec, goal, facts: this.facts(spec) })
+    this.record = { ...this.record, rollout: HOLDER, changes, reboot: null, unverified: null }
+    this.record = { ...this.record, ...goal.recordAtStart(this.facts(spec), spec, { rollout: HOLDER, at: NOW }) }
+    return this
+  }
+
+  tell(...events: ChangeEvent[]): this {
+    this.record = { ...this.record, changes: withEvents(this.changes, events, HOLDER) }
+    return this
+  }
+
+  /** Touches a machine, and gives it and its Node new values. */
+  change(name: string, machine: Partial<Member['machine']>, node: Partial<Member['node']> = {}): this {
+    this.members = this.members.map((one) =>
+      nameOf(one) === name
+        ? { ...one, machine: { ...one.machine, ...machine }, node: one.node && { ...one.node, ...node } }
+        : one,
+    )
+    return this.tell({ kind: 'touched', machineId: `id-${name}`, stage: 0 })
+  }
+
+  end(ended: Partial<Ended> = {}) {
+    const { members } = this.facts(specOf({}))
+    const seen = { members, machines: members.map(({ machine }) => machine), machineGroups: this.machineGroups }
+    const verdict = verdictOf(this.changes, seen, {
+      holder: HOLDER,
+      at: NOW,
+      failureId: 'f2',
+      proof: null,
+      created: [],
+      ...ended,
+    })
+    this.record = { ...this.record, rollout: null, changes: verdict.changes }
+    return verdict
+  }
+}

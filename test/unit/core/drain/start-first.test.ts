@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest'
+import { type DeploymentRecord, whyNoSuccessor, whyStillNeeded } from '../../../../src/core/drain/start-first.js'
+import type { PodRecord } from '../../../../src/core/pods.js'
+import { aPod } from '../../../support/builders.js'
+
+const WEB: DeploymentRecord = {
+  name: 'web',
+  selector: { matchLabels: {}, matchExpressions: [] },
+  replicas: 1,
+  availableReplicas: 1,
+  allowsExtraPod: true,
+}
+const OLD = aPod({
+  controller: null,
+  labels: { 'noderoll.io/detached': 'abc' },
+  annotations: { 'noderoll.io/replica-set': 'web-abc', 'noderoll.io/ready-before': '1' },
+})
+
+function podOf(name: string, more: Partial<PodRecord> = {}): PodRecord {
+  const controller = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name }
+  return aPod({ uid: 'new', ready: true, labels: { 'pod-template-hash': 'x' }, controller, ...more })
+}
+
+it.each<[string, Partial<DeploymentRecord>, PodRecord[], string | null]>([
+  ['the successor is Ready', {}, [podOf('web-abc')], null],
+  ['a pod of a newer version is Ready', {}, [podOf('web-def')], null],
+  ['the Deployment was scaled to zero', { replicas: 0, availableReplicas: 0 }, [], null],
+  ['another replica was broken before', { replicas: 2 }, [podOf('web-abc'), podOf('web-abc', { ready: false })], null],
+  ['the status still counts the old pod', {}, [], 'ReplicaSet web-abc has not created it'],
+  ['only a pod of another Deployment is Ready', {}, [podOf('web-canary-abc')], 'has not created it'],
+  ['only another detached pod is Ready', {}, [{ ...OLD, uid: 'other' }], 'has not created it'],
+  ['the successor is terminating', {}, [podOf('web-abc', { terminating: true })], 'has not created it'],
+  [
+    'the successor has no room',
+    {},
+    [podOf('web-abc', { ready: false, whyNotReady: 'Unschedulable' })],
+    'Unschedulable',
+  ],
+  ['the successor is not available yet', { availableReplicas: 0 }, [podOf('web-abc')], 'minReadySeconds'],
+])('decides whether a detached pod may go: %s', (_, changes, pods, why) => {
+  expect(whyStillNeeded(OLD, { ...WEB, ...changes }, [OLD, ...pods])).toEqual(why && expect.stringContaining(why))
+})
+
+it.each([
+  ['a shared volume', WEB, 'data', 'ReadWriteMany', null],
+  ['an ephemeral volume', WEB, 'web-1-scratch', 'ReadWriteOnce', null],
+  ['a volume for one node', WEB, 'data', 'ReadWriteOnce', 'its claim data'],
+  ['a volume for one pod', WEB, 'data', 'ReadWriteOncePod', 'its claim data'],
+  ['the strategy Recreate', { ...WEB, allowsExtraPod: false }, 'data', 'ReadOnlyMany', 'Recreate'],
+  ['no Deployment', null, 'data', 'ReadOnlyMany', 'does not belong to a Deployment'],
+])('decides whether two pods may run together: %s', (_, deployment, name, mode, why) => {
+  expect(whyNoSuccessor(aPod(), deployment, [{ name, accessModes: [mode] }])).toEqual(
+    why && expect.stringContaining(why),
+  )
+})

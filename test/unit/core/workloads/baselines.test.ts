@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import { withBaselines } from '../../../../src/core/workloads/baselines.js'
+
+const first = { id: 'Deployment shop/web', ready: 3, wanted: 3, revision: '1', atMs: 1 }
+
+it.each([
+  ['keeps', 'a lost pod', { ready: 2 }],
+  ['keeps', 'no change', {}],
+  ['keeps', 'a scale-up with a lost pod', { ready: 2, wanted: 5 }],
+  ['follows', 'a scale-up', { ready: 5, wanted: 5 }],
+  ['follows', 'a scale-down', { ready: 1, wanted: 1 }],
+  ['follows', 'an update', { ready: 2, revision: '2' }],
+])('a baseline: %s, after %s', (verb, _, change) => {
+  const now = { ...first, ...change, atMs: 2 }
+
+  expect(withBaselines([first], [now])).toEqual([verb === 'keeps' ? first : now])
+})
