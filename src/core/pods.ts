@@ -27,7 +27,7 @@ export interface PodRecord {
   readonly claims: readonly string[]
   readonly priority: number
   readonly priorityClass: string | null
-  /** Only `karpenter.sh/do-not-disrupt`, `cluster-autoscaler.kubernetes.io/safe-to-evict` and `noderoll.io/…`. */
+  /** Only `noderoll.io/…`, the options of Argo CD, and the annotations that ask autoscalers not to evict the pod. */
   readonly annotations: Readonly<Record<string, string>>
   /** True if a container of the pod runs or has run. */
   readonly hasStarted: boolean
@@ -45,6 +45,10 @@ export interface PodRecord {
   readonly nodeTerms: readonly LabelSelector[]
   /** The required anti-affinity: the pod does not share a node with pods that match one of these selectors. */
   readonly avoids: readonly LabelSelector[]
+  /** The required anti-affinity for groups of nodes, such as zones. `topologyKey` is the label that names the group. */
+  readonly avoidsNearby?: readonly { readonly topologyKey: string; readonly selector: LabelSelector }[]
+  /** The ports that the pod takes on its node, each as `address:port/protocol`. */
+  readonly hostPorts?: readonly string[]
 }
 
 export interface Resources {

@@ -9,6 +9,15 @@ const DETACHED = 'noderoll.io/detached'
 const REPLICA_SET = 'noderoll.io/replica-set'
 const READY_BEFORE = 'noderoll.io/ready-before'
 
+/**
+ * Argo CD can take a pod without an owner for an object of its application, and delete it because Git does not have it.
+ * These annotations prevent that. `backup` keeps the pod's own value, and is empty if the pod had none.
+ */
+const AGAINST_PRUNING = [
+  { key: 'argocd.argoproj.io/sync-options', value: 'Prune=false', backup: 'noderoll.io/sync-options' },
+  { key: 'argocd.argoproj.io/compare-options', value: 'IgnoreExtraneous', backup: 'noderoll.io/compare-options' },
+] as const
+
 export const DETACHED_PODS: PodSelector = {
   namespace: null,
   matchLabels: {},
@@ -36,16 +45,28 @@ export function readyBefore({ annotations }: PodRecord): number {
 
 /** The same patch stores all data for the undo, so a crash cannot leave a pod that noderoll does not recognize. */
 export function detachChange(pod: PodRecord, readyPods: number): PodChange {
+  const protection = AGAINST_PRUNING.flatMap(({ key, value, backup }) => [
+    [key, value],
+    [backup, pod.annotations[key] ?? ''],
+  ])
   return {
     labels: { [HASH]: null, [DETACHED]: pod.labels[HASH] ?? '' },
-    annotations: { [REPLICA_SET]: replicaSetOf(pod), [READY_BEFORE]: String(readyPods) },
+    annotations: {
+      [REPLICA_SET]: replicaSetOf(pod),
+      [READY_BEFORE]: String(readyPods),
+      ...Object.fromEntries(protection),
+    },
   }
 }
 
 /** The ReplicaSet then adopts the pod and deletes one surplus pod. It prefers a pod that is not Ready. */
-export function reattachChange({ labels }: PodRecord): PodChange {
+export function reattachChange({ labels, annotations }: PodRecord): PodChange {
+  const restored = AGAINST_PRUNING.filter(({ backup }) => backup in annotations).flatMap(({ key, backup }) => [
+    [key, annotations[backup] || null],
+    [backup, null],
+  ])
   return {
     labels: { [HASH]: labels[DETACHED] ?? '', [DETACHED]: null },
-    annotations: { [REPLICA_SET]: null, [READY_BEFORE]: null },
+    annotations: { [REPLICA_SET]: null, [READY_BEFORE]: null, ...Object.fromEntries(restored) },
   }
 }

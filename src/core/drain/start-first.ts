@@ -36,8 +36,13 @@ export function whyNoSuccessor(
   if (!deployment.allowsExtraPod) return because('its Deployment has the strategy Recreate or maxSurge 0')
   // The claim of a generic ephemeral volume is named after its pod. The successor gets its own claim.
   const shared = claims.filter(({ name }) => !name.startsWith(`${pod.name}-`))
-  const exclusive = shared.find(({ accessModes }) => !accessModes.some((mode) => mode.endsWith('Many')))
+  const exclusive = shared.find((claim) => !servesManyNodes(claim))
   return exclusive === undefined ? null : because(`only one node can use its claim ${exclusive.name}`)
+}
+
+/** If a claim also has a mode for one writer, a second node cannot mount it for writing. */
+function servesManyNodes({ accessModes }: ClaimAccess): boolean {
+  return accessModes.includes('ReadWriteMany') || accessModes.join() === 'ReadOnlyMany'
 }
 
 /** Returns why a detached pod must keep running, or null if noderoll may evict it. `pods` are those of its Deployment. */

@@ -42,12 +42,13 @@ export function isEnough(free: Resources, { requests }: PodRecord): boolean {
 export function mayFit(pod: PodRecord, { node, labels, pods, free }: Room): boolean {
   const isAvoided = (other: PodRecord) =>
     other.namespace === pod.namespace && pod.avoids.some((selector) => selectsLabels(selector, other.labels))
+  const hasItsPort = (other: PodRecord) => pod.hostPorts?.some((port) => other.hostPorts?.includes(port))
   return (
     node.ready === 'ready' &&
     !node.unschedulable &&
     isEnough(free, pod) &&
     node.taints.every((taint) => tolerates(pod, taint)) &&
     (pod.nodeTerms.length === 0 || pod.nodeTerms.some((term) => selectsLabels(term, labels))) &&
-    !pods.some(isAvoided)
+    !pods.some((other) => isAvoided(other) || hasItsPort(other))
   )
 }

@@ -7,7 +7,8 @@ const TEXT = z.string().nullish()
 const AMOUNT = z.union([z.string(), z.number()]).optional()
 const AMOUNTS = z.object({ cpu: AMOUNT, memory: AMOUNT }).nullish()
 const RESOURCES = z.object({ requests: AMOUNTS }).nullish()
-const CONTAINERS = z.array(z.object({ restartPolicy: TEXT, resources: RESOURCES })).nullish()
+const PORTS = z.array(z.object({ hostIP: TEXT, hostPort: z.number().nullish(), protocol: TEXT })).nullish()
+const CONTAINERS = z.array(z.object({ restartPolicy: TEXT, resources: RESOURCES, ports: PORTS })).nullish()
 const NODE_TERMS = z.array(z.object({ matchExpressions: EXPRESSIONS, matchFields: EXPRESSIONS })).nullish()
 const POD_TERMS = z.array(z.object({ topologyKey: TEXT, labelSelector: SELECTOR.nullish() }))
 const required = <T>(schema: z.ZodType<T>) =>
@@ -30,11 +31,21 @@ export const NEEDS = z.object({
 })
 
 type Needs = z.infer<typeof NEEDS>
+type PodNeeds = Pick<PodRecord, 'requests' | 'tolerations' | 'nodeTerms' | 'avoids' | 'avoidsNearby' | 'hostPorts'>
 
-export function podNeeds(spec: Needs): Pick<PodRecord, 'requests' | 'tolerations' | 'nodeTerms' | 'avoids'> {
+const HOSTNAME = 'kubernetes.io/hostname'
+
+export function podNeeds(spec: Needs): PodNeeds {
   const { nodeSelector: matchLabels, affinity } = spec
   const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms
   const apart = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  const avoided = apart.flatMap(({ topologyKey, labelSelector: selector }) =>
+    topologyKey && selector ? [{ topologyKey, selector: labelSelector(selector) }] : [],
+  )
+  const avoidsNearby = avoided.filter(({ topologyKey }) => topologyKey !== HOSTNAME)
+  const hostPorts = (spec.containers ?? [])
+    .flatMap(({ ports }) => ports ?? [])
+    .flatMap(({ hostIP, hostPort, protocol }) => (hostPort ? [`${hostIP ?? ''}:${hostPort}/${protocol ?? 'TCP'}`] : []))
   return {
     requests: { cpu: requested(spec, 'cpu'), memoryMiB: requested(spec, 'memory') / 2 ** 20 },
     tolerations: (spec.tolerations ?? []).map(({ key, operator, value, effect }) => ({
@@ -46,9 +57,9 @@ export function podNeeds(spec: Needs): Pick<PodRecord, 'requests' | 'tolerations
     nodeTerms: (terms ?? (matchLabels ? [{}] : [])).map(({ matchExpressions, matchFields }) =>
       labelSelector({ matchLabels, matchExpressions: [...(matchExpressions ?? []), ...(matchFields ?? [])] }),
     ),
-    avoids: apart.flatMap((term) =>
-      term.topologyKey === 'kubernetes.io/hostname' && term.labelSelector ? [labelSelector(term.labelSelector)] : [],
-    ),
+    avoids: avoided.filter(({ topologyKey }) => topologyKey === HOSTNAME).map(({ selector }) => selector),
+    ...(avoidsNearby.length > 0 && { avoidsNearby }),
+    ...(hostPorts.length > 0 && { hostPorts }),
   }
 }
 

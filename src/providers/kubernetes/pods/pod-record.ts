@@ -42,7 +42,7 @@ const POD = z.object({
 })
 
 const KEPT_ANNOTATION =
-  /^(karpenter\.sh\/do-not-disrupt$|cluster-autoscaler\.kubernetes\.io\/safe-to-evict$|noderoll\.io\/)/
+  /^(karpenter\.sh\/do-not-disrupt$|cluster-autoscaler\.kubernetes\.io\/safe-to-evict$|argocd\.argoproj\.io\/(sync|compare)-options$|noderoll\.io\/)/
 
 export type WirePod = z.infer<typeof POD>
 

@@ -46,10 +46,12 @@ it.each([
   ['an ephemeral volume', WEB, 'web-1-scratch', 'ReadWriteOnce', null],
   ['a volume for one node', WEB, 'data', 'ReadWriteOnce', 'its claim data'],
   ['a volume for one pod', WEB, 'data', 'ReadWriteOncePod', 'its claim data'],
+  ['a volume for one writer and many readers', WEB, 'data', 'ReadWriteOnce,ReadOnlyMany', 'its claim data'],
+  ['a volume that is only read', WEB, 'data', 'ReadOnlyMany', null],
   ['the strategy Recreate', { ...WEB, allowsExtraPod: false }, 'data', 'ReadOnlyMany', 'Recreate'],
   ['no Deployment', null, 'data', 'ReadOnlyMany', 'does not belong to a Deployment'],
 ])('decides whether two pods may run together: %s', (_, deployment, name, mode, why) => {
-  expect(whyNoSuccessor(aPod(), deployment, [{ name, accessModes: [mode] }])).toEqual(
+  expect(whyNoSuccessor(aPod(), deployment, [{ name, accessModes: mode.split(',') }])).toEqual(
     why && expect.stringContaining(why),
   )
 })
