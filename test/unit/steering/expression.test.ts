@@ -1,0 +1,94 @@
+import { expect, it } from 'vitest'
+import { testObjects } from '../../../src/providers/kubernetes/gates/test-objects.js'
+import { whyNotExpression } from '../../../src/spec/expression.js'
+
+const NOW = Date.parse('2027-03-01T12:00:00Z')
+const READY = 'status.conditions.exists(c, c.type == "Ready" && c.status == "True")'
+const condition = (type: string, observedGeneration?: number) => ({ type, status: 'True', observedGeneration })
+
+function resultOf(expression: string, status: unknown): string {
+  expect(whyNotExpression(expression)).toBeNull()
+  const object = JSON.parse(JSON.stringify({ metadata: { generation: 2 }, spec: { instances: 3 }, status }))
+  const [result] = testObjects(expression, [object], NOW)
+  return result?.kind === 'unknown' ? result.why : `${result?.kind}`
+}
+
+it.each<[string, RegExp]>([
+  ['status.health = "ok"', /not valid CEL at character 15/],
+  ['status.health == ok', /Unknown variable: ok; the variables are object, status and now/],
+  ['status.health.begins("ok")', /not valid CEL.*begins/],
+  ['size(status.replicas)', /true or false.*int/],
+  ['', /not valid CEL/],
+  [`status.a == "${'a'.repeat(1_000)}"`, /at most 1000 characters/],
+  [`${'('.repeat(400)}true${')'.repeat(400)}`, /maxDepth/],
+  [`${'1+'.repeat(400)}1 > 0`, /maxAstNodes/],
+  ['status.a.split("").join(status.a) == ""', /must not use join/],
+  [`[1]${'.map(a,{a:a})'.repeat(25)} == []`, /not a constant/],
+])('refuses the expression %#', (expression, why) => {
+  expect(whyNotExpression(expression)).toMatch(why)
+})
+
+it.each<[string, string, unknown, RegExp]>([
+  ['whole numbers', 'status.ready >= object.spec.instances - 1', { ready: 2 }, /^true/],
+  ['a whole number and a fraction', 'status.used < 0.8 && status.free > 0', { used: 0, free: 0.5 }, /^true/],
+  ['another value', 'status.health == "ok"', { health: 'bad' }, /^false/],
+  ['a recent time', 'now - timestamp(status.at) < duration("3m")', { at: '2027-03-01T11:58:00Z' }, /^true/],
+  ['an old time', 'now - timestamp(status.at) < duration("3m")', { at: '2027-03-01T12:56:00+01:00' }, /^false/],
+  ['an optional field', 'status.?details.orValue({}).all(key, key == "a")', { constructor: 1 }, /^true/],
+  ['a pattern', 'status.phase.matches("^(Ready|Idle)$")', { phase: 'Idle' }, /^true/],
+  ['a missing field', 'status.ceph.health != "bad"', { phase: 'new' }, /^has no field for status.ceph$/],
+  ['no boolean', 'status.health', { health: 'true' }, /neither true nor false/],
+  ['no status', 'true', undefined, /has no status/],
+  ['an empty status', '!has(status.errors)', {}, /has no status/],
+  ['a current status', 'status.ok', { ok: true, observedGeneration: 2 }, /^true/],
+  ['a stale status', 'status.ok', { ok: true, observedGeneration: 1 }, /older than its spec/],
+  ['a stale status with a text as its generation', 'status.ok', { ok: true, observedGeneration: '1' }, /older/],
+  ['conditions without a generation', READY, { conditions: [condition('Ready')] }, /^true/],
+  ['only stale conditions', 'status.ok', { ok: true, conditions: [condition('Ready', 1)] }, /older/],
+  [
+    'a stale condition in a current status',
+    READY,
+    { observedGeneration: 2, conditions: [condition('Ready', 1)] },
+    /older/,
+  ],
+  [
+    'a stale condition that it does not read',
+    READY,
+    { conditions: [condition('Born', 1), condition('Ready', 2)] },
+    /^true/,
+  ],
+  [
+    'a stale condition among all',
+    'object.status.conditions.all(c, c.status == "True")',
+    { conditions: [condition('Synced', 1), condition('Ready', 2)] },
+    /older/,
+  ],
+])('an expression about %s', (_, expression, status, result) => {
+  expect(resultOf(expression, status)).toMatch(result)
+})
+
+it.each([
+  'status[status.word] == 1',
+  'duration(status.word) > duration("1s")',
+  '"a".matches("(" + status.word)',
+  'bool(status.word)',
+  'now.getHours(status.word) > 1',
+])('the error of %s does not show the value', (expression) => {
+  const why = resultOf(expression, { word: 'swordfish' })
+
+  expect(why).toMatch(/^has (no field|a value)/)
+  expect(why).not.toContain('swordfish')
+})
+
+it.each<[string, string, RegExp]>([
+  ['nested loops', `${'status.list.all(a, '.repeat(8)}true${')'.repeat(8)}`, /100000 steps/],
+  ['a loop whose error is ignored', `${'status.list.all(a, '.repeat(8)}true${')'.repeat(8)} || true`, /100000 steps/],
+  ['a text that doubles', `[status.text]${'.map(a,a+a)'.repeat(25)}[0].split("") == []`, /100000 steps/],
+  ['a list that doubles', `[status.list]${'.map(a,a+a)'.repeat(25)} == []`, /100000 steps/],
+  ['a pattern that backtracks', 'status.text.matches("^(a+)+$") || true', /500 ms/],
+])('stops %s, and evaluates the next expression', (_, expression, why) => {
+  const status = { list: Array.from({ length: 100 }, (_, index) => index), text: `${'a'.repeat(100)}!` }
+
+  expect(() => resultOf(expression, status)).toThrow(why)
+  expect(resultOf('status.list.all(a, status.list.exists(b, a == b))', status)).toBe('true')
+})
