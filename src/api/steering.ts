@@ -1,5 +1,6 @@
 import { defineUpdate } from '@temporalio/workflow'
 import type { SoakReport } from '../core/admission/soak.js'
+import type { Position } from '../core/choice/batch.js'
 import type { RolloutSpec } from '../core/spec.js'
 import type { Gate, Window } from '../core/steering/policy.js'
 import type { Approval, Calendar, GateReading, SteeringState } from '../core/steering/state.js'
@@ -31,6 +32,13 @@ export interface HookCall {
   readonly limitSeconds: number
 }
 
+/** Asks for a node whose drain gives empty changed nodes pods. */
+export interface DonorSearch {
+  readonly position: Position
+  /** The names of the donors that have had their turn. */
+  readonly tried: readonly string[]
+}
+
 /** `nowMs` is always the time of the workflow. */
 export interface SteeringActivities {
   /** Tries each gate once, and checks the windows and endpoints. Changes nothing. */
@@ -42,7 +50,12 @@ export interface SteeringActivities {
   /** A gate that cannot be read is unknown. */
   readGates(input: { readonly gates: readonly Gate[] }): Promise<readonly GateReading[]>
   /** Checks the changed nodes and their workloads once. Does not wait. */
-  checkSoak(input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'> & { readonly pool: string }): Promise<SoakReport>
+  checkSoak(
+    input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'> & {
+      readonly pool: string
+      readonly donorSearch?: DonorSearch
+    },
+  ): Promise<SoakReport>
   /** Repeats the call while the hook answers "not yet". */
   callHook(input: HookCall): Promise<void>
 }

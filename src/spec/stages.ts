@@ -18,6 +18,10 @@ const stage = z
         'how many nodes this stage changes: a number, or a percentage of the pool, rounded up. Default: all remaining nodes',
       ),
     soak: waitTime(0, 365).prefault(0).describe('how long noderoll observes the changed nodes after this stage'),
+    movePods: z
+      .boolean()
+      .default(true)
+      .describe('before the soak, drain the next node onto the changed nodes if they are empty. It stays unchanged'),
     approval: z.boolean().default(false).describe('wait for noderoll approve before this stage'),
     approvalTimeout: waitTime(1, 365)
       .optional()
@@ -29,11 +33,12 @@ const stage = z
     error: 'has no effect without an approval; write approval: true, or remove this field',
   })
   .transform(
-    ({ nodes = null, soak, approval, approvalTimeout = null, ignoreWindows }): Stage => ({
+    ({ nodes = null, soak, movePods, approval, approvalTimeout = null, ignoreWindows }): Stage => ({
       nodes,
       soakSeconds: soak,
       approval: approval ? { timeoutSeconds: approvalTimeout } : null,
       ignoresWindows: ignoreWindows,
+      ...(!movePods && { movesNoPods: true }),
     }),
   )
 

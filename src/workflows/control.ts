@@ -237,6 +237,7 @@ export class Control {
   progress(): Progress {
     const { batch, view, done, hold } = this
     const { counts, quarantined = [] } = view
+    const donor = this.steering.soak?.donors?.next
     const left = Math.max(0, leftToRoll(counts) - skippedIn(view) - quarantined.length)
     return {
       cluster: this.cluster,
@@ -250,6 +251,7 @@ export class Control {
       skipped: bounded(view.skipped),
       notes: bounded([
         ...(this.undoing === null ? [] : [`noderoll undoes the change, because ${this.undoing.why}`]),
+        ...(donor && this.running.length > 0 ? [`${batchNodeName(donor)} ${donor.why}`] : []),
         ...quarantined.map(({ name, why }) => `${name}: ${why}`),
         ...view.notes,
         ...this.batchNotes,

@@ -20,6 +20,7 @@ import { rollNode } from './roll-node.js'
 import { Rollout, Withdrawn } from './rollout.js'
 import { askAdmission } from './steering/ask.js'
 import { countInStage, isAdmitted, withinStage } from './steering/choice.js'
+import { drainDonor } from './steering/drain-donor.js'
 import { waitOnHold } from './steering/hold.js'
 import { withSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
@@ -207,7 +208,9 @@ class Scheduler {
 
   private async hold(held: Held): Promise<void> {
     const { ended, rollout } = this
-    const { approvals } = rollout.control.steering
+    const { approvals, soak } = rollout.control.steering
+    const donor = soak?.donors?.next
+    if (donor && held.by === 'soak' && this.inProgress === 0) return drainDonor(rollout, donor)
     // A hold can be long, and a terminate must not lose an approval. The next node repeats a write that has failed.
     await rollout.untilStored().catch((error: unknown) => {
       if (!(error instanceof ActivityFailure || error instanceof Withdrawn)) throw error

@@ -1,43 +1,61 @@
 import type { SoakReport } from '../../core/admission/soak.js'
 import { nameOf } from '../../core/model/member.js'
+import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/pods.js'
 import { bounded } from '../../core/progress.js'
+import { isCarried } from '../../core/steering/donor.js'
+import type { Observed } from '../../core/steering/state.js'
 import { withFirstBaselines } from '../../core/workloads/baselines.js'
 import { brokenNodes, isStaying, sinceByName } from '../../core/workloads/changed-nodes.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
+import { type Room, roomOn } from '../../core/workloads/room.js'
 import { type Circumstances, judgeWorkload } from '../../core/workloads/verdict.js'
 import {
+  byWorkload,
   isDaemonSet,
+  isFinished,
   isServing,
   lostPods,
   sayUnready,
-  workloadOf,
   workloadPolicy,
 } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type ChangedFacts, readChanged } from '../workloads/changed-facts.js'
 import { READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from '../workloads/workload-reader.js'
+import { findDonor } from './find-donor.js'
 
 /** A check reads the pods of this many of the latest changed nodes. */
 const MOST_NODES = 20
 const MOST_SIBLINGS = 500
+const MOST_NAMED = 3
 
 type Harm = SoakReport['harmed']
 
 /** Checks all changed nodes, the workloads that the rollout has disturbed, and the new pods on the latest nodes. */
 export const checkSoak = defineStep<'checkSoak'>(
   { does: 'check the changed nodes of', refusedAs: 'SoakFailed' },
-  async ({ spec, workloads, changes, pool }, step) => {
+  async ({ spec, workloads, changes, pool, donorSearch }, step) => {
     const cached = await readChanged(step, spec, changes, 'recent')
     // The cache of this worker can be older than the last verification.
     const facts = whyBroken(cached, pool).length === 0 ? cached : await readChanged(step, spec, changes, 'now')
     const { changed, waiting, unchanged } = facts
     const reader = new WorkloadReader(step, spec)
-    const names = changed.flatMap(({ member }) => (member.pool === pool ? nameOf(member) : [])).slice(-MOST_NODES)
+    const ofPool = changed.flatMap(({ member }) => (member.pool === pool ? member : []))
+    const latest = ofPool.slice(-MOST_NODES)
+    const names = latest.map(nameOf)
     const pods = (await inParallel(names, READS_AT_ONCE, reader.podsOn)).flat()
-    const hasPods = pods.some((pod) => isServing(pod) && !pod.mirror && !isDaemonSet(workloadOf(pod) ?? ''))
-    const ofNodes = { brokenNodes: bounded(whyBroken(facts, pool)), hasPods }
+    const observed = observedOn(ofPool.map(nameOf), pods)
+    const broken = bounded(whyBroken(facts, pool))
+    const needsDonor = donorSearch !== undefined && broken.length === 0 && !pods.some(isCarried)
+    const roomOf = (node: NodeRecord): Room =>
+      roomOn(
+        node,
+        pods.filter((pod) => pod.nodeName === node.name && !isFinished(pod)),
+      )
+    const rooms = latest.flatMap(({ node }) => (node === null ? [] : roomOf(node)))
+    const donor = needsDonor ? await findDonor(step, spec, pool, donorSearch, rooms) : undefined
+    const ofNodes = { brokenNodes: broken, hasPods: observed.pods > 0, observed, donor }
     const disturbed = withFirstBaselines(facts.baselines, workloads)
     if (workloadPolicy(spec).recovery === 'ignore' && disturbed.length === 0) return { ...ofNodes, harmed: [] }
 
@@ -52,6 +70,18 @@ export const checkSoak = defineStep<'checkSoak'>(
     return { ...ofNodes, harmed: bounded([...new Map(harmed.map((one) => [one.id, one])).values()]) }
   },
 )
+
+function observedOn(nodes: readonly string[], pods: readonly PodRecord[]): Observed {
+  const running = pods.filter((pod) => isCarried(pod) && isServing(pod))
+  const workloads = [...byWorkload(running).keys()]
+  return {
+    nodes: nodes.slice(0, MOST_NAMED),
+    nodeCount: nodes.length,
+    pods: running.length,
+    workloads: workloads.slice(0, MOST_NAMED),
+    workloadCount: workloads.length,
+  }
+}
 
 /** A soak that has no node to watch proves nothing. */
 function whyBroken({ changed }: ChangedFacts, pool: string): string[] {

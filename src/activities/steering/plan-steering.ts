@@ -7,6 +7,7 @@ import { START_POSITION, takesDown } from '../../core/choice/batch.js'
 import { planRollout } from '../../core/choice/plan.js'
 import type { RolloutFacts } from '../../core/choice/work.js'
 import { goalOf } from '../../core/goals/table.js'
+import { asDonor } from '../../core/steering/donor.js'
 import { estimateEndMs, type PoolWork } from '../../core/steering/estimate.js'
 import { steeringNotes, windowRefusals } from '../../core/steering/plan-notes.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/steering/policy.js'
@@ -73,7 +74,8 @@ function workOfPools(facts: RolloutFacts): PoolWork[] {
   for (const { pool, atOnce, works } of planRollout(facts, START_POSITION).groups) {
     const nodes = works.filter(takesDown).length
     const machines = facts.members.filter((member) => member.pool === pool).length
-    if (nodes > 0) pools.set(pool, { pool, machines, atOnce, nodes: nodes + (pools.get(pool)?.nodes ?? 0) })
+    const hasDonors = works.slice(-1).some((work) => asDonor(work, facts, START_POSITION) !== null)
+    if (nodes > 0) pools.set(pool, { pool, machines, atOnce, hasDonors, nodes: nodes + (pools.get(pool)?.nodes ?? 0) })
   }
   return [...pools.values()]
 }

@@ -11,14 +11,19 @@ export interface Hold {
   readonly command: string | null
   /** Set while a stage waits for its approval: the value of `stage` for the update `approve`. */
   readonly stage?: string
+  /** What an approver must know first. */
+  readonly warning?: string
+  /** What the stage that waits for an approval will change, and what the soak before it has seen. */
+  readonly details?: readonly string[]
 }
 
 const VERBS: Readonly<Partial<Record<HoldKind, string>>> = { pause: 'continue it', approval: 'approve it' }
 
 /** Says what holds the rollout, until when, and which command ends the wait. */
-export function sayHold({ kind, reason, until, command }: Hold): string {
+export function sayHold({ kind, reason, until, command, warning, details = [] }: Hold): string {
   const when = until === null ? '' : ` until ${sayMoment(Date.parse(until))}`
-  return `${reason}${when}${command === null ? '' : `; ${VERBS[kind] ?? 'end the rollout'} with: ${command}`}`
+  const how = command === null ? [] : [`${VERBS[kind] ?? 'end the rollout'} with: ${command}`]
+  return [`${warning === undefined ? '' : `${warning}. `}${reason}${when}`, ...details, ...how].join('; ')
 }
 
 /** Formats a time as `2027-03-27 21:00:00Z`. */

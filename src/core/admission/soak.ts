@@ -1,13 +1,19 @@
+import type { BatchNode } from '../choice/batch.js'
 import { sayReasons } from '../progress.js'
 import { sayStage } from '../steering/stages.js'
-import type { GateReading, Soak } from '../steering/state.js'
+import type { GateReading, Observed, Soak, SteeringState } from '../steering/state.js'
 import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
+import { outsideWindows } from './window.js'
 
 /** One check of the changed nodes and their workloads. */
 export interface SoakReport {
   readonly brokenNodes: readonly string[]
   readonly harmed: readonly { readonly id: string; readonly why: string }[]
   readonly hasPods: boolean
+  /** Older noderoll versions do not set this field. */
+  readonly observed?: Observed
+  /** Set if the changed nodes are empty, and the drain of this node can give them pods. */
+  readonly donor?: BatchNode | undefined
 }
 
 export interface SoakCheck {
@@ -24,8 +30,11 @@ export interface SoakLimits {
 
 /** A check that is later than this follows a worker outage, in which noderoll observed nothing. */
 const LATE_MS = 120_000
+/** How long noderoll lets evicted pods start before it checks whether the changed nodes need a donor. */
+const MOVING_SECONDS = 10
 
-export const whileSoaking: AdmissionRule<SteeringFacts> = ({ state, nowMs }) => {
+export const whileSoaking: AdmissionRule<SteeringFacts> = (facts, intent) => {
+  const { state, nowMs } = facts
   const { soak } = state
   if (soak === null) return YES
   const stage = sayStage(state, soak.pool)
@@ -35,9 +44,17 @@ export const whileSoaking: AdmissionRule<SteeringFacts> = ({ state, nowMs }) => 
     const why = `the soak of ${stage} had no clear result for ${LONGEST_GATE_HOLD_HOURS} h: ${sayReasons(soak.unknown, 3)}`
     return { kind: 'stop', by: 'gate', why }
   }
-  const open = [...soak.unknown, ...(soak.leftMs > 0 ? [] : soak.harmed.map(({ why }) => why))]
+  if (soak.donors?.next) {
+    // Only the donor asks for a cordon now. Its drain disturbs applications, so it needs a window.
+    const asDonor = outsideWindows({ ...facts, pool: soak.pool }, intent)
+    if (asDonor.kind !== 'yes' || intent === 'cordon') return asDonor
+  }
+  const isCounting = soak.leftMs > 0 && soak.donors === undefined
+  const open = [...soak.unknown, ...(isCounting ? [] : soak.harmed.map(({ why }) => why))]
   if (open.length > 0)
     return { kind: 'hold', by: 'soak', why: `the soak of ${stage} is extended: ${sayReasons(open, 3)}`, untilMs: null }
+  if (soak.donors !== undefined && soak.checkedAtMs !== null)
+    return { kind: 'hold', by: 'soak', why: `the soak of ${stage} waits for pods on its nodes`, untilMs: null }
   return { kind: 'hold', by: 'soak', why: `${stage} soaks`, untilMs: (soak.checkedAtMs ?? nowMs) + soak.leftMs }
 }
 
@@ -58,24 +75,46 @@ export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limi
     .filter(({ sinceMs }) => seen !== null && nowMs - sinceMs >= limits.recoverySeconds * 1000)
     .map(({ why }) => `${why}, for more than ${limits.recoverySeconds} s (workloads.timeout)`)
   const failures = [...(seen?.brokenNodes ?? []), ...overdue, ...gatesWith('fail')]
+  const isCalm = unknown.length + harmed.length + failures.length === 0
+  const donors = donorsAfter(soak, seen, isCalm)
+  const observed = (seen?.observed?.pods ?? -1) >= (soak.observed?.pods ?? 0) ? seen?.observed : soak.observed
   return {
     pool: soak.pool,
-    leftMs: Math.max(0, soak.leftMs - (isObserved ? sinceCheckMs : 0)),
+    leftMs: Math.max(0, soak.leftMs - (isObserved && soak.donors === undefined ? sinceCheckMs : 0)),
     checkedAtMs: nowMs,
     unknown,
     ...(unknown.length > 0 && { unknownSinceMs: soak.unknownSinceMs ?? nowMs }),
     harmed,
     sawPods: soak.sawPods || seen?.hasPods === true,
+    ...(observed && { observed }),
+    ...(donors && { donors }),
     failure: failures.length === 0 ? null : sayReasons(failures),
   }
+}
+
+/** A donor takes more pods from the workloads, so it goes only after a check without a finding. */
+function donorsAfter({ donors }: Soak, seen: SoakReport | null, isCalm: boolean): Soak['donors'] {
+  if (donors === undefined || (seen !== null && seen.donor === undefined)) return undefined
+  return { ...donors, next: isCalm ? (seen?.donor ?? null) : null }
+}
+
+export function withDonorTried(state: SteeringState, names: readonly string[], nowMs: number): SteeringState {
+  const { soak } = state
+  if (soak?.donors === undefined) return state
+  const donors = { tried: [...soak.donors.tried, ...names], next: null }
+  return { ...state, soak: { ...soak, donors, checkedAtMs: nowMs } }
 }
 
 export function hasPassed({ leftMs, unknown, harmed, failure }: Soak): boolean {
   return leftMs === 0 && unknown.length + harmed.length === 0 && failure === null
 }
 
-export function nextCheckMs({ checkedAtMs, leftMs, unknown }: Soak, checkSeconds: number): number {
+export function nextCheckMs({ checkedAtMs, leftMs, unknown, donors }: Soak, checkSeconds: number): number {
   if (checkedAtMs === null) return 0
+  if (donors !== undefined) {
+    const arePodsMoving = donors.next === null && unknown.length === 0
+    return checkedAtMs + Math.min(checkSeconds, arePodsMoving ? MOVING_SECONDS : checkSeconds) * 1000
+  }
   const isCounting = leftMs > 0 && unknown.length === 0
   return checkedAtMs + Math.min(checkSeconds * 1000, isCounting ? leftMs : Number.POSITIVE_INFINITY)
 }

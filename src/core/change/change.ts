@@ -1,6 +1,6 @@
 import type { SettingsChange } from '../model/pool.js'
 import type { Gate, SteeringPolicy } from '../steering/policy.js'
-import type { Approval } from '../steering/state.js'
+import type { Approval, PassedSoak } from '../steering/state.js'
 import type { Disturbed } from '../workloads/ledger.js'
 import type { MachineKey } from './machine-key.js'
 
@@ -63,6 +63,7 @@ export interface StoredStage {
   readonly machines: readonly MachineKey[]
   /** How many of them a soak has covered. */
   readonly soaked: number
+  readonly lastSoak?: PassedSoak | undefined
 }
 
 /** A call of `hooks.afterVerify` that has not succeeded yet. */

@@ -100,13 +100,14 @@ function mayBeCause({ pool, touched, workloads, hooks, groups, failure }: Change
   return blamed === undefined ? workloads.length + hooks.length + groups.length > 0 : blamed === pool
 }
 
-function withPosition(change: Change, { index, machines: poolSize, isApproved, soaked }: PoolPosition): Change {
+function withPosition(change: Change, position: PoolPosition): Change {
+  const { index, machines: poolSize, isApproved, soaked, lastSoak } = position
   const { stage, failure } = change
   const { machines } = index === stage.index ? stage : FIRST_STAGE
   const hasSoaked = index > stage.index || soaked > stage.soaked
   return {
     ...change,
-    stage: { index, poolSize, isApproved, machines, soaked },
+    stage: { index, poolSize, isApproved, machines, soaked, ...(lastSoak && { lastSoak }) },
     failure: failure && hasSoaked ? { ...failure, soakSeconds: null } : failure,
   }
 }

@@ -67,11 +67,11 @@ function unfinishedIn(change: Change, members: readonly Member[]): string[] {
 }
 
 function positionOf({ stage, pool }: Change, unfinished: number, members: readonly Member[]): PoolPosition | null {
-  const { index, isApproved, poolSize } = stage
+  const { index, isApproved, poolSize, lastSoak } = stage
   if (poolSize === null && stage.machines.length === 0) return null
   const done = stage.machines.length - unfinished
   const machines = poolSize ?? members.filter((member) => member.pool === pool).length
-  return { index, isApproved, machines, done, soaked: Math.min(stage.soaked, done) }
+  return { index, isApproved, machines, done, soaked: Math.min(stage.soaked, done), ...(lastSoak && { lastSoak }) }
 }
 
 function hasChangedNode(change: Change, members: readonly Member[]): boolean {

@@ -9,6 +9,8 @@ export interface PoolWork {
   /** How many nodes are not done yet. */
   readonly nodes: number
   readonly atOnce: number
+  /** True if noderoll may drain a node ahead of its turn, to give a canary pods. */
+  readonly hasDonors?: boolean
 }
 
 export interface StageWork {

@@ -12,7 +12,11 @@ type InPlan = (policy: SteeringPolicy, state: SteeringState, works: readonly Poo
 /** Describes the stages of each pool, and the next window. */
 export const steeringNotes: InPlan = (policy, state, works, nowMs) => {
   const staged = works.filter(({ pool }) => stagesOf(policy, pool).length > 0)
-  const notes = staged.map((work) => `pool ${work.pool}: ${stagesLeft(policy, state, work).map(sayWork).join('; ')}`)
+  const notes = staged.flatMap((work) => {
+    const stages = stagesLeft(policy, state, work)
+    const sentences = [stages.map(sayWork).join('; '), ...(work.hasDonors ? sayCanary(stages) : [])]
+    return sentences.map((sentence) => `pool ${work.pool}: ${sentence}`)
+  })
   const next = nextFitting(state.calendar?.spans ?? [], 0, nowMs)
   return next
     ? [...notes, `the first maintenance window is from ${sayMoment(next[0])} to ${sayMoment(next[1])}`]
@@ -25,6 +29,18 @@ export const windowRefusals: InPlan = (policy, state, works, nowMs) =>
     const seconds = usualSeconds(policy, state, work.pool)
     return nextFitting(state.calendar.spans, seconds, nowMs) ? [] : sayNoWindow(work.pool, seconds)
   })
+
+/** Only the first soak can find the changed nodes empty. Later, they have the pods of the nodes after them. */
+function sayCanary(stages: readonly StageWork[]): string[] {
+  const first = stages.find(({ stage }) => stage.soakSeconds > 0)
+  if (first === undefined || first === stages.at(-1)) return []
+  const soak = `the soak of stage ${first.index + 1}`
+  return first.stage.movesNoPods
+    ? [`the changed nodes get only new pods during ${soak}, because movePods is false`]
+    : [
+        `if the changed nodes are empty before ${soak}, noderoll drains the next node onto them, and leaves that node unchanged. To turn this off, set movePods to false`,
+      ]
+}
 
 function sayWork({ index, stage: { approval, soakSeconds }, nodes }: StageWork): string {
   const soak = sayTimeSpan(soakSeconds)

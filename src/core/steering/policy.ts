@@ -6,6 +6,8 @@ export interface Stage {
   readonly soakSeconds: number
   readonly approval: { readonly timeoutSeconds: number | null } | null
   readonly ignoresWindows: boolean
+  /** Set if noderoll must not drain a further node to give the changed nodes pods for their soak. */
+  readonly movesNoPods?: true | undefined
 }
 
 export interface Window {

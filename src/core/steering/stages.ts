@@ -68,7 +68,8 @@ export function withStagesEnded(
 
 export function withSoak(state: SteeringState, pool: string, seconds: number): SteeringState {
   const leftMs = seconds * 1000
-  return { ...state, soak: { pool, leftMs, checkedAtMs: null, unknown: [], harmed: [], sawPods: false, failure: null } }
+  const unchecked = { checkedAtMs: null, unknown: [], harmed: [], sawPods: false, failure: null }
+  return { ...state, soak: { pool, leftMs, ...unchecked, donors: { tried: [], next: null } } }
 }
 
 /** A stage that is not full stays the current one, because noderoll may come back to its pool. */

@@ -1,3 +1,5 @@
+import type { BatchNode } from '../choice/batch.js'
+
 export interface Approval {
   readonly stage: string
   /** The name that the operator gave. noderoll does not authenticate it. */
@@ -15,6 +17,27 @@ export interface PoolPosition {
   /** The size of the pool when its first node was chosen. */
   readonly machines: number
   readonly isApproved: boolean
+  readonly lastSoak?: PassedSoak | undefined
+}
+
+/** What a check has seen on the changed nodes. Each list has only the first names. */
+export interface Observed {
+  readonly nodes: readonly string[]
+  readonly nodeCount: number
+  /** The Ready pods, except static pods and those of DaemonSets. */
+  readonly pods: number
+  readonly workloads: readonly string[]
+  readonly workloadCount: number
+}
+
+/** The evidence for the approval of the next stage. */
+export interface PassedSoak extends Observed {
+  /** Index of its stage. */
+  readonly stage: number
+  readonly seconds: number
+  readonly gates: readonly string[]
+  /** True if its nodes are workers, and no pod ran there. */
+  readonly wasEmpty: boolean
 }
 
 export interface Soak {
@@ -31,6 +54,10 @@ export interface Soak {
   readonly harmed: readonly { readonly id: string; readonly why: string; readonly sinceMs: number }[]
   /** True if a check has seen the pod of a workload on a changed node. */
   readonly sawPods: boolean
+  /** From the check with the most pods. */
+  readonly observed?: Observed | undefined
+  /** Set until the changed nodes have pods, or cannot get any. The time of the soak counts only afterwards. */
+  readonly donors?: { readonly tried: readonly string[]; readonly next: BatchNode | null }
   readonly failure: string | null
 }
 
@@ -52,6 +79,8 @@ export interface GateReading {
 export interface SteeringState {
   /** The pool whose next node wants to begin. Null if noderoll must choose first. */
   readonly nextPool: string | null
+  /** What the current stage of that pool will do. */
+  readonly next?: { readonly names: readonly string[]; readonly count: number; readonly change: string } | undefined
   /** The pool of the latest nodes that got a slot. */
   readonly rollingPool: string | null
   readonly pools: Readonly<Record<string, PoolPosition>>

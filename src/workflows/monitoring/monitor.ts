@@ -115,7 +115,8 @@ export class Monitor {
     upsertMemo({ hold: hold && { kind: hold.kind, reason: hold.reason.slice(0, LONGEST_REASON) } })
     if (hold?.kind !== 'approval') return
     const limit = hold.until === null ? [] : [`Without an approval, the rollout stops at ${hold.until}`]
-    this.send('needsApproval', [hold.reason, `To approve, run: ${hold.command}`, ...limit])
+    const request = [...(hold.warning === undefined ? [] : [hold.warning]), hold.reason, ...(hold.details ?? [])]
+    this.send('needsApproval', [...request, `To approve, run: ${hold.command}`, ...limit])
   }
 
   private async reportBlocks(subscription: Subscription, index: number): Promise<never> {

@@ -8,7 +8,7 @@ import type { RollingNode } from './rolling-node.js'
 export async function drain(node: RollingNode, isRepeated = false): Promise<void> {
   const { job, rollout } = node
   if (!isDrained(job.node)) return
-  const { drain: policy } = rollout.spec
+  const policy = node.drainPolicy
   const limitSeconds = Math.max(0, Math.min(policy.timeoutSeconds, node.secondsLeft))
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
   const input = { ...job, policy, limitSeconds, ...(isRepeated ? { isRepeated } : {}) }

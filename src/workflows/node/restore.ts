@@ -50,7 +50,7 @@ async function withdraw(node: RollingNode, strategy: Strategy, reason: Withdrawn
 }
 
 /** Removes the cordon and the marks, unless the marks show that the change of the machine has begun. */
-async function undo(node: RollingNode): Promise<Undone['kind']> {
+export async function undo(node: RollingNode): Promise<Undone['kind']> {
   if (node.reached === 'nothing') {
     node.enter('left')
     return 'restored'

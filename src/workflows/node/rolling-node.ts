@@ -4,6 +4,7 @@ import type { VerifiedNode, VerifyJob } from '../../api/verify-activities.js'
 import { type BatchNode, batchNodeName, NO_BASELINE } from '../../core/choice/batch.js'
 import type { PoolSettings } from '../../core/model/pool.js'
 import type { NodeStep } from '../../core/progress.js'
+import type { DrainPolicy } from '../../core/spec.js'
 import type { Rollout } from '../rollout.js'
 import type { Cohort } from './cohort.js'
 import { asStepOf, StepFailed } from './step-failed.js'
@@ -23,6 +24,7 @@ export class RollingNode {
   readonly rollout: Rollout
   readonly chosenAtMs = Date.now()
   job: NodeJob
+  drainPolicy: DrainPolicy
   reached: Reached = 'nothing'
   /** What is left of `batchTimeout`. Only the work of steps counts, not holds or worker outages (CKS-19). */
   secondsLeft: number
@@ -40,6 +42,7 @@ export class RollingNode {
     this.cohort = cohort
     this.rollout = rollout
     this.job = { target: rollout.spec.target, rollout: rollout.id, token: cohort.token, node, baseline: NO_BASELINE }
+    this.drainPolicy = rollout.spec.drain
     this.secondsLeft = rollout.spec.limits.batchSeconds
   }
 

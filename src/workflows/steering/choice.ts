@@ -1,5 +1,6 @@
 import type { Choice } from '../../api/workloads.js'
-import { takesDown } from '../../core/choice/batch.js'
+import { batchNodeName, leftToRoll, takesDown } from '../../core/choice/batch.js'
+import { sayReasons } from '../../core/progress.js'
 import {
   firstNodesOf,
   leftInStage,
@@ -8,6 +9,7 @@ import {
   withPosition,
   withStagesEnded,
 } from '../../core/steering/stages.js'
+import type { SteeringState } from '../../core/steering/state.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import type { Rollout } from '../rollout.js'
@@ -25,8 +27,19 @@ export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<bool
   if (pool !== null) {
     const machines = choice.view.counts.find((one) => one.pool === pool)?.machines
     control.steering = withPosition(control.steering, pool, positionIn(control.steering, pool, machines))
+    control.steering = { ...control.steering, next: nextInStage(rollout, choice) }
   }
   return (await askAdmission(rollout, 'takeSlot')).kind === 'yes'
+}
+
+function nextInStage({ policy, control }: Rollout, choice: Choice): SteeringState['next'] {
+  if (choice.kind !== 'batch') return undefined
+  const { pool, nodes } = choice.batch
+  const due = leftToRoll(choice.view.counts.filter((one) => one.pool === pool))
+  const skipped = choice.view.skipped.filter((one) => one.pool === pool).length
+  const count = Math.max(1, Math.min(leftInStage(policy, control.steering, pool), due - skipped))
+  const first = nodes.slice(0, count)
+  return { count, names: first.map(batchNodeName), change: sayReasons([...new Set(first.map(({ why }) => why))], 2) }
 }
 
 /** Keeps as many of the admitted nodes as their stage has room for. */

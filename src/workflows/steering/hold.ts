@@ -1,4 +1,5 @@
 import { condition } from '@temporalio/workflow'
+import { approvalRequest } from '../../core/admission/approval-request.js'
 import type { Hold, HoldKind } from '../../core/admission/hold.js'
 import type { Held } from '../../core/admission/rule.js'
 import { nextCheckMs } from '../../core/admission/soak.js'
@@ -22,7 +23,8 @@ export async function waitOnHold(rollout: Rollout, held: Held, mustWake: () => b
 /** Soaks and the time limits of approvals go on during a pause. */
 function askAgainAtMs({ control, policy }: Rollout, { by, untilMs }: Held): number | null {
   const { soak, question } = control.steering
-  if (soak !== null) return nextCheckMs(soak, policy.checkSeconds)
+  const opensMs = by === 'window' && untilMs !== null ? untilMs : Number.POSITIVE_INFINITY
+  if (soak !== null) return Math.min(nextCheckMs(soak, policy.checkSeconds), opensMs)
   if (question !== null) return question.untilMs
   return by === 'gate' ? Date.now() + policy.checkSeconds * 1000 : untilMs
 }
@@ -35,5 +37,7 @@ function shown({ by: kind, why: reason, untilMs }: Held, { cluster, hold, steeri
     pause: `resume ${cluster}`,
     approval: `approve ${cluster} ${stage}`,
   }
-  return { ...common, command: `noderoll ${commands[kind] ?? `cancel ${cluster}`}`, ...(stage && { stage }) }
+  const request = kind === 'approval' && steering.question !== null && approvalRequest(steering, steering.question.pool)
+  const command = `noderoll ${commands[kind] ?? `cancel ${cluster}`}`
+  return { ...common, command, ...(stage && { stage }), ...request }
 }

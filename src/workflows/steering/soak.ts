@@ -1,11 +1,13 @@
 import { ActivityFailure } from '@temporalio/common'
 import { failedOf } from '../../api/failures.js'
 import { afterCheck, hasPassed, type SoakCheck, type SoakReport } from '../../core/admission/soak.js'
-import { sayStage, withSoakPassed } from '../../core/steering/stages.js'
-import type { Soak } from '../../core/steering/state.js'
+import { MOST_DONORS } from '../../core/steering/donor.js'
+import { currentStage, positionIn, sayStage, withPosition, withSoakPassed } from '../../core/steering/stages.js'
+import type { GateReading, Soak } from '../../core/steering/state.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
+import { noteUnfitNodes } from '../workloads/recovery.js'
 import { readGates } from './gates.js'
 
 /** Checks the changed nodes, their workloads and the gates once. Ends the soak if it has passed. */
@@ -13,20 +15,41 @@ export async function checkSoak(rollout: Rollout, before: Soak): Promise<void> {
   const { spec, policy, control } = rollout
   const { pool } = before
   const stage = sayStage(control.steering, pool)
-  const [report, gates] = await Promise.all([readReport(rollout, pool, stage), readGates(rollout)])
+  const [report, gates] = await Promise.all([readReport(rollout, before, stage), readGates(rollout)])
   const limits = { checkSeconds: policy.checkSeconds, recoverySeconds: workloadPolicy(spec).timeoutSeconds }
   const soak = afterCheck(before, { report, gates, nowMs: Date.now() }, limits)
-  control.steering = hasPassed(soak) ? withSoakPassed(policy, control.steering, pool) : { ...control.steering, soak }
-  const isWorkerPool = control.view.counts.some((one) => one.pool === pool && one.type === 'worker')
-  if (hasPassed(soak) && !soak.sawPods && isWorkerPool)
+  control.steering = { ...control.steering, soak }
+  if (hasPassed(soak)) pass(rollout, soak, gates)
+  // An undo takes the changed nodes back by itself.
+  else if (soak.failure !== null && policy.onSoakFailure === 'stop') {
+    const harmed = rollout.workloads.open(soak.harmed.map(({ id }) => id))
+    if (harmed.length > 0) await noteUnfitNodes(rollout, control.cluster, pool, harmed)
+  }
+}
+
+function pass({ policy, control }: Rollout, { pool, sawPods, observed }: Soak, gates: readonly GateReading[]): void {
+  const { steering, view } = control
+  const wasEmpty = !sawPods && view.counts.some((one) => one.pool === pool && one.type === 'worker')
+  const lastSoak = observed && {
+    ...observed,
+    stage: positionIn(steering, pool).index,
+    seconds: currentStage(policy, steering, pool).soakSeconds,
+    gates: gates.map(({ name }) => name),
+    wasEmpty,
+  }
+  control.steering = withSoakPassed(policy, withPosition(steering, pool, { lastSoak }), pool)
+  if (wasEmpty)
     control.warn([
-      `no workload ran on the changed nodes during the soak of ${stage}. With more nodes in the stage, the first nodes get the pods of the later ones`,
+      `no workload ran on the changed nodes during the soak of ${sayStage(steering, pool)}, so it proves little`,
     ])
 }
 
-async function readReport(rollout: Rollout, pool: string, summary: string): Promise<SoakCheck['report']> {
-  const { open, changes } = rollout.control.ledger
-  const input = { spec: rollout.spec, workloads: open, changes, pool }
+async function readReport(rollout: Rollout, { pool, donors }: Soak, summary: string): Promise<SoakCheck['report']> {
+  const { ledger, position, steering } = rollout.control
+  const { movesNoPods } = currentStage(rollout.policy, steering, pool)
+  const mayMovePods = donors !== undefined && donors.tried.length < MOST_DONORS && !movesNoPods
+  const search = mayMovePods && { donorSearch: { position, tried: donors.tried } }
+  const input = { spec: rollout.spec, workloads: ledger.open, changes: ledger.changes, pool, ...search }
   const check = async (): Promise<SoakReport> => {
     await rollout.storeChange()
     return step('checkSoak', { summary, budgetSeconds: SLACK_SECONDS }, input)

@@ -46,7 +46,7 @@ export class ClusterBed {
    * Checks that the rollout fails, that every node works with its old files afterwards, and that `web` loses no
    * request. Returns noderoll's error, and the nodes on which a service of the release has restarted.
    */
-  async expectToStop(release: Release): Promise<{ errors: string; changed: string[] }> {
+  async expectToStop(release: Release, rules: Partial<Spec> = {}): Promise<{ errors: string; changed: string[] }> {
     const paths = Object.values(release).flatMap(({ files }) => files.map(({ to }) => to))
     const readFiles = () => this.onNodes(`sha256sum ${paths.join(' ')}`)
     const readStarts = () => this.onNodes(`systemctl show -p InvocationID ${Object.keys(release).join(' ')}`)
@@ -54,7 +54,7 @@ export class ClusterBed {
     const spec = await specOfRelease(release, this.cluster)
 
     const [errors, traffic] = await underTraffic(this.cluster, async () => {
-      const end = await this.roll({ ...spec, ...SHORT_LIMITS })
+      const end = await this.roll({ ...spec, ...SHORT_LIMITS, ...rules })
       expect(end.code).toBeGreaterThan(0)
       expect(await readFiles()).toEqual(oldFiles)
       await this.expectNodesInService()

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import { afterCheck, hasPassed, type SoakCheck } from '../../../src/core/admission/soak.js'
-import type { Soak } from '../../../src/core/steering/state.js'
+import type { BatchNode } from '../../../src/core/choice/batch.js'
+import { withSoak } from '../../../src/core/steering/stages.js'
+import { type Soak, START_STATE } from '../../../src/core/steering/state.js'
 
 const FINE = { brokenNodes: [], harmed: [], hasPods: true }
 const CHECKS: Readonly<Record<string, Partial<SoakCheck>>> = {
@@ -43,4 +45,29 @@ it.each([
   }
 
   expect(soak.failure !== null ? 'failed' : hasPassed(soak) ? 'passed' : 'open').toBe(end)
+})
+
+const EMPTY = { ...FINE, hasPods: false, donor: { node: 'w-2' } as BatchNode }
+const WITH_DONOR: Readonly<Record<string, Partial<SoakCheck>>> = {
+  e: { report: EMPTY },
+  h: { report: { ...EMPTY, harmed: [{ id: 'a', why: 'a lacks a pod' }] } },
+  g: { report: EMPTY, ...CHECKS['?'] },
+}
+
+it.each([
+  ['takes a donor while its nodes are empty', 'e', 'w-2', 3],
+  ['takes no donor while a workload lacks pods', 'h', null, 3],
+  ['takes no donor while a gate is unknown', 'g', null, 3],
+  ['takes a donor after an outage', 'uue', 'w-2', 3],
+  ['counts only the time with pods', 'eee..', null, 2],
+  ['takes no donor once its time counts', '..e', null, 1],
+])('a new soak %s', (_, minutes, donor, minutesLeft) => {
+  let soak = withSoak(START_STATE, 'w', 180).soak as Soak
+
+  for (const [minute, letter] of [...minutes].entries()) {
+    const check = { report: FINE, gates: [], nowMs: minute * 60_000, ...CHECKS[letter], ...WITH_DONOR[letter] }
+    soak = afterCheck(soak, check, { checkSeconds: 60, recoverySeconds: 120 })
+  }
+
+  expect([soak.donors?.next?.node ?? null, soak.leftMs / 60_000]).toEqual([donor, minutesLeft])
 })

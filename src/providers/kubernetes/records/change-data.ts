@@ -27,8 +27,20 @@ const STAGES = z.array(
     soakSeconds: z.number(),
     approval: z.object({ timeoutSeconds: z.number().nullable() }).nullable(),
     ignoresWindows: z.boolean(),
+    movesNoPods: z.literal(true).optional(),
   }),
 )
+const PASSED_SOAK = z.object({
+  stage: z.number(),
+  seconds: z.number(),
+  nodes: TEXTS,
+  nodeCount: z.number(),
+  pods: z.number(),
+  workloads: TEXTS,
+  workloadCount: z.number(),
+  gates: TEXTS,
+  wasEmpty: z.boolean(),
+})
 const WINDOW = z.object({
   days: z.array(z.number()),
   start: z.string(),
@@ -99,6 +111,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
     isApproved: z.boolean(),
     machines: TEXTS,
     soaked: z.number(),
+    lastSoak: PASSED_SOAK.optional(),
   }),
   approvals: z.array(z.object({ stage: z.string(), by: z.string(), at: z.string() })),
   provenAt: z.string().nullable(),

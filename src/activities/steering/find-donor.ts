@@ -1,0 +1,37 @@
+import type { DonorSearch } from '../../api/steering.js'
+import type { BatchNode } from '../../core/choice/batch.js'
+import { openWork } from '../../core/choice/work.js'
+import { nameOf } from '../../core/model/member.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { asDonor, donationOf } from '../../core/steering/donor.js'
+import type { Room } from '../../core/workloads/room.js'
+import { readFacts } from '../cluster/facts.js'
+import { rolloutFacts } from '../cluster/rollout-facts.js'
+import { toBeGone } from '../drain/pods-left.js'
+import type { Step } from '../run/define-step.js'
+
+/** The search reads the pods of this many of the next nodes. */
+const MOST_CANDIDATES = 20
+
+/** Returns the next node whose pods can move to the changed nodes. It is one that the rollout will drain anyway. */
+export async function findDonor(
+  step: Step,
+  { settles: _, ...spec }: RolloutSpec,
+  pool: string,
+  { position, tried }: DonorSearch,
+  canaries: readonly Room[],
+): Promise<BatchNode | undefined> {
+  const facts = await rolloutFacts(step, spec, await readFacts({ ...step, spec }, spec.pools, 'recent'))
+  const { outOfDate } = openWork(facts, position)
+  const candidates = outOfDate.filter(({ member }) => member.pool === pool && !tried.includes(nameOf(member)))
+  let lastResort: BatchNode | undefined
+  for (const work of candidates.slice(0, MOST_CANDIDATES)) {
+    const { node } = work.member
+    const donor = asDonor(work, facts, position)
+    if (node === null || donor === null) continue
+    const donation = donationOf(await toBeGone(step.connections.cluster, node, spec.drain, step.attempt), canaries)
+    if (donation === 'movesPods') return donor
+    if (donation === 'alsoEndsWork') lastResort ??= donor
+  }
+  return lastResort
+}

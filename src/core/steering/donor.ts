@@ -1,0 +1,43 @@
+import type { BatchNode, Position } from '../choice/batch.js'
+import { isUnavailable } from '../choice/budget.js'
+import { toBatch } from '../choice/next-batch.js'
+import type { RolloutFacts, Work } from '../choice/work.js'
+import type { PodsLeft } from '../drain/filters.js'
+import type { PodRecord } from '../pods.js'
+import { rulesOf } from '../strategies/rules.js'
+import { belongsToNode, mayFit, type Room } from '../workloads/room.js'
+import { isFinished, isServing, workloadOf } from '../workloads/workload.js'
+
+/** The scheduler decides where a pod goes, so one drain may leave the canary empty. */
+export const MOST_DONORS = 3
+
+const WHY = 'moves its pods to the canary, and stays unchanged'
+
+/** What the drain of a node would do for the changed nodes. */
+export type Donation = 'none' | 'movesPods' | 'alsoEndsWork'
+
+/** Returns null if the node may not be drained ahead of its turn. It gets no spare, so the limits must allow that. */
+export function asDonor(work: Work, facts: RolloutFacts, position: Position): BatchNode | null {
+  const { member } = work
+  if (member.type !== 'worker' || !member.need.drains || member.reach !== undefined || isUnavailable(member))
+    return null
+  const batch = toBatch(facts, [{ ...work, why: WHY }], false)
+  const { limitOf, tooMany } = rulesOf(member.need)
+  const limit = limitOf(facts, position, member.pool).count
+  return batch === null || tooMany(batch, facts, position, new Set(), limit) !== null ? null : (batch.nodes[0] ?? null)
+}
+
+/** True for a pod that the scheduler has placed, and that still needs its node. */
+export function isCarried(pod: PodRecord): boolean {
+  return !belongsToNode(pod) && !pod.terminating && !isFinished(pod)
+}
+
+/** A donor must drain without help, and have a pod that may run on a changed node. */
+export function donationOf({ evict, wait, refused }: PodsLeft, canaries: readonly Room[]): Donation {
+  if (refused.length > 0 || wait.some(({ pod }) => !pod.terminating)) return 'none'
+  const running = evict.map(({ pod }) => pod).filter((pod) => !isFinished(pod))
+  const mayMove = (pod: PodRecord): boolean =>
+    workloadOf(pod) !== null && isServing(pod) && canaries.some((room) => mayFit(pod, room))
+  if (!running.some(mayMove)) return 'none'
+  return running.some((pod) => workloadOf(pod) === null) ? 'alsoEndsWork' : 'movesPods'
+}

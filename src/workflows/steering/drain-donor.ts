@@ -1,0 +1,48 @@
+import { withDonorTried } from '../../core/admission/soak.js'
+import type { BatchNode } from '../../core/choice/batch.js'
+import { Cohort } from '../node/cohort.js'
+import { cordon, preflight } from '../node/cordon.js'
+import { drain } from '../node/drain.js'
+import { hookAfter, hookBeforeDrain } from '../node/hooks.js'
+import { undo } from '../node/restore.js'
+import { RollingNode } from '../node/rolling-node.js'
+import { failureOf } from '../node/step-failed.js'
+import { type Rollout, Withdrawn } from '../rollout.js'
+import { noteWorkloads } from '../workloads/recovery.js'
+
+/** Gives an empty canary pods: drains an unchanged node, and returns it to service. No node may be in progress. */
+export async function drainDonor(rollout: Rollout, donor: BatchNode): Promise<void> {
+  const { control, spec } = rollout
+  const batch = { pool: donor.pool, type: donor.type, recovery: false, nodes: [donor] }
+  const node = new RollingNode(donor, new Cohort(batch, rollout), rollout)
+  // Nothing needs this node to be empty, so no pod is forced out.
+  node.drainPolicy = { ...spec.drain, onBlocked: 'stop' }
+  control.endHold()
+  control.steering = { ...control.steering, rollingPool: donor.pool }
+  control.nodes.begin(batch)
+
+  const hadItsTurn = await movePods(node)
+  await undo(node)
+  await hookAfter(node, 'unchanged')
+
+  rollout.workloads.ended(node.job)
+  control.steering = withDonorTried(control.steering, hadItsTurn ? [node.name] : [], Date.now())
+}
+
+/** A drain that fails is left to the soak, which finds out whether the change is the cause. */
+async function movePods(node: RollingNode): Promise<boolean> {
+  const { name, rollout } = node
+  try {
+    await preflight(node)
+    await cordon(node)
+    await hookBeforeDrain(node)
+    await noteWorkloads(node, { isKnown: false })
+    await drain(node)
+  } catch (error) {
+    if (error instanceof Withdrawn) return rollout.admits('cordon')
+    const failed = failureOf(error)
+    if (failed.type === 'HookFailed') rollout.fail({ ...failed, outcome: 'putBack' })
+    else rollout.control.warn([`noderoll could not move all pods of ${name} to the canary: ${failed.message}`])
+  }
+  return true
+}
