@@ -2,6 +2,7 @@ import { MockActivityEnvironment } from '@temporalio/testing'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { SimulatedCloud } from '../../simulation/cloud/cloud.js'
 import type { CallName } from '../../simulation/cloud/request-log.js'
+import { ensureMachine } from '../../src/activities/machine/machine-act.js'
 import { ensureStarted, startMachine } from '../../src/activities/machine/start-machine.js'
 import { type Attempt, attempting } from '../../src/activities/run/attempt.js'
 import type { Step } from '../../src/activities/run/define-step.js'
@@ -113,6 +114,17 @@ describe('the time limit of a step', () => {
     })
 
     expect(hasTimedOut()).toBe(false)
+  })
+
+  it('names what a running machine lacks, such as a new boot id', async () => {
+    const machines = new SimulatedMachines({ url: cloud.url, cluster: 'prod' })
+    await ensureStarted(stepOf(machines, ATTEMPT), job)
+    const whileRunning = 'host w-1 still has its old boot id'
+    const act = { act: 'reboot', does: 'reboot w-1', whileRunning, done: () => false, ready: () => false }
+
+    const reboot = ensureMachine(stepOf(machines, ATTEMPT), job.node, { ...act, send: async () => null, withinSeconds: 1 })
+
+    await expect(reboot).rejects.toThrow(whileRunning)
   })
 
   it('CKS-24 a start sends no change to the provider if its Temporal timeout is about to pass', async () => {

@@ -29,6 +29,8 @@ export interface MachineAct {
    * calls `done` and `ready` only while the machine has no operation in progress.
    */
   done(machine: Machine, isComplete: boolean): boolean
+  /** Says what a running machine still lacks, if the change does not show in its power state. */
+  readonly whileRunning?: string
   /** True if noderoll may send the request now. If false, noderoll waits. */
   ready(machine: Machine): boolean
   send(signal: Deadline): Promise<Operation>
@@ -126,7 +128,8 @@ export async function ensureMachine(
       return { done: machine }
     }
     const what = `the machine of ${batchNodeName(node)}`
-    const state = isIdle ? sayPower(what, machine) : `${what} has an operation in progress: ${machine.operation}`
+    const idle = (machine.power === 'running' && act.whileRunning) || sayPower(what, machine)
+    const state = isIdle ? idle : `${what} has an operation in progress: ${machine.operation}`
     if (!isIdle || !act.ready(machine) || seconds <= 0) return { why: [state + refused] }
     if (sent === MOST_SENDS)
       throw failure(

@@ -24,6 +24,7 @@ export const rebootHost = defineStep<'rebootHost', 'needsLease'>(
       act: 'reboot',
       does: `reboot ${batchNodeName(node)}`,
       done: ({ host }) => (host?.bootId ?? oldBoot) !== oldBoot,
+      whileRunning: `host ${batchNodeName(node)} still has its old boot id`,
       ready: ({ power }) => power === 'running' && !isSent,
       send: async (signal) => {
         await capabilityOf(step.connections.machines, 'os').reboot(node.machineId, oldBoot, signal)
