@@ -39,6 +39,10 @@ rules:
   - apiGroups: ['']
     resources: [persistentvolumes]
     verbs: [list]
+  # A plan advises `drain.loadBalancerSettle` if a Service has a load balancer.
+  - apiGroups: ['']
+    resources: [services]
+    verbs: [list]
   # noderoll identifies a cluster by the UID of this namespace.
   - apiGroups: ['']
     resources: [namespaces]
@@ -166,3 +170,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, replicasets]
     verbs: [get]
+  # A plan checks whether the quota of a namespace allows the successor of a pod.
+  - apiGroups: ['']
+    resources: [resourcequotas]
+    verbs: [list]

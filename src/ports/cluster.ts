@@ -95,6 +95,8 @@ export interface Cluster extends Workloads, PodMoves {
   deletePod(pod: PodRecord, tryOnly: boolean, signal: Deadline): Promise<DeletionAnswer>
   /** Returns the PodDisruptionBudgets of a namespace, or of all namespaces if `namespace` is null. */
   budgets(namespace: string | null, signal: Deadline): Promise<BudgetRecord[]>
+  /** Returns `namespace/name` of each Service that has an external load balancer. */
+  balancedServices(signal: Deadline): Promise<string[]>
 
   keepVolumeAttachments(onChange: () => void): Kept<AttachmentRecord>
   volumes(signal: Deadline): Promise<VolumeRecord[]>

@@ -7,6 +7,7 @@ import { NODES } from '../kinds/node.js'
 import { PODS } from '../kinds/pod.js'
 import { PRIORITY_CLASSES } from '../kinds/priority-class.js'
 import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, ROLE_BINDINGS, ROLES } from '../kinds/rbac.js'
+import { SERVICES } from '../kinds/service.js'
 import { CLAIMS, VOLUME_ATTACHMENTS, VOLUMES } from '../kinds/volume.js'
 import { DAEMON_SETS, DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS } from '../kinds/workload.js'
 import { defineResource, type Resource, type Verb } from './resource.js'
@@ -22,11 +23,12 @@ const never = (group: string, kind: string, namespaced: boolean, plural = `${kin
 
 /** All kinds of objects that the API server serves. */
 export const RESOURCES: readonly Resource[] = [
-  ...[NAMESPACES, NODES, PODS, CONFIG_MAPS, EVENTS],
+  ...[NAMESPACES, NODES, PODS, CONFIG_MAPS, EVENTS, SERVICES],
   ...[DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS],
   ...[BUDGETS, LEASES, PRIORITY_CLASSES, CLAIMS, VOLUMES, VOLUME_ATTACHMENTS],
   ...[CLUSTER_ROLES, CLUSTER_ROLE_BINDINGS, ROLES, ROLE_BINDINGS],
   never('', 'ReplicationController', true),
+  never('', 'ResourceQuota', true),
   never('batch', 'Job', true),
   never('batch', 'CronJob', true),
   never('admissionregistration.k8s.io', 'ValidatingWebhookConfiguration', false),
