@@ -1,8 +1,10 @@
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { parse } from 'yaml'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { TEST_ACCESS } from '../rollout/access.js'
 import { compile } from '../run/compile.js'
@@ -48,6 +50,20 @@ export class Installation {
     const installation = new Installation(temporal, folder)
     await installation.#startWorker(cluster, codePath)
     return installation
+  }
+
+  /** Returns the spec that `noderoll init` writes for a user with the rights of the worker. */
+  async init(): Promise<RolloutRequest> {
+    const args = [
+      this.#main,
+      'init',
+      '--ssh',
+      '--file',
+      '-',
+      '--kubeconfig',
+      join(this.#processes.folder, 'kubeconfig'),
+    ]
+    return parse((await promisify(execFile)(process.execPath, args, { env: this.#environment })).stdout)
   }
 
   /** Runs `noderoll start --watch` until it exits. */
