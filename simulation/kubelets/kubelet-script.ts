@@ -34,6 +34,13 @@ export interface KubeletScript {
   cannotStartPods: boolean
   /** Pods with one of these values in their label `app` start on this node, but fail their readiness probes. */
   failingApps: readonly string[]
+  /**
+   * The extended resources that the node reports. Without a driver, the amount is 0, and the node is still Ready.
+   * Source: https://github.com/NVIDIA/k8s-device-plugin/issues/100.
+   */
+  devices: Readonly<Record<string, number>>
+  /** The manifests of these static pods are gone at the next boot, so the kubelet deletes their mirror pods. */
+  lostStaticPods: readonly string[]
 }
 
 export const NO_ODDITIES: Readonly<KubeletScript> = {
@@ -50,4 +57,6 @@ export const NO_ODDITIES: Readonly<KubeletScript> = {
   cannotReachApiServer: false,
   cannotStartPods: false,
   failingApps: [],
+  devices: {},
+  lostStaticPods: [],
 }

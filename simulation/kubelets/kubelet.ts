@@ -223,7 +223,7 @@ export class Kubelet {
       const patch = { metadata: { uid: node.metadata.uid }, spec: { taints: [...taints, ...missing] } }
       nodes.put(await api.ok<NodeObject>('PATCH', pathOf(node.metadata.name), patch))
     }
-    await ensureStaticPods(api, this.machine, node.metadata.uid)
+    await ensureStaticPods(api, this.machine, node.metadata.uid, this.script.lostStaticPods)
   }
 
   /**
@@ -256,6 +256,7 @@ export class Kubelet {
       offering: this.#world.offering(this.script.keepsSize ? this.#offering : this.machine.offering),
       rootFsGiB: this.#rootFsGiB,
       pods: this.#world.podsPerNode,
+      devices: this.script.devices,
       now: this.#now(),
     }
   }

@@ -37,6 +37,7 @@ export interface NodeReport {
   readonly offering: SimulatedOffering
   readonly rootFsGiB: number
   readonly pods: number
+  readonly devices: Readonly<Record<string, number>>
   /** Current time of the node's clock in ISO 8601 format. Tests can set this clock ahead. */
   readonly now: string
 }
@@ -121,14 +122,17 @@ function addressesOf(machine: SimulatedMachine): unknown {
 function statusOf(report: NodeReport, before: readonly NodeCondition[]) {
   const { offering, rootFsGiB, pods, now } = report
   const diskKiB = Math.floor(rootFsGiB * FILE_SYSTEM_SHARE * KIB_PER_GIB)
+  const devices = Object.fromEntries(Object.entries(report.devices).map(([name, count]) => [name, String(count)]))
   return {
     capacity: {
+      ...devices,
       cpu: String(offering.cpu),
       memory: `${offering.memoryMiB * 1024}Ki`,
       pods: String(pods),
       'ephemeral-storage': `${diskKiB}Ki`,
     },
     allocatable: {
+      ...devices,
       cpu: String(offering.cpu),
       memory: `${Math.max(0, offering.memoryMiB - SYSTEM_RESERVED_MIB) * 1024}Ki`,
       pods: String(pods),

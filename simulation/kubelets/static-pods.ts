@@ -2,18 +2,25 @@ import type { SimulatedMachine } from '../cloud/cloud-state.js'
 import { hasStatus, type KubeApi } from '../kube-api.js'
 
 const NAMESPACE = 'kube-system'
+const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`
 
-/** Creates the missing mirror pods for the static pods of a control-plane or etcd machine. */
-export async function ensureStaticPods(api: KubeApi, machine: SimulatedMachine, nodeUid: string): Promise<void> {
+/** Creates the missing mirror pods for the static pods of a control-plane or etcd machine. Deletes the `lost` ones. */
+export async function ensureStaticPods(
+  api: KubeApi,
+  machine: SimulatedMachine,
+  nodeUid: string,
+  lost: readonly string[],
+): Promise<void> {
   const names = [
     ...(machine.apiServer === null ? [] : ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']),
     ...(machine.etcd === null ? [] : ['etcd']),
   ]
   for (const name of names) {
     try {
-      await api.ok('POST', `/api/v1/namespaces/${NAMESPACE}/pods`, mirrorPod(name, machine.name, nodeUid))
+      if (lost.includes(name)) await api.ok('DELETE', `${PODS}/${name}-${machine.name}`, { gracePeriodSeconds: 0 })
+      else await api.ok('POST', PODS, mirrorPod(name, machine.name, nodeUid))
     } catch (error) {
-      if (!hasStatus(error, 409)) throw error
+      if (!hasStatus(error, lost.includes(name) ? 404 : 409)) throw error
     }
   }
 }

@@ -16,6 +16,8 @@ export interface AcceptResult {
   readonly accepted: Acceptance
   /** The rest of the change skips these nodes. */
   readonly nodes: readonly string[]
+  /** What nodes no longer need to offer. The next rollout returns these nodes to service. */
+  readonly losses?: readonly string[]
   /** The present state of these workloads counts as normal. */
   readonly workloads: readonly string[]
   /** These gates do not count until they have passed once. */

@@ -1,6 +1,6 @@
 import type { BatchNode } from '../core/choice/batch.js'
-import type { Peers } from '../core/groups/new-node.js'
 import type { NodeRecord } from '../core/model/node.js'
+import type { Offer } from '../core/model/offer.js'
 import type { PoolSettings } from '../core/model/pool.js'
 import type { Limits, RolloutSpec } from '../core/spec.js'
 import type { NodeJob } from './jobs.js'
@@ -11,10 +11,10 @@ export interface VerifyJob extends NodeJob {
   readonly settings: PoolSettings
   /** True if the node did not reboot, so that only a new report of its kubelet shows its state. */
   readonly needsKubeletReport?: true
-  /** Only for a new node. */
-  readonly peers?: Peers
-  /** For a node of a group that an earlier rollout left cordoned. It must run their DaemonSets if it had failed. */
-  readonly formerPeers?: Peers
+  /** Only for a new node: the offer of the old nodes of its group. */
+  readonly peers?: Offer
+  /** For a node of a group that an earlier rollout left cordoned. It must offer this if it had failed. */
+  readonly formerPeers?: Offer
 }
 
 export type VerifiedNode = Pick<NodeRecord, 'name' | 'bootId'>
@@ -45,7 +45,7 @@ type InGroup = NodeJob & { readonly spec: RolloutSpec }
 export interface VerifyActivities {
   verifyHealth(input: VerifyJob): Promise<Healthy>
   uncordonNode(input: UncordonJob): Promise<Uncordoned>
-  readPeers(input: InGroup): Promise<Peers>
+  readPeers(input: InGroup): Promise<Offer>
   /** Leaves out the machines with the ids in `known`. Includes those in `counted`, even if they have failed since. */
   findSpares(
     input: InGroup & { readonly known: readonly string[]; readonly counted: readonly string[] },

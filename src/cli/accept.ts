@@ -13,8 +13,8 @@ interface AcceptOptions extends GlobalOptions {
 
 const ABOUT = `
 The present damage then counts as normal, and the next rollout continues with
-the other nodes. This command changes no node. Without --file, it reaches the
-cluster as its latest rollout did.`
+the other nodes. This command uncordons no node. Without --file, it reaches
+the cluster as its latest rollout did.`
 
 export function addAccept(program: Command): void {
   const command = program

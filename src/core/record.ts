@@ -1,7 +1,7 @@
 import type { Change } from './change/change.js'
-import type { Peers } from './groups/new-node.js'
 import { isSameRollout } from './holder.js'
 import type { Machine, MachineType } from './model/machine.js'
+import type { Offer } from './model/offer.js'
 import type { PoolSettings, Selector, SettingsChange } from './model/pool.js'
 
 /** `Running`: healthy. `Updating`: locked by a rollout. `Alert`: an administrator must check it (CKS-07, CKS-21). */
@@ -106,8 +106,8 @@ export interface ClusterRecord {
   readonly changes?: readonly Change[] | undefined
   /** Only from the release d6cf829c: ids of unverified new machines. Null removes the key from the ConfigMap. */
   readonly unverified?: readonly string[] | null | undefined
-  /** By group id: what the old nodes had in common. It stays while the change of a group is open. */
-  readonly peers?: Readonly<Record<string, Peers>> | null | undefined
+  /** By group id: what the old nodes offered. It stays while the change of a group is open. */
+  readonly peers?: Readonly<Record<string, Offer>> | null | undefined
   readonly lastChange?: LastChange | undefined
   /** Null removes the key from the ConfigMap. */
   readonly reboot?: RebootRecord | null | undefined

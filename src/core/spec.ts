@@ -92,6 +92,8 @@ export interface Limits {
   readonly waitsForCriticalPods: boolean
   /** Keys of taints that a node may have when it returns to service. Older noderoll versions do not set this field. */
   readonly startupTaints?: readonly string[]
+  /** Names of the things that a node need not offer again. Missing if there are none. */
+  readonly mayLose?: readonly string[]
   readonly releaseSeconds: number
 }
 

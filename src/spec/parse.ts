@@ -196,6 +196,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
       settleSeconds: verify.settle,
       waitsForCriticalPods: verify.criticalPods === 'wait',
       startupTaints: verify.startupTaints,
+      ...(verify.mayLose.length > 0 && { mayLose: verify.mayLose }),
       releaseSeconds: request.releaseTimeout,
     },
   }

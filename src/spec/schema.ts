@@ -170,6 +170,12 @@ export const rolloutSchema = z.strictObject({
         .describe(
           'keys of taints that a node may have after its start. noderoll ignores these taints when it uncordons the node',
         ),
+      mayLose: z
+        .array(z.string().regex(/^[^\s=]+$/, 'must be a name such as nvidia.com/gpu or kube-system/kube-vip'))
+        .default([])
+        .describe(
+          'what a node need not offer again after its change: names of extended resources, keys of labels, and static pods or DaemonSets as namespace/name',
+        ),
     })
     .prefault({})
     .describe('conditions that a node must meet before noderoll uncordons it'),

@@ -2,7 +2,8 @@ import { uuid4 } from '@temporalio/workflow'
 import type { NodeJob } from '../api/activities.js'
 import type { VerifyJob } from '../api/verify-activities.js'
 import { type BatchNode, batchNodeName, NO_BASELINE } from '../core/choice/batch.js'
-import { baselineOfNewNode, type Peers } from '../core/groups/new-node.js'
+import { baselineOfNewNode } from '../core/groups/new-node.js'
+import type { Offer } from '../core/model/offer.js'
 import { NO_SETTINGS } from '../core/model/pool.js'
 import { asStepOf } from './node/step-failed.js'
 import { verifyNewNode } from './node/verify.js'
@@ -10,9 +11,9 @@ import type { Rollout } from './rollout.js'
 import { verifiedMachines } from './spares.js'
 import { SLACK_SECONDS, step } from './steps.js'
 
-export function readPeers({ spec, spares }: Rollout, job: NodeJob): Promise<Peers> {
+export function readPeers({ spec, spares }: Rollout, job: NodeJob): Promise<Offer> {
   const { group = '' } = job.node
-  const read = (): Promise<Peers> => step('readPeers', { summary: `the old nodes of ${group}` }, { ...job, spec })
+  const read = (): Promise<Offer> => step('readPeers', { summary: `the old nodes of ${group}` }, { ...job, spec })
   return spares.peersOf(group, () => asStepOf(batchNodeName(job.node), 'preflight', read()))
 }
 

@@ -21,7 +21,7 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
     await runWorkload(bed.kube.api, 'DaemonSet', 'ingress', { on: {}, replicas: 1 })
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['ingress'] })
     bed.breaksOnPurpose('ingress', 'a person accepts its failure')
-    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, workloads: { timeout: '2s' } })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, verify: { timeout: '2s', settle: 0 } })
     const run = ['run', '--file', await commands.file('spec.json', spec), '--yes']
 
     const failed = await commands.run(run)
@@ -29,7 +29,7 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
 
     const [command = '', id = ''] = /noderoll accept prod (\w+) --reason TEXT/.exec(status.stdout) ?? []
     expect(failed.code, failed.stderr).toBe(1)
-    expect(status.stdout).toContain(`failure ${id} (WorkloadsUnhealthy)`)
+    expect(status.stdout).toContain(`failure ${id} (VerifyFailed)`)
     expect(`${failed.stdout}${failed.stderr}`.split(command)).toHaveLength(2)
 
     const accepted = await commands.run(['accept', 'prod', id, '--reason', 'not in use', '--local'])

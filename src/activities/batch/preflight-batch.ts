@@ -6,6 +6,7 @@ import type { RolloutSpec } from '../../core/spec.js'
 import { readFacts } from '../cluster/facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { timeLimit, waitFor } from '../run/wait.js'
+import { whyPodsWouldStrand } from './stranded-pods.js'
 
 /** Waits until the batch's nodes may stop: all other nodes are Ready, and the etcd quorum is safe (CKS-12, CKS-13). */
 export const preflightBatch = defineStep<'preflightBatch'>(
@@ -25,6 +26,7 @@ export const preflightBatch = defineStep<'preflightBatch'>(
       look: async () => {
         const facts = await preflightFacts(step, spec, batch)
         const why = holdups(batch, facts, { ...spec, running })
+        if (why.length === 0) why.push(...(await whyPodsWouldStrand(step, spec, facts, batch)))
         return why.length === 0 ? { done: true } : { why }
       },
     })

@@ -14,6 +14,7 @@ import { isGone } from '../cluster/take-lease.js'
 import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
+import { diminishedNodes, forgetLosses } from './accept-losses.js'
 
 /** Records that a person lives with one failure. A repeated acceptance changes nothing. */
 export const acceptFailure = defineStep<'acceptFailure'>(
@@ -42,14 +43,21 @@ export const acceptFailure = defineStep<'acceptFailure'>(
       step,
       failed.flatMap(({ workloads }) => workloads),
     )
-    const changes = stored.map((one) => (failed.includes(one) ? withAcceptance(one, accepted, members, harmed) : one))
+    const diminished = await diminishedNodes(step, union(failed.flatMap((change) => machinesToAccept(change, members))))
+    const others = members.filter((member) => !diminished.some(({ node }) => node === member.node))
+    const changes = stored.map((one) => (failed.includes(one) ? withAcceptance(one, accepted, others, harmed) : one))
     attempt.mayStillAct()
     // The version makes sure that no rollout has begun since the checks.
     await connections.records.write(withStoredChanges(record.value, changes, machines), record.version, attempt.signal)
+    await inParallel(diminished, READS_AT_ONCE, (one) => forgetLosses(step, one))
+    const losses = diminished.flatMap((one) =>
+      one.losses.map(({ kind, name }) => `${kind} ${name} on ${one.node.name}`),
+    )
     return {
       cluster: target.cluster,
       accepted,
-      nodes: bounded(failed.flatMap((change) => machinesToAccept(change, members)).map(nameOf)),
+      nodes: bounded(failed.flatMap((change) => machinesToAccept(change, others)).map(nameOf)),
+      ...(losses.length > 0 && { losses: bounded(losses) }),
       workloads: bounded(harmed),
       gates: union(failed.flatMap((change) => change.failure?.gates.map(({ name }) => name) ?? [])),
       ...showChanges(

@@ -10,6 +10,7 @@ import { nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
 import { budgetsInPlan } from '../batch/budgets.js'
+import { strandedInPlan } from '../batch/stranded-pods.js'
 import { withinOwnPools } from '../change/own-pools.js'
 import { checkData } from '../data/data-loss.js'
 import { startFirstWarnings } from '../drain/check-start-first.js'
@@ -81,7 +82,7 @@ export const readPlan = defineStep<'readPlan'>(
         ...notStartedFirst,
         ...budgets.warnings,
       ]),
-      impact: workloads.impact,
+      impact: [...(await strandedInPlan(step, spec, facts, works)), ...workloads.impact],
       ...(beforeStart && facts.changes.length > 0 && (await openChangesOf(step))),
       ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
         hasUnverified: true as const,

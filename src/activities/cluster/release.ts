@@ -10,16 +10,19 @@ import { isSameRollout } from '../../core/holder.js'
 import { clearMarksChange } from '../../core/marks/marks.js'
 import { backToQuarantineChange } from '../../core/marks/quarantine.js'
 import { settingsOfPool } from '../../core/pools/settings.js'
-import { bounded, sayNames } from '../../core/progress.js'
+import { bounded, sayNames, sayReasons } from '../../core/progress.js'
 import { type Capacity, type ClusterRecord, isAnothers } from '../../core/record.js'
 import { capacityOf } from '../../core/safety/health.js'
 import { endRecord, isUnfinished, leftCordoned, releaseDecision, releaseDecisions } from '../../core/safety/release.js'
+import { inParallel } from '../../ports/in-parallel.js'
 import { conclude, earlierVerdict, withLastEvents } from '../change/conclude.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { releaseStrategies } from '../strategies/once-per-rollout.js'
+import { lossesSinceMark } from '../verify/read-losses.js'
+import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import { freeLease } from './begin-rollout.js'
 import { type ClusterFacts, readFacts, reportPools, whyNotHealthy } from './facts.js'
 import { anotherCluster, refuseIfAny } from './this-cluster.js'
@@ -94,7 +97,7 @@ async function uncordonSafeNodes(
   { nodes, machines }: ClusterFacts,
   startupTaints: ReleaseInput['startupTaints'],
 ): Promise<string[]> {
-  const decided = releaseDecisions(nodes, machines, startupTaints)
+  const decided = await withOffers(step, releaseDecisions(nodes, machines, startupTaints))
   const names = await allEnded(
     decided.map(async ({ node, machine, decision }) => {
       if (decision.kind !== 'giveBack') return []
@@ -112,13 +115,25 @@ async function uncordonSafeNodes(
   return names.flat()
 }
 
+type Decided = ReturnType<typeof releaseDecisions>
+
+/** Keeps a changed node cordoned while it offers less than before. An uncordon would also remove its stored offer. */
+function withOffers(step: Step, decided: Decided): Promise<Decided> {
+  return inParallel(decided, READS_AT_ONCE, async (one): Promise<Decided[number]> => {
+    const { node, machine, decision } = one
+    if (decision.kind !== 'giveBack' || node.marks.acting === null) return one
+    const why = (await lossesSinceMark(step, node, machine)).map((loss) => loss.why)
+    return why.length === 0 ? one : { ...one, decision: { kind: 'leave', why: sayReasons(why) } }
+  })
+}
+
 /** Reads the cluster. Returns functions that build the data to store (`ended`) and the activity's result (`report`). */
 async function look(step: Step, { outcome, startupTaints }: ReleaseInput) {
   const found = await readFacts(step, [], 'now')
   const facts = outcome === null ? found : withStoredSettings(found)
   const unhealthy = await whyNotHealthy(step, facts)
   const capacity = countCapacity(facts)
-  const decided = releaseDecisions(facts.nodes, facts.machines, startupTaints)
+  const decided = await withOffers(step, releaseDecisions(facts.nodes, facts.machines, startupTaints))
   const { value: stored } = facts.record
   return {
     facts,

@@ -6,10 +6,13 @@ import { type Cordon, cordon } from '../../core/marks/cordon.js'
 import type { Refused } from '../../core/marks/transition.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
+import type { Running } from '../../core/offer/offer-of-node.js'
 import { ownSystemUuid } from '../../core/safety/verify.js'
 import { isToDelete, isUpToDate, rulesOf } from '../../core/strategies/rules.js'
 import { readFacts } from '../cluster/facts.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
+import { readRunning } from '../verify/read-running.js'
+import { WorkloadReader } from '../workloads/workload-reader.js'
 import { allEnded, changeNode, nodeDeleted, unlessRefused, writerOf } from './change-node.js'
 import { hasJoined } from './my-node.js'
 import { normal } from './node-events.js'
@@ -21,8 +24,9 @@ export const cordonNodes = defineStep<'cordonNodes', 'needsLease'>(
   { does: 'cordon', refusedAs: 'NodeChanged', logAs: 'cordon' },
   async (input, step) => {
     // Read all nodes and check the Lease before the first write, because another rollout may hold the Lease now.
+    const reader = new WorkloadReader(step)
     const [looks] = await Promise.all([
-      Promise.all(input.batch.nodes.map((job) => look(step, job))),
+      Promise.all(input.batch.nodes.map((job) => look(step, job, readRunning(reader, input.spec ?? {}, job.node)))),
       step.mustHoldLease(),
     ])
     const tooMany = await countAgain(step, input, looks)
@@ -39,14 +43,15 @@ export const cordonNodes = defineStep<'cordonNodes', 'needsLease'>(
 
 type Look = Awaited<ReturnType<typeof look>>
 
-async function look({ connections, attempt: { signal } }: Step, job: BatchNode) {
+async function look({ connections, attempt: { signal } }: Step, job: BatchNode, reading: Promise<Running>) {
   const { machines, cluster } = connections
-  const [machine, node, nodes] = await Promise.all([
+  const [machine, node, nodes, running] = await Promise.all([
     machines.get(job.machineId, signal),
     job.node === null ? null : cluster.node(job.node, signal),
     job.node === null ? [] : cluster.recentNodes(signal),
+    reading,
   ])
-  return { job, machine, node, systemUuid: node === null ? null : ownSystemUuid(node, nodes) }
+  return { job, machine, node, running, systemUuid: node === null ? null : ownSystemUuid(node, nodes) }
 }
 
 /** Checks the limits of the pool again right before the cordon. Returns the nodes that must wait, or null if none. */
@@ -85,7 +90,7 @@ async function cordonOne(step: LeaseStep, input: CordonInput, seen: Look): Promi
   const writer = { ...writerOf(step), token: input.token }
   const decided: Exclude<Cordon, Refused>[] = []
   const decide = (now: NodeRecord) => {
-    const next = unlessRefused(cordon(now, machine, job, writer))
+    const next = unlessRefused(cordon(now, machine, job, writer, seen.running))
     decided.push(next)
     return next
   }

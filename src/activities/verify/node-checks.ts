@@ -1,10 +1,9 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
 import { serverName } from '../../core/choice/batch.js'
-import { missingDaemonSets, type Peers, whyNoNewPods } from '../../core/groups/new-node.js'
+import { whyNoNewPods } from '../../core/groups/new-node.js'
 import { isSameRollout } from '../../core/holder.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { criticalPodsNotReady, type PodRecord } from '../../core/pods.js'
 import { whyNotBack } from '../../core/safety/verify.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import { whyStillStuck } from '../../core/workloads/verdict.js'
@@ -40,21 +39,6 @@ export async function checkNode(
   }
   const why = whyNotBack(expected, { machine, node, etcd, apiServer })
   return peers === undefined ? why : [...why, ...whyNoNewPods(machine, node)]
-}
-
-/** Returns the critical pods that are not Ready. On a new node, also those that its peers have and it has not. */
-export async function checkCriticalPods(
-  { connections: { cluster }, attempt: { signal } }: Step,
-  peers: Peers | undefined,
-  pods: readonly PodRecord[],
-): Promise<string[]> {
-  const why = criticalPodsNotReady(pods)
-  for (const { namespace, name } of missingDaemonSets(peers?.daemonSets ?? [], pods)) {
-    if (!(await cluster.daemonSetExists(namespace, name, signal))) continue
-    const advice = 'check its node selector, or set verify.criticalPods to ignore'
-    why.push(`the critical DaemonSet ${namespace}/${name} runs on the old nodes, but not on this node; ${advice}`)
-  }
-  return why
 }
 
 /** A node that failed in an earlier rollout can be Ready, and still start no pod. */

@@ -4,6 +4,7 @@ import { isRecreated, keepCordoned } from '../../core/marks/outcome.js'
 import { refuseAnotherMachine } from '../../core/marks/transition.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
+import { patienceSeconds } from '../../core/offer/other-causes.js'
 import type { PodRecord } from '../../core/pods.js'
 import { renamedNode, rootFsNotGrown } from '../../core/safety/verify.js'
 import { isUpToDate } from '../../core/strategies/rules.js'
@@ -13,8 +14,9 @@ import { joinedNode } from '../node/my-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
+import { checkOffer } from './check-offer.js'
 import { kubeletReport } from './kubelet-report.js'
-import { checkCriticalPods, checkEarlierFailure, checkNode, needsNode } from './node-checks.js'
+import { checkEarlierFailure, checkNode, needsNode } from './node-checks.js'
 
 /**
  * The verification of every strategy. Waits until the machine and its node pass all checks, and keep passing them for
@@ -33,6 +35,8 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   const kubelet = kubeletReport(step, warnings)
   let machine: Machine | null = null
   let healthySince: number | null = null
+  let readySince: number | null = null
+  let excuses: readonly string[] = []
   let pods: Kept<PodRecord> | null = null
   let wake: () => void = () => undefined
 
@@ -54,12 +58,11 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   const { name, bootId } = node
   const verified = `The node is Ready, and its machine has the configured settings (boot id ${bootId ?? 'unknown'})`
   step.tell(node, normal('NoderollVerified', verified))
-  return { warnings: [...warnings], node: { name, bootId } }
+  return { warnings: [...warnings, ...excuses], node: { name, bootId } }
 
   async function look(): Promise<Seen<NodeRecord | null>> {
     // Providers limit the reads of one machine. So read a machine that was right again only for the final verdict.
-    const isLate = healthySince === null && step.attempt.sinceScheduledMs() >= limits.verifySeconds * 1000
-    const readsMachine = !isMachineRight() || isLate
+    const readsMachine = !isMachineRight() || (healthySince === null && isLate())
     if (readsMachine) machine = await machines.get(job.machineId, signal)
     // If `check` throws, `healthySince` stays null, so the wait of `settleSeconds` starts again.
     const before = healthySince
@@ -75,6 +78,10 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     return look()
   }
 
+  function isLate(): boolean {
+    return step.attempt.sinceScheduledMs() >= limits.verifySeconds * 1000
+  }
+
   function isMachineRight(): boolean {
     return machine !== null && isUpToDate(machine, settings)
   }
@@ -87,17 +94,20 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     const node = found === null ? null : await cordonAgain(found)
     const why = await checkNode(step, input, machine, node)
     if (why.length > 0) await mustNotBeRenamed(node)
-    else if (node !== null && limits.waitsForCriticalPods) why.push(...(await checkPods(node)))
+    else if (node !== null) why.push(...(await whyOfferIsLacking(node)))
     if (why.length === 0 && node !== null) why.push(...(await checkEarlierFailure(step, input, node)))
     if (report !== null && 'why' in report) return why.length === 0 ? report : { why: [...why, ...report.why] }
     return why.length === 0 ? { done: node } : { why }
   }
 
-  async function checkPods({ name, marks }: NodeRecord): Promise<string[]> {
-    const peers = input.peers ?? (marks.failure === null ? undefined : input.formerPeers)
-    const why = await checkCriticalPods(step, peers, await (pods?.current(signal) ?? cluster.podsOn(name, signal)))
-    // Start a watch only if a critical pod is not ready. Usually, all critical pods are ready at the first check.
-    if (why.length > 0) pods ??= cluster.keepPodsOn(name, () => wake())
+  async function whyOfferIsLacking(node: NodeRecord): Promise<readonly string[]> {
+    readySince ??= performance.now()
+    const hasWaited = isLate() || performance.now() - readySince >= patienceSeconds(limits.verifySeconds) * 1000
+    const now = { node, machine, pods: await (pods?.current(signal) ?? cluster.podsOn(node.name, signal)) }
+    const { why, warnings: found } = await checkOffer(step, input, now, hasWaited)
+    excuses = found
+    // Start a watch only if something is missing. Usually, all pods are ready at the first check.
+    if (why.length > 0) pods ??= cluster.keepPodsOn(node.name, () => wake())
     return why
   }
 

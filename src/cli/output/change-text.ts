@@ -54,7 +54,8 @@ export function acceptanceLine({ id, by, at, reason }: Acceptance): string {
   return `${by} accepted failure ${id} at ${sayMoment(Date.parse(at))}: ${reason}`
 }
 
-export function acceptText({ cluster, accepted, nodes, workloads, gates, openChanges = [] }: AcceptResult): string {
+export function acceptText(result: AcceptResult): string {
+  const { cluster, accepted, nodes, losses = [], workloads, gates, openChanges = [] } = result
   const line = (what: string, names: readonly string[]): string | false =>
     names.length > 0 && `  ${what}: ${sayNames(names, MOST_ACCEPTED_NAMES)}`
   return paragraphs(
@@ -62,6 +63,7 @@ export function acceptText({ cluster, accepted, nodes, workloads, gates, openCha
       styleText('green', `${cluster}: ${acceptanceLine(accepted)}`),
       `  failure: ${accepted.failure}`,
       line('nodes that the change now skips', nodes),
+      line('losses that no longer keep a node cordoned', losses),
       line('workloads whose present state counts as normal', workloads),
       line('gates that do not count until they have passed once', gates),
     ],

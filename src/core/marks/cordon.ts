@@ -2,7 +2,7 @@ import type { Baseline, BatchNode } from '../choice/batch.js'
 import type { Machine } from '../model/machine.js'
 import { baselineBootId, isMarked } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
-import { nodeBefore } from '../safety/fit-for-pods.js'
+import { offerBefore, offerOf, type Running } from '../offer/offer-of-node.js'
 import { bootedSince } from '../safety/recovery.js'
 import { isUpToDate } from '../strategies/rules.js'
 import { additions, NOTHING_ADDED } from './additions.js'
@@ -23,6 +23,7 @@ export function cordon(
   machine: Machine,
   job: BatchNode,
   writer: Writer & { readonly token: string },
+  running: Running,
 ): Cordon {
   const another = refuseAnotherMachine(node, job)
   if (another !== null) return another
@@ -37,7 +38,7 @@ export function cordon(
   const { added, values } = goesDown
     ? additions(node, earlier)
     : { added: earlier ?? NOTHING_ADDED, values: NOTHING_ADDED }
-  const before = nodeBefore(node, machine)
+  const before = offerBefore(node, offerOf(node, machine, running))
   const baseline: Baseline = {
     uid,
     added,

@@ -1,5 +1,5 @@
 import type { MarkedNotice } from '../notices/notice.js'
-import type { Size } from './machine.js'
+import type { Offer } from './offer.js'
 
 /** The annotations that noderoll wrote on a node (`noderoll.io/…`), parsed. */
 export interface Marks {
@@ -27,17 +27,10 @@ export interface AttemptMark {
   readonly uid: string
   /** Former values of the labels and annotations that noderoll set. Null means that there was no former value. */
   readonly added: Added
-  /** The state before noderoll stopped the machine. Older noderoll versions do not set this field. */
-  readonly before?: NodeBefore | undefined
+  /** What the node offered before its change. Older noderoll versions do not set this field. */
+  readonly before?: Offer | undefined
   /** True if the node had noderoll's annotations before this batch. An undo then leaves the node cordoned. */
   readonly foundMarked?: boolean | undefined
-}
-
-/** The state before noderoll stopped the machine, as the node and the provider reported it. */
-export interface NodeBefore {
-  readonly taints: readonly string[]
-  readonly node: Size
-  readonly machine: Size
 }
 
 export interface Added {
@@ -72,6 +65,7 @@ export interface NoticeMark {
   /** False if another client or a rollout had cordoned the node. */
   readonly ownsCordon: boolean
   readonly taints: readonly string[]
+  readonly resources?: Offer['resources']
   readonly added: Added
 }
 

@@ -34,6 +34,8 @@ export interface NodeRecord extends Size {
   readonly ephemeralStorageKiB: number | null
   /** The part of the capacity that pods can request. */
   readonly allocatable?: Size
+  /** The allocatable extended resources, such as GPUs, and huge pages. Missing if the node has none. */
+  readonly resources?: Readonly<Record<string, number>>
   readonly createdAtMs?: number
   /** Another tool that is taking this node down. Its name comes from taints or annotations. Null if there is none. */
   readonly busyWith: string | null

@@ -25,6 +25,7 @@ export function cordonForNotice(node: NodeRecord, notice: Notice, nowMs: number)
     notices: [...others, isOfRollout ? { id, type, isOfRollout, approvedUntil } : { id, type }],
     ownsCordon: !unschedulable || earlier?.ownsCordon === true,
     taints: earlier?.taints ?? node.taints,
+    resources: earlier === undefined ? node.resources : earlier.resources,
     added,
   })
   return { unschedulable: true, labels: values.labels, annotations: { ...values.annotations, ...mark } }

@@ -1,4 +1,6 @@
 import type { NodeRecord } from '../model/node.js'
+import type { Offer } from '../model/offer.js'
+import { lostResources } from '../offer/losses.js'
 import { whyUnfitForPods } from '../safety/fit-for-pods.js'
 import { sayReadiness } from '../safety/health.js'
 import { markedNotice } from './notice-mark.js'
@@ -11,6 +13,6 @@ export function needsVerification(node: NodeRecord, id: string): boolean {
 /** Returns what the Node object shows against a return to service. */
 export function whyNotFitAgain(node: NodeRecord, startupTaints: readonly string[] | undefined): string[] {
   if (node.ready !== 'ready') return [`the node ${sayReadiness(node)}`]
-  const before = { taints: node.noticeMark?.taints ?? [], node, machine: node }
-  return whyUnfitForPods(node, null, before, startupTaints)
+  const before: Offer = node.noticeMark ?? { taints: [] }
+  return [...whyUnfitForPods(node, null, before, startupTaints), ...lostResources(before, node).map(({ why }) => why)]
 }

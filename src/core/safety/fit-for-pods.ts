@@ -1,6 +1,6 @@
 import type { Machine, Size } from '../model/machine.js'
-import type { NodeBefore } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
+import type { Offer } from '../model/offer.js'
 
 /** Taints of cordoned or not Ready nodes. noderoll ignores these taints, because it checks both states directly. */
 const CHECKED_ELSEWHERE = ['unschedulable', 'not-ready', 'unreachable'].map((name) => `node.kubernetes.io/${name}`)
@@ -14,19 +14,11 @@ const SAME_MEMORY = 0.01
 /** A node reports at least this fraction of its machine's memory. The kernel and the firmware reserve the rest. */
 const LEAST_REPORTED = 0.8
 
-/** Returns the state of a node before its machine changes, to compare it with the state after the restart (CKS-18). */
-export function nodeBefore(node: NodeRecord, machine: Machine): NodeBefore | undefined {
-  const { attempt, acting, failure } = node.marks
-  // An unfinished change may have caused the current taints, so return the state from before that change.
-  if (acting !== null || failure !== null) return attempt?.before
-  return { taints: node.taints, node: sizeOf(node), machine: sizeOf(machine) }
-}
-
 /** Returns why a Ready node cannot run all its pods (CKS-18). `before`: the state of the node before the change. */
 export function whyUnfitForPods(
   node: NodeRecord,
   machine: Machine | null,
-  before: NodeBefore | undefined,
+  before: Offer | undefined,
   startupTaints: readonly string[] = [],
 ): string[] {
   const counts = (taint: string) => {
@@ -47,7 +39,8 @@ export function whyUnfitForPods(
 }
 
 /** True if the machine has a new size, but the node still reports the old one. */
-function reportsOldSize({ cpu, memoryMiB }: Size, machine: Size, before: NodeBefore): boolean {
+function reportsOldSize({ cpu, memoryMiB }: Size, machine: Size, before: Offer): boolean {
+  if (before.node === undefined || before.machine === undefined) return false
   const changed = (now: number | null, then: number | null) => now !== null && then !== null && now !== then
   const isOldCpu =
     changed(machine.cpu, before.machine.cpu) && cpu !== null && cpu === before.node.cpu && cpu !== machine.cpu
@@ -64,10 +57,6 @@ function isSameMemory(now: number | null, then: number | null): boolean {
 
 function isMemoryOf(reported: number | null, machine: number | null): boolean {
   return reported !== null && machine !== null && reported <= machine && reported >= machine * LEAST_REPORTED
-}
-
-function sizeOf({ cpu, memoryMiB }: Size): Size {
-  return { cpu, memoryMiB }
 }
 
 function saySize({ cpu, memoryMiB }: Size): string {

@@ -2,8 +2,8 @@ import type { Baseline, BatchNode } from '../choice/batch.js'
 import { sayDifference } from '../model/difference.js'
 import type { EtcdView, Health } from '../model/etcd.js'
 import { type Machine, type StrategyName, sayPower, usualStrategy } from '../model/machine.js'
-import type { NodeBefore } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
+import type { Offer } from '../model/offer.js'
 import type { PoolSettings } from '../model/pool.js'
 import { differences } from '../pools/differences.js'
 import { rulesOf } from '../strategies/rules.js'
@@ -24,7 +24,7 @@ export interface Expected {
   /** Boot id before the stop. Null if the machine was off and had no boot id: any boot id then counts as new. */
   readonly bootId: string | null
   /** Older noderoll versions do not set this field or `startupTaints`. */
-  readonly before?: NodeBefore | undefined
+  readonly before?: Offer | undefined
   readonly startupTaints?: readonly string[] | undefined
   readonly settings: PoolSettings
   /** The strategy decides what proves the change. Default: the usual strategy of the machine. */

@@ -15,6 +15,12 @@ export interface Workload extends Replicas {
   readonly selector: LabelSelector
   /** Why the controller cannot create pods, for example because of a quota. */
   readonly whyNoPods: string | null
+  /** The rules of the pod template. Missing if noderoll cannot read the template. */
+  readonly placement?: Pick<PodRecord, 'nodeTerms' | 'tolerations'>
+  /** Set while a DaemonSet has pods of an older template. */
+  readonly isUpdating?: true
+  /** Set if an operator manages the workload. */
+  readonly hasOwner?: true
 }
 
 export const DEFAULT_POLICY = {

@@ -7,22 +7,26 @@ import { objectPath } from './client/call.js'
 import { isForbiddenByRules, oneLine } from './client/errors.js'
 import { labelSelector, SELECTOR, selectorText } from './client/label-selector.js'
 import { LIST, objectIn, PAGE } from './client/objects.js'
+import { NEEDS, podNeeds } from './pods/pod-needs.js'
 import { podRecord, readPod } from './pods/pod-record.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
 const WORKLOAD = z.object({
-  metadata: z.object({ uid: TEXT, deletionTimestamp: TEXT }),
+  metadata: z.object({ uid: TEXT, deletionTimestamp: TEXT, ownerReferences: z.array(z.unknown()).nullish() }),
   spec: z.object({ replicas: COUNT, selector: SELECTOR, template: z.unknown() }),
   status: z
     .object({
       readyReplicas: COUNT,
       numberReady: COUNT,
       desiredNumberScheduled: COUNT,
+      currentNumberScheduled: COUNT,
+      updatedNumberScheduled: COUNT,
       conditions: z.array(z.object({ type: z.string(), status: z.string(), message: TEXT })).nullish(),
     })
     .nullish(),
 })
+const TEMPLATE = z.object({ spec: NEEDS })
 
 export function kubernetesWorkloads(api: KubernetesApi): Workloads {
   return {
@@ -34,6 +38,7 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
       if (answer.code === 404 && answer.status !== null) return 'gone'
       const { metadata, spec, status } = objectIn(answer, WORKLOAD, call.doing)
       if (metadata.deletionTimestamp) return 'gone'
+      const template = TEMPLATE.safeParse(spec.template).data
       const failure = status?.conditions?.find((one) => one.type === 'ReplicaFailure' && one.status === 'True')
       return {
         ready: status?.readyReplicas ?? status?.numberReady ?? 0,
@@ -45,6 +50,9 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
           .slice(0, 8),
         selector: labelSelector(spec.selector),
         whyNoPods: failure?.message ? oneLine(failure.message) : null,
+        ...(template && { placement: podNeeds(template.spec) }),
+        ...((status?.updatedNumberScheduled ?? 0) < (status?.currentNumberScheduled ?? 0) && { isUpdating: true }),
+        ...(metadata.ownerReferences?.length ? { hasOwner: true } : {}),
       }
     },
     searchPods: async ({ namespace, selector, mostPods }, see, signal) => {

@@ -24,7 +24,7 @@ describeRollout('a replacement under difficult conditions', { keepsWorker: true 
   it('VMSS-02 replaces the other instances while the drain of one node is blocked', async () => {
     await azure.startScaleSets({ workers: { capacity: 5 } })
     const [first = ''] = azure.nodeNames()
-    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: first })
+    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
     await addBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()

@@ -45,7 +45,7 @@ describeRollout('a rollout after a terminated replacement', {}, (bed) => {
   it('CKS-22, VMSS-05 uses the spare and the cordoned node that a terminated rollout has left', async () => {
     await azure.startScaleSets()
     const [first = ''] = azure.nodeNames()
-    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: first })
+    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
     await addBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     const worker = await bed.startWorkerProcess()
@@ -84,7 +84,7 @@ describeRollout('a rollout after a terminated replacement', {}, (bed) => {
   it('VMSS-08 keeps a node in quarantine together with its spare, and replaces the other instances', async () => {
     await azure.startScaleSets()
     const [first = ''] = azure.nodeNames()
-    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: first })
+    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
     await addBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()

@@ -60,9 +60,10 @@ describeRollout('a failure that stays', { keepsWorker: true }, (bed) => {
     bed.breaksOnPurpose('ingress', 'it fails on every node')
     await runWorkload(api, 'DaemonSet', 'ingress', { on: {}, replicas: 3 })
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['ingress'] })
-    await bed.roll({ pools, workloads: { timeout: '2s' } })
-    const ignoring = { pools, workloads: { timeout: '2s', recovery: 'ignore' as const } }
-    expect([outcomeOf(await bed.roll(ignoring)), stopped(bed)]).toEqual(['WorkloadsUnhealthy', ['w-1']])
+    const verify = { timeout: '2s', settle: 0 }
+    await bed.roll({ pools, verify })
+    const ignoring = { pools, verify, workloads: { timeout: '2s', recovery: 'ignore' as const } }
+    expect([outcomeOf(await bed.roll(ignoring)), stopped(bed)]).toEqual(['VerifyFailed', ['w-1']])
 
     await setReady(api, 'ingress', false, 'w-3')
 

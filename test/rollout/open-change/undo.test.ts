@@ -65,7 +65,7 @@ describeRollout('the undo of an unfinished change', { keepsWorker: true }, (bed)
     await startCluster()
     await runWorkload(bed.kube.api, 'DaemonSet', 'ingress', { on: {}, replicas: 3 })
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['ingress'] })
-    await bed.roll({ ...LARGE, workloads: { timeout: '2s' } })
+    await bed.roll({ ...LARGE, verify: { timeout: '2s', settle: 0 } })
 
     const end = await bed.roll({ ...LARGE, undo: true })
 

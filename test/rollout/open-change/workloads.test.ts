@@ -9,7 +9,7 @@ import { serving, setReady, untilReadyReplicas } from '../../support/rollout/wor
 import { waitUntil } from '../../support/wait.js'
 
 const pools = { worker: { offering: 'large' } }
-const IMPATIENT = { pools, workloads: { timeout: '2s' } }
+const IMPATIENT = { pools, verify: { timeout: '2s', settle: 0 } }
 
 describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) => {
   const untilServing = (app: string, count: number) =>
@@ -28,7 +28,7 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
 
     const outcomes = await rollRepeatedly(bed, bed.spec(IMPATIENT), 3)
 
-    expect(outcomes).toEqual(['WorkloadsUnhealthy', 'WorkloadsUnhealthy', 'WorkloadsUnhealthy'])
+    expect(outcomes).toEqual(['VerifyFailed', 'VerifyFailed', 'VerifyFailed'])
     expect(offerings(bed)).toEqual(['large', 'small', 'small'])
     expect((await bed.record())?.lastError).toContain('ingress')
 
@@ -43,7 +43,7 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
   it('fails again although no node is left to change', async () => {
     await startWithBadChange(1)
 
-    expect(await rollRepeatedly(bed, bed.spec(IMPATIENT), 2)).toEqual(['WorkloadsUnhealthy', 'WorkloadsUnhealthy'])
+    expect(await rollRepeatedly(bed, bed.spec(IMPATIENT), 2)).toEqual(['VerifyFailed', 'VerifyFailed'])
   })
 
   it('continues when the workload has been deleted', async () => {
@@ -77,7 +77,7 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
     const plan = await planOf(bed, bed.spec(IMPATIENT))
 
     const id = leftOpenBy(end)[0]?.failure?.id
-    const failure = { id, type: 'WorkloadsUnhealthy', message: expect.stringContaining('ingress') }
+    const failure = { id, type: 'VerifyFailed', message: expect.stringContaining('ingress') }
     expect(id).toEqual(expect.any(String))
     for (const open of [leftOpenBy(end), openChangesOf(status), openChangesOf(plan)])
       expect(open).toMatchObject([{ pool: 'worker', failure }])

@@ -92,7 +92,7 @@ describeRollout('the deletion of old scale set instances', { keepsWorker: true }
     // After a deletion, Azure reports the old capacity for two seconds, so noderoll cannot raise it immediately.
     await azure.startScaleSets({ workers: { capacity: 2 } }, { delays: { capacityLagMs: 2_000 } })
     const [first = ''] = azure.nodeNames()
-    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: first })
+    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
     await addBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()

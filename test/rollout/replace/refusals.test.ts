@@ -99,7 +99,7 @@ describeRollout('a replacement that cannot continue', { keepsWorker: true }, (be
   it('VMSS-08, K1 restores the old node if its drain is blocked, and names the spare that the next rollout uses', async () => {
     await azure.startScaleSets()
     const [first = ''] = azure.nodeNames()
-    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: first })
+    await runWorkload(bed.kube.api, 'Deployment', 'held', { on: {}, preferred: first })
     await addBudget(bed.kube.api, 'held', 1)
     useNewImage(azure)
     await bed.startWorker()

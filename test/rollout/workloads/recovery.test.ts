@@ -137,9 +137,10 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
       await waitUntil(async () => (await serving(api, 'ingress')).length === 1, { for: 'the pod to fail' })
     })
 
-    expect(await bed.roll(IMPATIENT)).toMatchObject(
-      failure(/DaemonSet default\/ingress has 1 of 2 pods Ready: .* on w-1/),
-    )
+    expect(await bed.roll({ ...IMPATIENT, verify: { timeout: '2s', settle: 0 } })).toMatchObject({
+      type: 'VerifyFailed',
+      message: expect.stringMatching(/DaemonSet default\/ingress is not back: .* on w-1/),
+    })
     expect(stopped()).toEqual(['stop w-1'])
   })
 
@@ -149,7 +150,7 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
     await start(1)
     await label('fast')
     await runWorkload(bed.kube.api, 'StatefulSet', 'db', { on: { disk: 'fast' } })
-    beforeNth(bed, 'stopMachine', 1, () => label(null))
+    beforeNth(bed, 'uncordonNode', 1, () => label(null))
 
     expect(await bed.roll(IMPATIENT)).toMatchObject(
       failure(/pod default\/db-0 has no node \(Unschedulable: 0\/1 nodes/),

@@ -21,10 +21,10 @@ const NOT_READY = { verify: { ...QUICK, settle: 0 }, preflight: QUICK, workloads
 const EFFECTS: Partial<Record<Fault, Effect>> = {
   'boots too slowly': { damage: { notReadyMs: 2_500 }, limits: NOT_READY },
   'node is never Ready': { damage: { neverReady: true }, limits: NOT_READY },
-  'DaemonSet crashes': { damage: { failingApps: ['agent'] }, limits: { workloads: QUICK } },
+  'DaemonSet crashes': { damage: { failingApps: ['agent'] }, limits: NOT_READY },
   'Deployment crashes': { damage: { failingApps: ['web'] }, limits: { workloads: QUICK } },
   'node fails later': { damage: { neverReady: true }, limits: NOT_READY, isLate: true },
-  'DaemonSet crashes later': { damage: { failingApps: ['agent'] }, limits: { workloads: QUICK }, isLate: true },
+  'DaemonSet crashes later': { damage: { failingApps: ['agent'] }, limits: NOT_READY, isLate: true },
 }
 
 /** A late fault begins before one of these steps, when a changed node is back in service. */

@@ -4,6 +4,7 @@ import type { Server, Workload, World } from './world.js'
 export function harmBetween(before: World, after: World, excused: ReadonlySet<string> = new Set()): string[] {
   return [
     ...harmedServers(before, after, excused),
+    ...lostEquipment(before, after, excused),
     ...missingReplacements(before, after, excused),
     ...harmedWorkloads(before, after, excused),
   ]
@@ -25,6 +26,24 @@ function harmedServers(before: World, after: World, excused: ReadonlySet<string>
     if (was.isRunning && !isRunning) return `the machine of ${name} is not running`
     if (was.isReady && !isReady) return `node ${name} is not Ready`
     return isInService(was) && isLeftCordoned ? `node ${name} is still cordoned` : []
+  })
+}
+
+/** Compares a new server with what all earlier servers of its group had. Another size may have other devices. */
+function lostEquipment(before: World, after: World, excused: ReadonlySet<string>): string[] {
+  return after.servers.filter(isInService).flatMap(({ name, group, size, devices, staticPods }) => {
+    const same = before.servers.filter((was) => was.name === name)
+    const models = same.length > 0 ? same : before.servers.filter((was) => was.group === group)
+    const hasLess = (resource: string) =>
+      models.every((was) => was.size === size && (was.devices[resource] ?? 0) > (devices[resource] ?? 0))
+    const isGone = (pod: string) => !staticPods.includes(pod) && models.every((was) => was.staticPods.includes(pod))
+    const lost = [
+      ...Object.keys(models[0]?.devices ?? {}).filter(hasLess),
+      ...(models[0]?.staticPods ?? []).filter(isGone),
+    ]
+    return lost
+      .filter((what) => !excused.has(name) && !excused.has(what))
+      .map((what) => `node ${name} has lost ${what}`)
   })
 }
 

@@ -38,6 +38,25 @@ describeRollout('the judge', { keepsWorker: true }, (bed) => {
     expect(harmBetween(asIfHealthy(now), now)).toContain('node w-4 is not Ready')
   })
 
+  it('notices a lost device and a lost static pod', async () => {
+    const { kubelets } = await bed.startCluster({ control: 1, workers: 1 })
+    const setGpus = async (count: number) => {
+      kubelets.script('w-1', { devices: { 'example.com/gpu': count } })
+      const has = async () => (await bed.node('w-1')).status.capacity['example.com/gpu'] === String(count)
+      await waitUntil(has, { for: `${count} GPUs` })
+    }
+    await setGpus(2)
+
+    const harm = await harmOf(async () => {
+      await setGpus(1)
+      await bed.kube.api.ok('DELETE', '/api/v1/namespaces/kube-system/pods/kube-scheduler-c-1', {
+        gracePeriodSeconds: 0,
+      })
+    })
+
+    expect(harm).toEqual(['node c-1 has lost kube-scheduler', 'node w-1 has lost example.com/gpu'])
+  })
+
   it('accepts only a Ready instance of the same scale set as a replacement', async () => {
     const azure = new ScaleSetBed(bed)
     await azure.startScaleSets({ blue: { capacity: 2 }, green: { capacity: 1 } })

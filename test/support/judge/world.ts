@@ -10,6 +10,11 @@ export interface Server {
   readonly isReady: boolean
   /** True if a rollout has cordoned the node, and has neither returned it nor put it into quarantine. */
   readonly isLeftCordoned: boolean
+  readonly size: string
+  /** The allocatable amounts of extended resources, by name. */
+  readonly devices: Readonly<Record<string, number>>
+  /** The Ready static pods, without the name of the node. */
+  readonly staticPods: readonly string[]
 }
 
 export interface Workload {
@@ -46,10 +51,14 @@ export async function readWorld(api: KubeApi, machines: readonly SimulatedMachin
   // The pods of a deleted Node stay until Kubernetes collects them.
   const places = new Set([undefined, ...nodes.map(({ metadata }) => metadata.name)])
   const livePods = pods.filter(({ spec }) => places.has(spec.nodeName))
-  return { servers: serversOf(machines, nodes), workloads: workloadsOf(apps.flat(), livePods) }
+  return { servers: serversOf(machines, nodes, livePods), workloads: workloadsOf(apps.flat(), livePods) }
 }
 
-function serversOf(machines: readonly SimulatedMachine[], nodes: readonly KubeObject[]): Server[] {
+function serversOf(
+  machines: readonly SimulatedMachine[],
+  nodes: readonly KubeObject[],
+  pods: readonly KubeObject[],
+): Server[] {
   const byName = new Map(nodes.map((node) => [node.metadata.name, node]))
   const byProviderId = new Map(nodes.map((node) => [node.spec?.providerID, node]))
   const unmatched = new Set(nodes)
@@ -58,7 +67,14 @@ function serversOf(machines: readonly SimulatedMachine[], nodes: readonly KubeOb
     if (node !== undefined) unmatched.delete(node)
     const isRunning = power === 'running'
     const isReady = isRunning && (node === undefined ? !runsKubelet : hasReadyCondition(node))
-    return { name, group: groupOf(providerId), isRunning, isReady, isLeftCordoned: isLeftCordoned(node) }
+    return {
+      name,
+      group: groupOf(providerId),
+      isRunning,
+      isReady,
+      isLeftCordoned: isLeftCordoned(node),
+      ...equipmentOf(node, pods),
+    }
   })
   const groups = new Set(servers.map(({ group }) => group))
   // The Node of a deleted machine stays for a moment, and can still look Ready.
@@ -67,8 +83,23 @@ function serversOf(machines: readonly SimulatedMachine[], nodes: readonly KubeOb
     withoutMachine.map((node) => ({
       ...{ name: node.metadata.name, group: node.metadata.name, isRunning: true },
       ...{ isReady: hasReadyCondition(node), isLeftCordoned: isLeftCordoned(node) },
+      ...equipmentOf(node, pods),
     })),
   )
+}
+
+function equipmentOf(
+  node: KubeObject | undefined,
+  pods: readonly KubeObject[],
+): Pick<Server, 'size' | 'devices' | 'staticPods'> {
+  const name = node?.metadata.name
+  const devices = Object.entries(node?.status?.allocatable ?? {}).filter(([resource]) => resource.includes('/'))
+  const mirrors = pods.filter((pod) => pod.spec.nodeName === name && ownerOf(pod)?.kind === 'Node')
+  return {
+    size: node?.metadata.labels?.['node.kubernetes.io/instance-type'] ?? '',
+    devices: Object.fromEntries(devices.map(([resource, amount]) => [resource, Number(amount)])),
+    staticPods: mirrors.filter(hasReadyCondition).map(({ metadata }) => metadata.name.replace(`-${name}`, '')),
+  }
 }
 
 function groupOf(providerId: string): string {

@@ -3,7 +3,8 @@ import type { VerifyJob } from '../../../api/verify-activities.js'
 import { batchNodeName } from '../../../core/choice/batch.js'
 import { isBeingDeleted } from '../../../core/model/machine.js'
 import type { Step } from '../../run/define-step.js'
-import { checkCriticalPods, checkNode } from '../../verify/node-checks.js'
+import { checkOffer } from '../../verify/check-offer.js'
+import { checkNode } from '../../verify/node-checks.js'
 
 /**
  * Checks a verified spare once more, right before the deletion of the old machine. Returns the reasons to wait. Throws
@@ -20,7 +21,7 @@ export async function checkSpare(step: Step, spare: VerifyJob): Promise<string[]
       `another client deleted its spare ${name}, for example an autoscaler. Check the size of the pool, then start the rollout again`,
     )
   const why = await checkNode(step, spare, machine, node)
-  if (why.length === 0 && spare.limits.waitsForCriticalPods)
-    why.push(...(await checkCriticalPods(step, spare.peers, await cluster.podsOn(name, signal))))
+  if (why.length === 0 && node !== null)
+    why.push(...(await checkOffer(step, spare, { node, machine, pods: await cluster.podsOn(name, signal) }, true)).why)
   return why.map((one) => `its spare ${name} no longer passes the checks: ${one}`)
 }

@@ -1,14 +1,17 @@
-import { peersOf } from '../../../core/groups/new-node.js'
+import { offerOfGroup } from '../../../core/offer/offer-of-group.js'
+import { offerOf } from '../../../core/offer/offer-of-node.js'
 import { addedMachines } from '../../../core/record.js'
 import { isInService } from '../../../core/strategies/replace/replace-pool.js'
 import { readFacts } from '../../cluster/facts.js'
 import { updateRecord } from '../../cluster/update-record.js'
 import { defineStep } from '../../run/define-step.js'
+import { readRunning } from '../../verify/read-running.js'
+import { WorkloadReader } from '../../workloads/workload-reader.js'
 
 /** noderoll reads the pods of this many old nodes. */
 const SAMPLE = 5
 
-/** Reads what the old nodes of a group have in common. A new node has no baseline, so noderoll compares it with them. */
+/** Reads what the old nodes of a group offer. A new node has no baseline, so noderoll compares it with them. */
 export const readPeers = defineStep<'readPeers', 'needsLease'>(
   { does: 'read the nodes beside', refusedAs: 'PreflightFailed' },
   async ({ spec, node: { group = '' } }, step) => {
@@ -18,12 +21,20 @@ export const readPeers = defineStep<'readPeers', 'needsLease'>(
       ({ machine, reach }) => machine.group?.id === group && reach !== 'added' && !added.has(machine.id),
     )
     const stored = record.value.peers?.[group]
-    if (old.length === 0 && stored !== undefined) return stored
     const healthy = old.filter(isInService)
+    if (healthy.length === 0 && stored !== undefined) return stored
     const inGroup = old.length > 0 ? old : members.filter(({ machine }) => machine.group?.id === group)
-    const nodes = (healthy.length > 0 ? healthy : inGroup).flatMap(({ node }) => node ?? [])
-    const pods = nodes.slice(0, SAMPLE).map(({ name }) => step.connections.cluster.podsOn(name, step.attempt.signal))
-    const peers = peersOf(nodes, await Promise.all(pods))
+    const peered = (healthy.length > 0 ? healthy : inGroup).flatMap(({ node, machine }) =>
+      node ? [{ node, machine }] : [],
+    )
+    const reader = new WorkloadReader(step)
+    const sample = peered
+      .slice(0, SAMPLE)
+      .map(async ({ node, machine }) => offerOf(node, machine, await readRunning(reader, spec, node.name)))
+    const peers = offerOfGroup(
+      peered.map(({ node }) => node),
+      await Promise.all(sample),
+    )
     // The next rollout may have to verify a new node when all old nodes are gone.
     await step.mustHoldLease()
     await updateRecord(step, (now) => ({ ...now, peers: { ...now.peers, [group]: peers } }))

@@ -2,12 +2,12 @@ import { z } from 'zod'
 import { MARK_KEYS } from '../../../core/marks/marks.js'
 import type { Marks } from '../../../core/model/marks.js'
 import { json } from '../records/record-data.js'
+import { OFFER } from './offer-data.js'
 
 /** Maximum length of an annotation that noderoll parses. Longer ones could exceed Temporal's payload limit. */
 const LONGEST_MARK = 8_192
 
 const TEXT = z.string()
-const SIZE = z.object({ cpu: z.number().nullable(), memoryMiB: z.number().nullable() })
 const VALUES = z.record(TEXT, TEXT.nullable())
 
 // An empty boot id is invalid. It differs from every real boot id, so the node would seem to have rebooted.
@@ -22,10 +22,7 @@ const ATTEMPT = json(
     uid: TEXT,
     added: z.object({ labels: VALUES, annotations: VALUES }),
     // Older noderoll versions do not write the last two fields. Ignore invalid values.
-    before: z
-      .object({ taints: z.array(TEXT), node: SIZE, machine: SIZE })
-      .optional()
-      .catch(undefined),
+    before: OFFER.optional().catch(undefined),
     returning: z.record(TEXT, z.array(TEXT)).optional(),
     foundMarked: z.boolean().optional().catch(undefined),
   }),

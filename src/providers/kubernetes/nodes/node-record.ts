@@ -55,6 +55,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const said = status?.conditions?.find(({ type }) => type === 'Ready')
   const systemUuid = status?.nodeInfo?.systemUUID ?? ''
   const ready = READINESS[said?.status ?? ''] ?? 'unknown'
+  const resources = extendedResourcesIn(status?.allocatable)
   const plain: NodeRecord = {
     name: metadata.name,
     uid: metadata.uid ?? '',
@@ -80,6 +81,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     etcdRole: 'node-role.kubernetes.io/etcd' in labels,
     ...sizeIn(status?.capacity),
     ...(status?.allocatable ? { allocatable: sizeIn(status.allocatable) } : {}),
+    ...(resources.length > 0 ? { resources: Object.fromEntries(resources) } : {}),
     ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
     ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),
     busyWith: otherToolAt(taints, annotations),
@@ -87,6 +89,15 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     marks: parseMarks(annotations),
   }
   return withNotices(plain, { conditions: status?.conditions ?? [], taints, annotations })
+}
+
+/** Kubernetes calls a resource extended if its name has a domain other than kubernetes.io. Huge pages count here, too. */
+export function extendedResourcesIn(amounts: z.infer<typeof AMOUNTS>): [name: string, amount: number][] {
+  return Object.entries(amounts ?? {}).flatMap(([name, text]): [string, number][] => {
+    const isExtended = name.startsWith('hugepages-') || (name.includes('/') && !name.includes('kubernetes.io/'))
+    const amount = isExtended ? (quantity(text) ?? 0) : 0
+    return amount > 0 ? [[name, amount]] : []
+  })
 }
 
 function sizeIn(amounts: z.infer<typeof AMOUNTS>): Size {

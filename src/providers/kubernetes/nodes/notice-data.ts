@@ -3,6 +3,7 @@ import type { NodeRecord } from '../../../core/model/node.js'
 import { LEAD_SECONDS, MOST_NOTICES, NOTICE_CONDITION, NOTICE_MARK, NOTICE_WORD } from '../../../core/notices/notice.js'
 import { sayAnnounced } from '../../../core/notices/notice-state.js'
 import { json } from '../records/record-data.js'
+import { RESOURCES } from './offer-data.js'
 
 const NAMED = z.object({ id: z.string().regex(NOTICE_WORD), type: z.string().regex(NOTICE_WORD) })
 const NOTICE = NAMED.extend({
@@ -18,6 +19,7 @@ const MARK = json(
     notices: z.array(MARKED).max(5 * MOST_NOTICES),
     ownsCordon: z.boolean(),
     taints: z.array(z.string()),
+    resources: RESOURCES.optional(),
     added: z.object({ labels: VALUES, annotations: VALUES }),
   }),
 )

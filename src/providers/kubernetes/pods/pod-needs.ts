@@ -1,11 +1,10 @@
 import { z } from 'zod'
 import type { PodRecord } from '../../../core/pods.js'
 import { EXPRESSIONS, labelSelector, SELECTOR } from '../client/label-selector.js'
-import { quantity } from '../nodes/node-record.js'
+import { extendedResourcesIn, quantity } from '../nodes/node-record.js'
 
 const TEXT = z.string().nullish()
-const AMOUNT = z.union([z.string(), z.number()]).optional()
-const AMOUNTS = z.object({ cpu: AMOUNT, memory: AMOUNT }).nullish()
+const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
 const RESOURCES = z.object({ requests: AMOUNTS }).nullish()
 const PORTS = z.array(z.object({ hostIP: TEXT, hostPort: z.number().nullish(), protocol: TEXT })).nullish()
 const CONTAINERS = z.array(z.object({ restartPolicy: TEXT, resources: RESOURCES, ports: PORTS })).nullish()
@@ -31,7 +30,10 @@ export const NEEDS = z.object({
 })
 
 type Needs = z.infer<typeof NEEDS>
-type PodNeeds = Pick<PodRecord, 'requests' | 'tolerations' | 'nodeTerms' | 'avoids' | 'avoidsNearby' | 'hostPorts'>
+type PodNeeds = Pick<
+  PodRecord,
+  'requests' | 'extendedResources' | 'tolerations' | 'nodeTerms' | 'avoids' | 'avoidsNearby' | 'hostPorts'
+>
 
 const HOSTNAME = 'kubernetes.io/hostname'
 
@@ -46,7 +48,11 @@ export function podNeeds(spec: Needs): PodNeeds {
   const hostPorts = (spec.containers ?? [])
     .flatMap(({ ports }) => ports ?? [])
     .flatMap(({ hostIP, hostPort, protocol }) => (hostPort ? [`${hostIP ?? ''}:${hostPort}/${protocol ?? 'TCP'}`] : []))
+  const extended = [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap(({ resources }) =>
+    extendedResourcesIn(resources?.requests).map(([name]) => name),
+  )
   return {
+    ...(extended.length > 0 && { extendedResources: [...new Set(extended)] }),
     requests: { cpu: requested(spec, 'cpu'), memoryMiB: requested(spec, 'memory') / 2 ** 20 },
     tolerations: (spec.tolerations ?? []).map(({ key, operator, value, effect }) => ({
       key: key ?? '',

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { type ClusterRecord, EMPTY_RECORD } from '../../../core/record.js'
 import { PortError } from '../../../ports/errors.js'
 import { oneLine } from '../client/errors.js'
+import { OFFER } from '../nodes/offer-data.js'
 import { CHANGE, SETTINGS, SETTINGS_CHANGE } from './change-data.js'
 
 /** Version of the data in the ConfigMap. Increase it if an older noderoll would misread the new data. */
@@ -35,7 +36,6 @@ const GROUP = z.object({
   machines: TEXTS,
   protected: TEXTS.optional(),
 })
-const PEERS = z.object({ taints: TEXTS, daemonSets: z.array(z.object({ namespace: z.string(), name: z.string() })) })
 const CHANGES = z.record(z.string(), SETTINGS_CHANGE)
 const LAST_CHANGE = z.object({
   rollout: z.string(),
@@ -85,7 +85,7 @@ const DATA = z.object({
   bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
   changes: json(z.array(CHANGE)).optional(),
   unverified: json(TEXTS).optional(),
-  peers: json(z.record(z.string(), PEERS)).optional(),
+  peers: json(z.record(z.string(), OFFER)).optional(),
   lastChange: json(LAST_CHANGE).optional(),
   reboot: json(REBOOT).optional(),
 })

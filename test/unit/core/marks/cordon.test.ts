@@ -14,6 +14,7 @@ import {
   CORDONED_BY_US,
   someMarks,
 } from '../../../support/builders.js'
+import { NOTHING_RUNS } from '../../../support/offers.js'
 import { changedBy } from './changed.js'
 
 const { rollout, run, token, at } = anAttempt()
@@ -27,7 +28,7 @@ interface Situation {
 }
 
 function cordonOf({ node, machine, how = 'roll' }: Situation) {
-  return cordon(aNode('w-1', node), aMachine('w-1', machine), aJob({ how }).node, OURS)
+  return cordon(aNode('w-1', node), aMachine('w-1', machine), aJob({ how }).node, OURS, NOTHING_RUNS)
 }
 
 describe('cordoning a node of a batch', () => {

@@ -27,6 +27,7 @@ import {
   LARGE,
   someMarks,
 } from '../../../support/builders.js'
+import { NOTHING_RUNS } from '../../../support/offers.js'
 
 const NOW = Date.parse('2030-01-01T12:00:00Z')
 const SOON = '2030-01-01T12:01:00Z'
@@ -45,7 +46,7 @@ describe('the cordon that notices and rollouts share', () => {
     '-b': (node) => endNoticeChange(node, 'b'),
     '+rollout': (node) => {
       const writer = { rollout: 'r', run: '1', at: SOON, token: 't' }
-      const next = cordon(node, worker.machine, aBatchNode(worker, 'roll', { wants: LARGE }), writer)
+      const next = cordon(node, worker.machine, aBatchNode(worker, 'roll', { wants: LARGE }), writer, NOTHING_RUNS)
       if (next.kind !== 'change') throw new Error(next.kind)
       return next.change
     },

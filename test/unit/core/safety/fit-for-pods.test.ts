@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import type { Machine } from '../../../../src/core/model/machine.js'
-import type { NodeBefore } from '../../../../src/core/model/marks.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { nodeBefore, whyUnfitForPods } from '../../../../src/core/safety/fit-for-pods.js'
-import { ACTED, aMachine, aNode, anAttempt, CORDONED_BY_US, FAILED } from '../../../support/builders.js'
+import type { Offer } from '../../../../src/core/model/offer.js'
+import { whyUnfitForPods } from '../../../../src/core/safety/fit-for-pods.js'
+import { aMachine, aNode } from '../../../support/builders.js'
 
 const GPU = 'example.com/gpu:NoSchedule'
 const AGENT = 'example.com/agent-not-ready:NoExecute'
 const SHUTDOWN = 'node.cloudprovider.kubernetes.io/shutdown:NoSchedule'
 
-const BEFORE: NodeBefore = {
+const BEFORE: Offer = {
   taints: [GPU],
   node: { cpu: 2, memoryMiB: 3900 },
   machine: { cpu: 2, memoryMiB: 4096 },
@@ -20,7 +20,7 @@ describe('the check that pods can run on a Ready node', () => {
   const isNew = (taint: string) =>
     `the taint ${taint} prevents new pods; remove the taint, or add its key to verify.startupTaints`
 
-  it.each<[string, Partial<NodeRecord>, NodeBefore | undefined, string[]]>([
+  it.each<[string, Partial<NodeRecord>, Offer | undefined, string[]]>([
     ['a new taint', { taints: [GPU, AGENT] }, BEFORE, [isNew(AGENT)]],
     ['only a taint from before the restart', { taints: [GPU] }, BEFORE, []],
     [
@@ -88,24 +88,5 @@ describe('the check that pods can run on a Ready node', () => {
     expect(whyUnfitForPods(aNode('w'), aMachine('w', GROWN), BEFORE)).toEqual([
       "the node still reports its old size (2 CPUs and 3.8 GiB of memory), but its machine has 4 CPUs and 8 GiB of memory; check the machine's size at the provider, then restart the kubelet",
     ])
-  })
-})
-
-describe('the earlier state with which a node is compared after its restart', () => {
-  const recorded = anAttempt({ before: BEFORE })
-  const found: NodeBefore = { ...BEFORE, taints: [AGENT] }
-
-  it.each<[string, NodeRecord['marks'], NodeBefore | undefined]>([
-    ['is the current state of the node', aNode('w').marks, found],
-    [
-      'is the current state if an earlier rollout only cordoned the node',
-      { ...CORDONED_BY_US, attempt: recorded },
-      found,
-    ],
-    ['is the state before an earlier rollout stopped the node', { ...ACTED, attempt: recorded }, BEFORE],
-    ['is the state before an earlier rollout failed', { ...FAILED, attempt: recorded }, BEFORE],
-    ['is unknown if an older version of noderoll stopped the node', ACTED, undefined],
-  ])('CKS-18, CKS-22 %s', (_, marks, before) => {
-    expect(nodeBefore(aNode('w', { taints: [AGENT], marks }), aMachine('w'))).toEqual(before)
   })
 })

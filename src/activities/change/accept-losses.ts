@@ -1,0 +1,39 @@
+import { attemptAnnotation, MARK_KEYS } from '../../core/marks/marks.js'
+import type { Member } from '../../core/model/member.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import { type Loss, withoutLosses } from '../../core/offer/losses.js'
+import { criticalPodsNotReady } from '../../core/pods.js'
+import { whyUnfitForPods } from '../../core/safety/fit-for-pods.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { changeNode } from '../node/change-node.js'
+import type { Step } from '../run/define-step.js'
+import { lossesSinceMark } from '../verify/read-losses.js'
+import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+
+/** A node that is healthy, but offers less than before. */
+export interface Diminished {
+  readonly node: NodeRecord
+  readonly losses: readonly Loss[]
+}
+
+/** Finds the failed nodes that can return to service once a person has accepted their losses. */
+export async function diminishedNodes(step: Step, failed: readonly Member[]): Promise<Diminished[]> {
+  const found = await inParallel(failed, READS_AT_ONCE, async ({ node, machine }) => {
+    if (node?.ready !== 'ready' || node.marks.failure?.step !== 'verify') return []
+    if (whyUnfitForPods(node, machine, node.marks.attempt?.before).length > 0) return []
+    if (criticalPodsNotReady(await step.connections.cluster.podsOn(node.name, step.attempt.signal)).length > 0)
+      return []
+    const losses = await lossesSinceMark(step, node, machine)
+    return losses.length === 0 ? [] : [{ node, losses }]
+  })
+  return found.flat()
+}
+
+/** Removes the losses from the stored offer of a node. The next rollout verifies the node, and uncordons it. */
+export async function forgetLosses(step: Step, { node, losses }: Diminished): Promise<void> {
+  await changeNode(step, node.name, ({ marks: { attempt } }) => {
+    if (attempt?.before === undefined || attempt.token !== node.marks.attempt?.token) return {}
+    const mark = attemptAnnotation({ ...attempt, before: withoutLosses(attempt.before, losses) })
+    return { change: { annotations: { [MARK_KEYS.attempt]: mark } } }
+  })
+}

@@ -1,0 +1,19 @@
+import type { Running } from '../../core/offer/offer-of-node.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { byWorkload, isDaemonSet, workloadPolicy } from '../../core/workloads/workload.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { READS_AT_ONCE, type WorkloadReader } from '../workloads/workload-reader.js'
+
+/** Reads what runs on a node. Nodes that share a reader read each DaemonSet only once. */
+export async function readRunning(
+  reader: WorkloadReader,
+  spec: Pick<RolloutSpec, 'workloads'>,
+  nodeName: string | null,
+): Promise<Running> {
+  const pods = nodeName === null ? [] : await reader.podsOn(nodeName)
+  const found = await inParallel([...byWorkload(pods).keys()].filter(isDaemonSet), READS_AT_ONCE, async (id) => {
+    const workload = await reader.workload(id)
+    return workload === null ? [] : [[id, workload] as const]
+  })
+  return { atMs: reader.nowMs, pods, daemonSets: new Map(found.flat()), policy: workloadPolicy(spec) }
+}

@@ -1,0 +1,43 @@
+import type { Size } from './machine.js'
+
+/**
+ * What a node offered before its change, or what the old nodes of a group have in common. A node is back in service
+ * when it offers this again (docs/adr/0028). A missing field is unknown, as in the offers that releases stored.
+ */
+export interface Offer {
+  /** The node may have these taints again. */
+  readonly taints: readonly string[]
+  /** The size as the node reported it, and as the provider did. */
+  readonly node?: Size | undefined
+  readonly machine?: Size | undefined
+  readonly offering?: string | undefined
+  /** The UID of the Node. Missing for a group. */
+  readonly uid?: string | undefined
+  /** When noderoll read the offer. */
+  readonly atMs?: number | undefined
+  /** The allocatable extended resources, such as GPUs. */
+  readonly resources?: Readonly<Record<string, number>> | undefined
+  /** The Ready static pods, each as `namespace/name` without the name of the node. */
+  readonly staticPods?: readonly string[] | undefined
+  readonly daemonSets?: readonly OfferedDaemonSet[] | undefined
+  readonly labels?: readonly OfferedLabel[] | undefined
+}
+
+/** A DaemonSet with a Ready pod on the node. */
+export interface OfferedDaemonSet {
+  readonly namespace: string
+  readonly name: string
+  /** Set if the pod has no critical priority class. */
+  readonly isOrdinary?: true | undefined
+  readonly revision?: string | undefined
+  /** How many of its pods on other nodes were not Ready. */
+  readonly missing?: number | undefined
+}
+
+/** A label that a pod on the node selects. */
+export interface OfferedLabel {
+  readonly key: string
+  readonly value: string
+  /** The workload of that pod, or the pod if it has none. */
+  readonly by: string
+}

@@ -1,0 +1,138 @@
+import type { Machine } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
+import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
+import { type PodRecord, podName } from '../pods.js'
+import type { Limits } from '../spec.js'
+import {
+  APPS_KINDS,
+  isDaemonSet,
+  isFinished,
+  isServing,
+  partsOf,
+  sayUnready,
+  type Workload,
+  type WorkloadId,
+  workloadOf,
+} from '../workloads/workload.js'
+import { staticPodsOf } from './offer-of-node.js'
+import { labelsOf, selectsNode, untolerated } from './placement.js'
+
+/** Something that a node offered before its change, and does not offer now. */
+export type Loss = {
+  /** The name for `verify.mayLose`. */
+  readonly name: string
+  readonly why: string
+} & (
+  | { readonly kind: 'resource' | 'static pod' }
+  | { readonly kind: 'label'; readonly label: OfferedLabel }
+  | { readonly kind: 'DaemonSet'; readonly daemonSet: OfferedDaemonSet }
+)
+
+export interface NodeNow {
+  readonly node: NodeRecord
+  readonly machine: Machine | null
+  readonly pods: readonly PodRecord[]
+}
+
+/** Larger amounts are not counts of devices. They can vary from boot to boot, so any amount above 0 is enough. */
+const MOST_DEVICES = 256
+
+/** Returns what the node lacks. `isLostOnPurpose` must still check each loss that has a workload. */
+export function lossesOf(before: Offer, { node, machine, pods }: NodeNow): Loss[] {
+  const offer = forSize(before, machine)
+  return [
+    ...lostResources(offer, node),
+    ...lostStaticPods(offer, node, pods),
+    ...lostLabels(offer, node),
+    ...lostDaemonSets(offer, pods),
+  ]
+}
+
+/** False if the spec does not ask for this thing. */
+export function isDemanded(loss: Loss, limits: Pick<Limits, 'waitsForCriticalPods' | 'mayLose'>): boolean {
+  const isCritical = loss.kind === 'static pod' || (loss.kind === 'DaemonSet' && !loss.daemonSet.isOrdinary)
+  return (limits.waitsForCriticalPods || !isCritical) && !limits.mayLose?.includes(loss.name)
+}
+
+/** Returns the workload that can show that a loss is no loss, or null. */
+export function workloadOfLoss(loss: Loss): WorkloadId | null {
+  if (loss.kind === 'DaemonSet') return `DaemonSet ${loss.name}`
+  return loss.kind === 'label' && APPS_KINDS.includes(partsOf(loss.label.by).kind) ? loss.label.by : null
+}
+
+/** True if the workload of a loss no longer needs the label, or no longer belongs on the node. */
+export function isLostOnPurpose(loss: Loss, workload: Workload | null, before: Offer, now: NodeNow): boolean {
+  if (workload === null) return true
+  const { placement } = workload
+  const { labels: offered, uid } = forSize(before, now.machine)
+  if (placement === undefined || offered === undefined) return false
+  const labels = labelsOf(now.node)
+  const restored = { ...labels, ...Object.fromEntries(offered.map(({ key, value }) => [key, value])) }
+  if (loss.kind === 'label') return selectsNode(placement, labels) || !selectsNode(placement, restored)
+  // A restart removes no label. If the same Node lacks one, a client has taken the DaemonSet off the node.
+  const isSelected = selectsNode(placement, labels) || (uid !== now.node.uid && selectsNode(placement, restored))
+  return !isSelected || untolerated(placement, now.node.taints).length > 0
+}
+
+export function withoutLosses(offer: Offer, losses: readonly Loss[]): Offer {
+  const stays = (kind: Loss['kind'], name: string): boolean =>
+    !losses.some((loss) => loss.kind === kind && loss.name === name)
+  return {
+    ...offer,
+    resources: Object.fromEntries(Object.entries(offer.resources ?? {}).filter(([name]) => stays('resource', name))),
+    staticPods: (offer.staticPods ?? []).filter((name) => stays('static pod', name)),
+    daemonSets: (offer.daemonSets ?? []).filter((one) => stays('DaemonSet', podName(one))),
+    labels: (offer.labels ?? []).filter(({ key }) => stays('label', key)),
+  }
+}
+
+export function lostResources({ resources = {} }: Pick<Offer, 'resources'>, node: NodeRecord): Loss[] {
+  return Object.entries(resources).flatMap(([name, had]): Loss[] => {
+    const has = node.resources?.[name] ?? 0
+    if (has >= had || (has > 0 && had > MOST_DEVICES)) return []
+    const why = `the node offers ${has} of ${name} instead of ${had}; check the driver and the device plugin`
+    return [{ kind: 'resource', name, why }]
+  })
+}
+
+/** Devices belong to the size of a machine, and so do the labels that describe them. */
+function forSize(offer: Offer, machine: Machine | null): Offer {
+  const hasDevices = Object.keys(offer.resources ?? {}).length > 0
+  const isResized = machine !== null && machine.offering !== offer.offering
+  return hasDevices && isResized ? { ...offer, resources: {}, labels: [] } : offer
+}
+
+function lostStaticPods({ staticPods = [] }: Offer, node: NodeRecord, pods: readonly PodRecord[]): Loss[] {
+  const running = staticPodsOf(pods.filter(isServing), node.name)
+  const advice = 'check its manifest on the host, and the log of the kubelet'
+  return staticPods
+    .filter((name) => !running.includes(name))
+    .map((name) => ({ kind: 'static pod', name, why: `the static pod ${name} no longer runs on the node; ${advice}` }))
+}
+
+/** The label of a DaemonSet counts through the pod of that DaemonSet. */
+function lostLabels({ labels = [] }: Offer, node: NodeRecord): Loss[] {
+  return labels.flatMap((label): Loss[] => {
+    const { key, value, by } = label
+    const why = `the node lacks the label ${key}=${value}, which ${by} needs; add the label to the node`
+    const loss = { kind: 'label', name: key, label, why } as const
+    // Only the template of a workload shows whether another value will do.
+    const isLost = workloadOfLoss(loss) === null ? !(key in node.labels) : node.labels[key] !== value
+    return isLost && !isDaemonSet(by) ? [loss] : []
+  })
+}
+
+function lostDaemonSets({ daemonSets = [], uid }: Offer, pods: readonly PodRecord[]): Loss[] {
+  return daemonSets.flatMap((daemonSet): Loss[] => {
+    const name = podName(daemonSet)
+    const own = pods.filter((pod) => workloadOf(pod) === `DaemonSet ${name}` && !isFinished(pod))
+    if (own.some(isServing)) return []
+    const [pod] = own
+    const absent = uid === undefined ? 'runs on the old nodes, but not on this node' : 'no longer runs on the node'
+    const why =
+      pod === undefined
+        ? `DaemonSet ${name} ${absent}; compare its node selector with the labels of the node`
+        : `DaemonSet ${name} is not back: ${sayUnready(pod)}; find the cause with kubectl describe pod`
+    return [{ kind: 'DaemonSet', name, daemonSet, why }]
+  })
+}

@@ -1,0 +1,130 @@
+import { selectsPod } from '../drain/filters.js'
+import type { Machine, Size } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
+import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
+import { CRITICAL_CLASSES, type PodRecord, podName } from '../pods.js'
+import type { WorkloadPolicy } from '../spec.js'
+import {
+  isDaemonSet,
+  isFinished,
+  isServing,
+  missingPods,
+  partsOf,
+  type Workload,
+  type WorkloadId,
+  workloadOf,
+} from '../workloads/workload.js'
+import { isOfTheMachine, labelsOf, namesTheNode, neededKeys } from './placement.js'
+
+/** The offer shares an annotation of limited length with other data. */
+const LONGEST_OFFER = 5_000
+
+/** What runs on a node at one moment. */
+export interface Running {
+  readonly atMs: number
+  readonly pods: readonly PodRecord[]
+  /** The DaemonSets of these pods, if they exist and noderoll may read them. */
+  readonly daemonSets: ReadonlyMap<WorkloadId, Workload>
+  readonly policy: WorkloadPolicy
+}
+
+/** Returns what a node offers now. */
+export function offerOf(node: NodeRecord, machine: Machine, running: Running): Offer {
+  const pods = running.pods.filter((pod) => isChecked(pod, running.policy))
+  return {
+    taints: node.taints,
+    node: sizeOf(node),
+    machine: sizeOf(machine),
+    offering: machine.offering,
+    uid: node.uid,
+    atMs: running.atMs,
+    resources: node.resources ?? {},
+    staticPods: staticPodsOf(pods.filter(isServing), node.name),
+    daemonSets: offeredDaemonSets(pods.filter(isServing), running),
+    labels: offeredLabels(node, pods),
+  }
+}
+
+/** Returns the offer with which noderoll compares a node after its change (CKS-18). */
+export function offerBefore({ marks: { attempt, acting, failure } }: NodeRecord, now: Offer): Offer | undefined {
+  // An unfinished change may have caused the present state.
+  if (acting !== null || failure !== null) return attempt?.before
+  // An unfinished drain has evicted the pods that need labels.
+  return boundedOffer({ ...now, labels: oncePerKey([...(now.labels ?? []), ...(attempt?.before?.labels ?? [])]) })
+}
+
+/** Leaves out the last items of the longest list until the offer is short enough to store. */
+export function boundedOffer(offer: Offer): Offer {
+  const { staticPods = [], daemonSets = [], labels = [] } = offer
+  const resources = Object.entries(offer.resources ?? {})
+  const most = Math.max(staticPods.length, daemonSets.length, labels.length, resources.length) - 1
+  if (most < 0 || JSON.stringify(offer).length <= LONGEST_OFFER) return offer
+  return boundedOffer({
+    ...offer,
+    resources: Object.fromEntries(resources.slice(0, most)),
+    staticPods: staticPods.slice(0, most),
+    daemonSets: daemonSets.slice(0, most),
+    labels: labels.slice(0, most),
+  })
+}
+
+/** The kubelet appends the name of the node to the name of each static pod. */
+export function staticPodsOf(pods: readonly PodRecord[], nodeName: string): string[] {
+  const suffix = `-${nodeName}`
+  return pods
+    .filter(({ mirror, runsToEnd }) => mirror && !runsToEnd)
+    .map(podName)
+    .map((name) => (name.endsWith(suffix) ? name.slice(0, -suffix.length) : name))
+}
+
+/** Keeps one entry for each label. The label of a DaemonSet counts less, so other workloads come first. */
+export function oncePerKey(labels: readonly OfferedLabel[]): OfferedLabel[] {
+  const sorted = labels.toSorted((a, b) => Number(isDaemonSet(a.by)) - Number(isDaemonSet(b.by)))
+  return sorted.filter(({ key }, index) => sorted.findIndex((one) => one.key === key) === index)
+}
+
+/** False for a pod that has ended, and for one whose workload the spec leaves out of the checks. */
+export function isWatched(pod: PodRecord, { recovery, skip }: WorkloadPolicy): boolean {
+  return !isFinished(pod) && recovery === 'wait' && !skip.some((selector) => selectsPod(selector, pod))
+}
+
+/** `verify.criticalPods` decides about the static pods and the critical DaemonSets. */
+function isChecked(pod: PodRecord, policy: WorkloadPolicy): boolean {
+  return pod.mirror || (isDaemonSet(workloadOf(pod) ?? '') && isCritical(pod)) || isWatched(pod, policy)
+}
+
+function isCritical({ priorityClass }: PodRecord): boolean {
+  return CRITICAL_CLASSES.includes(priorityClass)
+}
+
+function offeredDaemonSets(pods: readonly PodRecord[], { daemonSets }: Running): OfferedDaemonSet[] {
+  const offered = [...daemonSets].flatMap(([id, workload]): OfferedDaemonSet[] => {
+    const pod = pods.find((one) => workloadOf(one) === id)
+    if (pod === undefined) return []
+    const { namespace, name } = partsOf(id)
+    const [revision, missing] = [workload.revision, missingPods(workload)]
+    return [
+      { namespace, name, revision, ...(missing > 0 && { missing }), ...(!isCritical(pod) && { isOrdinary: true }) },
+    ]
+  })
+  // If the offer is too long, the critical ones stay.
+  return offered.sort((a, b) => Number(a.isOrdinary ?? false) - Number(b.isOrdinary ?? false))
+}
+
+function offeredLabels(node: NodeRecord, pods: readonly PodRecord[]): OfferedLabel[] {
+  const labels = labelsOf(node)
+  const needed = pods
+    .filter(({ controller, mirror }) => controller !== null && !mirror)
+    .flatMap((pod) =>
+      neededKeys(pod, labels).map((key) => ({
+        key,
+        value: labels[key] ?? '',
+        by: workloadOf(pod) ?? `pod ${podName(pod)}`,
+      })),
+    )
+  return oncePerKey(needed.filter(({ key }) => !isOfTheMachine(key) && !namesTheNode(key, node)))
+}
+
+function sizeOf({ cpu, memoryMiB }: Size): Size {
+  return { cpu, memoryMiB }
+}

@@ -1,0 +1,27 @@
+import { z } from 'zod'
+
+const TEXT = z.string()
+const SIZE = z.object({ cpu: z.number().nullable(), memoryMiB: z.number().nullable() })
+const DAEMON_SET = z.object({
+  namespace: TEXT,
+  name: TEXT,
+  isOrdinary: z.literal(true).optional(),
+  revision: TEXT.optional(),
+  missing: z.number().optional(),
+})
+
+export const RESOURCES = z.record(TEXT, z.number())
+
+/** An `Offer`, in the annotation `noderoll.io/attempt` or in the key `peers` of the ConfigMap. */
+export const OFFER = z.object({
+  taints: z.array(TEXT),
+  node: SIZE.optional(),
+  machine: SIZE.optional(),
+  offering: TEXT.optional(),
+  uid: TEXT.optional(),
+  atMs: z.number().optional(),
+  resources: RESOURCES.optional(),
+  staticPods: z.array(TEXT).optional(),
+  daemonSets: z.array(DAEMON_SET).optional(),
+  labels: z.array(z.object({ key: TEXT, value: TEXT, by: TEXT })).optional(),
+})

@@ -1,0 +1,144 @@
+import { expect, it } from 'vitest'
+import type { KubeletScript } from '../../../simulation/kubelets/kubelet-script.js'
+import { GPU } from '../../support/offers.js'
+import { leftOpenBy, outcomeOf, sayEnd } from '../../support/open-change/ends.js'
+import { isCordoned, labelNodes } from '../../support/rollout/batch-nodes.js'
+import { runWorkload } from '../../support/rollout/batch-pods.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { stopped } from '../../support/rollout/jobs.js'
+import { beforeNth, serving, setReady } from '../../support/rollout/workloads.js'
+import { waitUntil } from '../../support/wait.js'
+
+const REBOOT = { pools: { worker: {} }, reboot: true }
+const SHORT = { verify: { timeout: '3s', settle: 0 } }
+const DAEMON_SETS = '/apis/apps/v1/namespaces/default/daemonsets'
+const [ONE, NONE] = [{ devices: { [GPU]: 1 } }, { devices: { [GPU]: 0 } }]
+
+describeRollout('what a node offers after its restart', { keepsWorker: true }, (bed) => {
+  const cordoned = async () => (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
+  const usableGpus = async () =>
+    (await bed.nodes()).filter((node) => !isCordoned(node) && node.status.capacity[GPU] === '1').length
+
+  function afterBoot(script: Partial<KubeletScript>, then?: (machine: string) => void): void {
+    const boot = ({ machine }: { machine?: string | null }) => {
+      bed.cluster.kubelets.script(machine ?? '', script)
+      then?.(machine ?? '')
+    }
+    bed.cluster.cloud.onRequest({ call: 'start' }, boot, 'arrival')
+  }
+
+  async function start(workers: number): Promise<void> {
+    await bed.startCluster({ workers })
+    await bed.startWorker()
+  }
+
+  async function startWithGpus(): Promise<void> {
+    await start(2)
+    for (const name of ['w-1', 'w-2']) bed.cluster.kubelets.script(name, ONE)
+    await waitUntil(async () => (await usableGpus()) === 2, { for: 'the GPUs' })
+  }
+
+  it('B52 includes its GPU: the next node waits for a slow driver', async () => {
+    await startWithGpus()
+    const { kubelets } = bed.cluster
+    afterBoot(NONE, (machine) => setTimeout(() => kubelets.script(machine, ONE), 2_000))
+    const left: number[] = []
+    bed.cluster.cloud.onRequest({ call: 'stop' }, async () => void left.push(await usableGpus()), 'arrival')
+
+    expect([outcomeOf(await bed.roll(REBOOT)), left]).toEqual(['done', [1, 1]])
+  })
+
+  it('B52, CKS-30 stops each retry at the node without its GPU, until the driver is repaired', async () => {
+    await startWithGpus()
+    afterBoot(NONE, (machine) => machine === 'w-2' && bed.cluster.kubelets.script(machine, ONE))
+
+    for (const _attempt of [1, 2])
+      expect(sayEnd(await bed.roll({ ...REBOOT, ...SHORT }))).toMatch(/^VerifyFailed.*w-1.*0 of nvidia.com\/gpu/)
+    expect([stopped(bed), await cordoned()]).toEqual([['w-1'], ['w-1']])
+
+    bed.cluster.kubelets.script('w-1', ONE)
+
+    expect([outcomeOf(await bed.roll(REBOOT)), await usableGpus()]).toEqual(['done', 2])
+  })
+
+  it('CKS-31 is less after a person has accepted the loss, but only on this node', async () => {
+    await startWithGpus()
+    afterBoot(NONE)
+    const id = leftOpenBy(await bed.roll({ ...REBOOT, ...SHORT }))[0]?.failure?.id
+
+    const request = { spec: bed.target(), id, by: 'ops', reason: 'the card is gone' }
+    const accepted = await bed.endOf(await bed.startType('acceptFailure', request))
+
+    expect(accepted).toMatchObject({ result: { nodes: [], losses: [`resource ${GPU} on w-1`] } })
+    expect([outcomeOf(await bed.roll({ ...REBOOT, ...SHORT })), await cordoned()]).toEqual(['VerifyFailed', ['w-2']])
+  })
+
+  it.each([
+    ['the size changes', { pools: { worker: { offering: 'large' } } }],
+    ['verify.mayLose names them', { ...REBOOT, verify: { settle: 0, mayLose: [GPU] } }],
+  ])('CKS-18 need not include the GPUs if %s', async (_, spec) => {
+    await startWithGpus()
+    afterBoot(NONE)
+    if ('verify' in spec) bed.breaksOnPurpose(GPU, 'the spec gives it up')
+
+    expect(sayEnd(await bed.roll(spec))).toMatch(/^done/)
+  })
+
+  it('CKS-18, CKS-21 includes its static pods, also after a terminate and a release', async () => {
+    await bed.startCluster({ control: 3, workers: 0 })
+    await bed.startWorker()
+    afterBoot({ lostStaticPods: ['kube-controller-manager'] })
+    const managers = async () =>
+      (await bed.kube.api.list('/api/v1/pods?labelSelector=component%3Dkube-controller-manager')).length
+    const spec = { pools: { control: {} }, reboot: true, ...SHORT }
+    beforeNth(bed, 'verifyHealth', 1, async () => {
+      await waitUntil(async () => (await managers()) === 2, { for: 'the loss of the static pod' })
+      await handle.terminate()
+    })
+    const handle = await bed.start(bed.spec(spec))
+    await bed.endOf(handle)
+
+    const released = await (await bed.startType('releaseCluster', bed.target())).result()
+    const retry = await bed.roll(spec)
+
+    expect(released.givenBack).toEqual([])
+    expect(sayEnd(retry)).toMatch(/^VerifyFailed.*static pod kube-system\/kube-controller-manager no longer runs/)
+    expect([await managers(), await cordoned()]).toEqual([2, ['c-2']])
+  })
+
+  it('CKS-18 need not include DaemonSets that are deleted, moved away, updated, skipped or were broken', async () => {
+    const { api } = bed.kube
+    await start(1)
+    await labelNodes(bed, ['w-1'], { agent: 'yes' })
+    const apps = ['deleted', 'moved', 'updated', 'skipped', 'broken']
+    await Promise.all(apps.map((app) => runWorkload(api, 'DaemonSet', app, { on: {} })))
+    await runWorkload(api, 'DaemonSet', 'unlabelled', { on: { agent: 'yes' } })
+    await setReady(api, 'broken', false)
+    await waitUntil(async () => (await serving(api, 'broken')).length === 0, { for: 'the broken pod' })
+    bed.breaksOnPurpose([...apps, 'unlabelled'], 'another client changes them')
+    const change = (app: string, template: object) => api.ok('PATCH', `${DAEMON_SETS}/${app}`, { spec: { template } })
+    beforeNth(bed, 'stopMachine', 1, async () => {
+      await api.ok('DELETE', `${DAEMON_SETS}/deleted`)
+      await change('moved', { spec: { nodeSelector: { elsewhere: 'yes' } } })
+      await change('updated', { metadata: { annotations: { version: '2' } } })
+      await api.ok('PATCH', '/api/v1/nodes/w-1', { metadata: { labels: { agent: null } } })
+      for (const app of ['updated', 'skipped']) await setReady(api, app, false)
+    })
+
+    const end = await bed.roll({ ...REBOOT, ...SHORT, workloads: { skip: [{ matchLabels: { app: 'skipped' } }] } })
+
+    expect(sayEnd(end)).toMatch(/^done.*DaemonSet default\/updated on w-1, because another client is updating it/)
+  })
+
+  it('CKS-18 need not include a DaemonSet yet that needs a pod which waits for this node', async () => {
+    const { api } = bed.kube
+    await start(1)
+    await runWorkload(api, 'DaemonSet', 'ingress', { on: {} })
+    await runWorkload(api, 'Deployment', 'dns', { on: {} })
+    bed.beforeStep = async (step) => {
+      if (step === 'stopMachine' || step === 'uncordonNode') await setReady(api, 'ingress', step === 'uncordonNode')
+    }
+
+    expect(sayEnd(await bed.roll({ ...REBOOT, ...SHORT }))).toMatch(/^done.*may need pod default\/dns/)
+  })
+})

@@ -1,0 +1,6 @@
+import type { Running } from '../../src/core/offer/offer-of-node.js'
+import { DEFAULT_POLICY } from '../../src/core/workloads/workload.js'
+
+export const GPU = 'nvidia.com/gpu'
+
+export const NOTHING_RUNS: Running = { atMs: 0, pods: [], daemonSets: new Map(), policy: DEFAULT_POLICY }

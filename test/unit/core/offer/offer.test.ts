@@ -1,0 +1,126 @@
+import { describe, expect, it } from 'vitest'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
+import type { Offer } from '../../../../src/core/model/offer.js'
+import { isLostOnPurpose, lossesOf } from '../../../../src/core/offer/losses.js'
+import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
+import { offerBefore, offerOf } from '../../../../src/core/offer/offer-of-node.js'
+import { otherCause } from '../../../../src/core/offer/other-causes.js'
+import type { PodRecord } from '../../../../src/core/pods.js'
+import type { Workload } from '../../../../src/core/workloads/workload.js'
+import { OFFER } from '../../../../src/providers/kubernetes/nodes/offer-data.js'
+import { ACTED, aMachine, aNode, anAttempt, aPod, CORDONED_BY_US, FAILED } from '../../../support/builders.js'
+import { GPU, NOTHING_RUNS } from '../../../support/offers.js'
+
+const selecting = (matchLabels: Record<string, string>) => ({
+  nodeTerms: [{ matchLabels, matchExpressions: [] }],
+  tolerations: [],
+})
+const podOf = (kind: string, name: string, more: Partial<PodRecord> = {}) =>
+  aPod({ controller: { apiVersion: 'apps/v1', kind, name }, ...more })
+const aWorkload = (more: Partial<Workload> = {}): Workload => ({
+  ...{ ready: 3, wanted: 3, revision: 'a', whyNoPods: null, selector: { matchLabels: {}, matchExpressions: [] } },
+  ...more,
+})
+
+const LABELS = { role: 'db', csi: 'yes', 'kubernetes.io/hostname': 'w-1', 'topology.kubernetes.io/zone': '1' }
+const { csi: _csi, ...OF_DB } = LABELS
+const OLD = aNode('w-1', { labels: { ...LABELS, unused: 'yes' }, resources: { [GPU]: 8, 'hugepages-2Mi': 2 ** 30 } })
+const CSI = podOf('DaemonSet', 'csi', selecting({ csi: 'yes' }))
+const vip = (node: string) => aPod({ name: `vip-${node}`, mirror: true })
+const PODS = [CSI, vip('w-1'), podOf('StatefulSet', 'db', selecting(OF_DB))]
+
+function offered(node: NodeRecord, pods: readonly PodRecord[] = PODS): Offer {
+  const daemonSets = new Map(pods.map(({ controller }) => [`DaemonSet shop/${controller?.name}`, aWorkload()]))
+  return offerOf(node, aMachine(node.name), { ...NOTHING_RUNS, pods, daemonSets })
+}
+
+describe('the losses of a node', () => {
+  it.each<[string, Partial<NodeRecord>, PodRecord[], string[]]>([
+    ['nothing', {}, PODS, []],
+    ['one of its GPUs', { resources: { ...OLD.resources, [GPU]: 7 } }, PODS, [GPU]],
+    ['a few huge pages', { resources: { [GPU]: 8, 'hugepages-2Mi': 2 ** 29 } }, PODS, []],
+    ['all huge pages', { resources: { [GPU]: 8 } }, PODS, ['hugepages-2Mi']],
+    ['its pods', {}, [], ['shop/vip', 'shop/csi']],
+    ['the readiness of a DaemonSet', {}, [vip('w-1'), { ...CSI, ready: false }], ['shop/csi']],
+    ['its labels', { labels: {} }, PODS, ['role']],
+    ['its name and its zone', { name: 'w-2', labels: { role: 'db' } }, [vip('w-2'), CSI], []],
+  ])('CKS-18 that has lost %s', (_, change, pods, names) => {
+    const losses = lossesOf(offered(OLD), { node: { ...OLD, ...change }, machine: aMachine('w-1'), pods })
+
+    expect(losses.map(({ name }) => name)).toEqual(names)
+  })
+
+  it.each<[string, string, Partial<NodeRecord>, Workload | null, boolean]>([
+    ['its workload is deleted', 'role', {}, null, true],
+    ['its workload still needs it', 'role', {}, aWorkload({ placement: selecting({ role: 'db' }) }), false],
+    ['its workload needs another label now', 'role', {}, aWorkload({ placement: selecting({ db: 'yes' }) }), true],
+    ['a client has removed its label', 'shop/csi', {}, aWorkload({ placement: CSI }), true],
+    ['a new Node lacks its label', 'shop/csi', { uid: 'new' }, aWorkload({ placement: CSI }), false],
+    ['its template is unknown', 'shop/csi', {}, aWorkload(), false],
+  ])('CKS-18 if %s (%s)', (_, name, change, workload, isOnPurpose) => {
+    const now = { node: { ...OLD, labels: {}, ...change }, machine: aMachine('w-1'), pods: [] }
+    const losses = lossesOf(offered(OLD), now).filter((loss) => loss.name === name)
+
+    expect(losses.map((loss) => isLostOnPurpose(loss, workload, offered(OLD), now))).toEqual([isOnPurpose])
+  })
+
+  it.each<[string, Partial<NodeRecord>, string | null]>([
+    ['an unchanged node', {}, 'it also fails on other nodes'],
+    ['a node in progress', { marks: ACTED }, null],
+    ['a new node', { createdAtMs: 9_000 }, null],
+    ['a node that is not Ready', { ready: 'notReady' }, null],
+  ])('CKS-18 if the DaemonSet also fails on %s', (_, other, cause) => {
+    const around = { node: OLD, nodes: [OLD, aNode('w-2', other)], unscheduled: [] }
+
+    const found = otherCause(
+      { namespace: 'shop', name: 'csi' },
+      aWorkload({ ready: 1 }),
+      { taints: [], atMs: 9_500 },
+      around,
+    )
+
+    expect(found).toBe(cause)
+  })
+})
+
+describe('the offer with which a node is compared after its change', () => {
+  const [stored, now] = [offered(OLD), offered(aNode('w-1'), [])]
+  const attempt = anAttempt({ before: stored })
+
+  it.each<[string, NodeRecord['marks'], Offer | undefined]>([
+    ['is its present offer', OLD.marks, now],
+    [
+      'keeps the labels from before an earlier drain',
+      { ...CORDONED_BY_US, attempt },
+      { ...now, labels: stored.labels },
+    ],
+    ['is the one from before an earlier rollout stopped the node', { ...ACTED, attempt }, stored],
+    ['is the one from before an earlier rollout failed', { ...FAILED, attempt }, stored],
+    ['is unknown if an older version of noderoll stopped the node', ACTED, undefined],
+  ])('CKS-18, CKS-22 %s', (_, marks, before) => {
+    expect(offerBefore(aNode('w-1', { marks }), now)).toEqual(before)
+  })
+
+  it('fits into its annotation, and keeps the critical DaemonSets', () => {
+    const many = Array.from({ length: 300 }, (_, index) => podOf('DaemonSet', `agent-${index}`))
+    const critical = { ...CSI, priorityClass: 'system-node-critical' }
+
+    const before = offerBefore(OLD, offered(OLD, [...many, vip('w-1'), critical]))
+
+    expect(JSON.stringify(before).length).toBeLessThanOrEqual(5_000)
+    expect([before?.daemonSets?.[0]?.name, before?.staticPods]).toEqual(['csi', ['shop/vip']])
+    expect(OFFER.parse(before)).toEqual(before)
+  })
+
+  it('is, for a group, what its nodes share, even if one has lost its GPUs', () => {
+    const nodes = [OLD, { ...OLD, name: 'w-2', resources: {} }, { ...OLD, name: 'w-3', labels: { csi: 'yes' } }]
+    const sample = nodes.map((node, index) => offered(node, index === 0 ? PODS : [CSI]))
+
+    expect(offerOfGroup(nodes, sample)).toMatchObject({
+      resources: OLD.resources,
+      staticPods: [],
+      daemonSets: [{ name: 'csi' }],
+      labels: [{ key: 'csi' }],
+    })
+  })
+})
