@@ -19,7 +19,7 @@ import {
 } from '../core/choice/batch.js'
 import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../core/choice/loop-guard.js'
 import { type NodeTimes, withNodeTime } from '../core/choice/node-times.js'
-import type { Peers } from '../core/groups/new-node.js'
+import type { Offer } from '../core/model/offer.js'
 import {
   bounded,
   expectedEnd,
@@ -68,7 +68,7 @@ export class Control {
   /** Set while the rollout undoes its change: the failure of the soak, and the nodes that were done until then. */
   undoing: { readonly why: string; readonly done: Progress['done'] } | null = null
   /** For each group whose machines noderoll replaces: its old nodes, and the ids of its verified new machines. */
-  groups: Record<string, { readonly peers: Peers; verified: string[] }> = {}
+  groups: Record<string, { readonly peers: Offer; verified: string[] }> = {}
   private startedAtMs = Date.now()
   pausedMs = 0
   /** True if noderoll's search attributes are registered. A workflow that sets unregistered ones hangs forever. */

@@ -1,6 +1,7 @@
 import type { VerifyJob } from '../api/verify-activities.js'
 import type { BatchNode } from '../core/choice/batch.js'
-import type { Peers, SpareTurn } from '../core/groups/new-node.js'
+import type { SpareTurn } from '../core/groups/new-node.js'
+import type { Offer } from '../core/model/offer.js'
 import type { Control } from './control.js'
 import { SharedSteps } from './shared-steps.js'
 
@@ -13,7 +14,7 @@ export function verifiedMachines({ groups }: Control): string[] {
 export class Spares {
   private readonly control: Control
   private readonly verifications = new SharedSteps<void>()
-  private readonly reads = new SharedSteps<Peers>()
+  private readonly reads = new SharedSteps<Offer>()
   /** Verified nodes that no old node counts on yet. */
   private free: readonly VerifyJob[] = []
   /** The old nodes that wait for a new node, in order. */
@@ -24,7 +25,7 @@ export class Spares {
   }
 
   /** Reads the old nodes of a group only once, because the rollout deletes them. */
-  async peersOf(group: string, read: () => Promise<Peers>): Promise<Peers> {
+  async peersOf(group: string, read: () => Promise<Offer>): Promise<Offer> {
     const known = this.control.groups[group]
     if (known !== undefined) return known.peers
     const peers = await this.reads.run(group, read)

@@ -3,8 +3,6 @@ import { isBeingDeleted, type Machine } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
 
-export type Peers = Offer
-
 /** The place of an old node in the queue for the new nodes of its group. */
 export interface SpareTurn {
   /** Ids of the machines that cannot be its replacement. */
