@@ -13,7 +13,7 @@ export interface OfferCheck {
 }
 
 /** Returns what the node must offer. Releases stored a part of it in the baseline, and a part for the group. */
-export function expectedOffer({ baseline, peers, formerPeers }: VerifyJob, { marks }: NodeRecord): Offer {
+function expectedOffer({ baseline, peers, formerPeers }: VerifyJob, { marks }: NodeRecord): Offer {
   return { taints: [], ...(peers ?? (marks.failure === null ? undefined : formerPeers)), ...baseline.before }
 }
 

@@ -6,7 +6,7 @@ export type Placement = Pick<PodRecord, 'nodeTerms' | 'tolerations'>
 
 type Labels = NodeRecord['labels']
 
-export const NODE_NAME = 'metadata.name'
+const NODE_NAME = 'metadata.name'
 
 /** The kubelet, the cloud and storage drivers set these labels from the place, the size and the system of a machine. */
 const OF_THE_MACHINE = /^(topology\.|failure-domain\.|(beta\.|node\.)?kubernetes\.io\/(instance-type|os|arch)$)/
