@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { PodRecord } from '../../../core/pods.js'
+import type { PodWithDevices } from '../../../core/offer/placement.js'
 import { EXPRESSIONS, labelSelector, SELECTOR } from '../client/label-selector.js'
 import { extendedResourcesIn, quantity } from '../nodes/node-record.js'
 
@@ -31,7 +31,7 @@ export const NEEDS = z.object({
 
 type Needs = z.infer<typeof NEEDS>
 type PodNeeds = Pick<
-  PodRecord,
+  PodWithDevices,
   'requests' | 'extendedResources' | 'tolerations' | 'nodeTerms' | 'avoids' | 'avoidsNearby' | 'hostPorts'
 >
 
