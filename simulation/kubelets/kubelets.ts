@@ -1,6 +1,7 @@
 import type { SimulatedCloud } from '../cloud/cloud.js'
 import type { SimulatedMachine } from '../cloud/cloud-state.js'
 import { hasStatus, KubeApi, type KubeApiAccess } from '../kube-api.js'
+import { CloudController } from './cloud-controller.js'
 import { Kubelet, type KubeletWorld } from './kubelet.js'
 import type { KubeletScript } from './kubelet-script.js'
 import { NodeCache } from './node-cache.js'
@@ -24,6 +25,8 @@ export interface SimulatedKubeletsOptions {
    */
   readonly leaseRenewMs?: number
   readonly podsPerNode?: number
+  /** How long the Node of a deleted scale set instance stays. Default: 0. On Azure, it is up to `AZURE_CACHE_MS`. */
+  readonly nodeStaysMs?: number
 }
 
 const LEASE_RENEW_MS = 5_000
@@ -38,6 +41,7 @@ export class SimulatedKubelets {
   readonly #api: KubeApi
   readonly #nodes = new NodeCache()
   readonly #pods: Pods
+  readonly #controller: CloudController
   readonly #world: KubeletWorld
   readonly #kubelets = new Map<string, Kubelet>()
   readonly #closed = new AbortController()
@@ -49,6 +53,7 @@ export class SimulatedKubelets {
     this.#options = options
     const { cloud, kubernetes, markNotReadyAtOnce = true } = options
     this.#api = new KubeApi(kubernetes)
+    this.#controller = new CloudController(options.nodeStaysMs ?? 0)
     this.#pods = new Pods({
       api: this.#api,
       machine: (nodeName) => this.#kubelets.get(nodeName)?.machine,
@@ -61,8 +66,8 @@ export class SimulatedKubelets {
       nodes: this.#nodes,
       podsPerNode: options.podsPerNode ?? 110,
       markNotReadyAtOnce,
-      mustDeleteNode: ({ id, nodeEndsWithMachine = false }) =>
-        nodeEndsWithMachine && cloud.state.machines[id] === undefined,
+      mustDeleteNode: (machine) =>
+        this.#controller.mustDeleteNode(machine, cloud.state, () => this.#kubelets.get(machine.name)?.wake()),
       leases: (options.leaseRenewMs ?? LEASE_RENEW_MS) > 0,
       offering: (name) =>
         cloud.state.offerings.find((offering) => offering.name === name) ?? { name, cpu: 1, memoryMiB: 1024 },
@@ -130,6 +135,7 @@ export class SimulatedKubelets {
     for (const unsubscribe of this.#unsubscribe) unsubscribe()
     for (const kubelet of this.#kubelets.values()) kubelet.close()
     this.#pods.close()
+    this.#controller.close()
     this.#closed.abort()
     await Promise.all(this.#running)
     if (options.deleteNodes) await this.#deleteNodes()
