@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { connectTo } from '../demo/machines.js'
 import { type ArmCluster, startArmCluster } from '../simulation/arm/arm-cluster.js'
 import type { ArmDelays } from '../simulation/arm/arm-settings.js'
+import { AZURE_CACHE_MS } from '../simulation/kubelets/cloud-controller.js'
 import type { BenchBed } from './bed.js'
 
 export interface ScaleSetOptions {
@@ -44,6 +45,7 @@ export async function replaceAll(
 async function startScaleSet(bed: BenchBed, capacity: number, delays: Partial<ArmDelays>): Promise<ArmCluster> {
   const machines = await startArmCluster({
     ...{ kubernetes: bed.kube.accessOf('admin'), cluster: 'bench', workers: 0, delays },
+    kubelets: { nodeStaysMs: AZURE_CACHE_MS },
     prepare: (arm, resourceGroup) => {
       const size = arm.nodes.state.offerings[0]?.name ?? ''
       arm.addScaleSet({ name: 'w', resourceGroup, size, capacity, node: { cluster: 'bench' } })

@@ -24,6 +24,28 @@ export function idealSeconds(times: readonly number[], slots: number): number {
   return Math.max(...busyUntil)
 }
 
+/**
+ * Returns the duration of a perfect replacement whose drains take turns. A node holds its slot until its spare is Ready
+ * (`spareSeconds`), its turn has come, and its machine is deleted. The next turn begins when the evicted pod is Ready.
+ */
+export function idealSecondsInTurns(
+  spareSeconds: readonly number[],
+  slots: number,
+  { podSeconds, deleteSeconds }: { readonly podSeconds: number; readonly deleteSeconds: number },
+): number {
+  const readyAt = spareSeconds.slice(0, slots)
+  const later = spareSeconds.slice(slots)
+  let [turnAt, end] = [0, 0]
+  while (readyAt.length > 0) {
+    const drainAt = Math.max(turnAt, readyAt.sort((a, b) => a - b).shift() ?? 0)
+    const next = later.shift()
+    if (next !== undefined) readyAt.push(drainAt + deleteSeconds + next)
+    turnAt = drainAt + podSeconds
+    end = drainAt + Math.max(podSeconds, deleteSeconds)
+  }
+  return end
+}
+
 /** Returns a random number generator with a fixed seed. The algorithm is mulberry32. */
 function randomNumbers(seed: number): () => number {
   let state = seed

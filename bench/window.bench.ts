@@ -1,7 +1,8 @@
 import { BenchBed } from './bed.js'
 import { figure } from './figure.js'
 import { replaceAll } from './scale-set.js'
-import { idealSeconds, nodeSeconds } from './schedule.js'
+import { idealSeconds, idealSecondsInTurns, nodeSeconds } from './schedule.js'
+import { runSharedBudget } from './shared-budget.js'
 import { nodeCount, sized } from './size.js'
 
 // Restarts 200 nodes with different boot times, at most ten at a time. Compares the duration with a perfect rollout:
@@ -57,6 +58,25 @@ const shortest = idealSeconds(
 figure('window', 'replace_wall', replacing, 's')
 figure('window', 'replace_ideal', shortest, 's')
 figure('window', 'replace_wall_over_ideal', replacing / shortest, 'ratio')
+
+// Each node has one pod of the same Deployment, and its budget allows one eviction at a time. So the drains must take
+// turns, but the spares need not.
+const SHARING = Math.min(REPLACED, 30)
+const POD_SECONDS = MEDIAN_BOOT_SECONDS / 2
+const budget = runSharedBudget(bed.kube.api, SHARING, POD_SECONDS)
+const inTurns = await replaceAll(
+  bed,
+  { workers: SHARING, surge: SLOTS, delays, bootSeconds, whenReady: budget.deploy },
+  'window-shared-budget',
+).finally(budget.stop)
+const idealInTurns = idealSecondsInTurns(
+  boots.slice(0, SHARING).map((boot) => boot + delays.createMs / 1000),
+  SLOTS,
+  { podSeconds: POD_SECONDS, deleteSeconds: delays.deleteMs / 1000 },
+)
+figure('window', 'shared_budget_wall', inTurns, 's')
+figure('window', 'shared_budget_ideal', idealInTurns, 's')
+figure('window', 'shared_budget_wall_over_ideal', inTurns / idealInTurns, 'ratio')
 await bed.close()
 
 async function resizeAll(offering: string): Promise<number> {
