@@ -1,5 +1,6 @@
 import type { RolloutActivities } from '../api/activities.js'
 import type { World } from '../ports/connections.js'
+import { awaitTurn } from './batch/await-turn.js'
 import { chooseNodes } from './batch/choose-nodes.js'
 import { preflightBatch } from './batch/preflight-batch.js'
 import { acceptFailure } from './change/accept-failure.js'
@@ -63,6 +64,7 @@ export function createActivities(world: World): RolloutActivities {
     prepareHosts: prepareHosts(world),
     letGo: letGo(world),
     chooseNodes: chooseNodes(world),
+    awaitTurn: awaitTurn(world),
     preflightBatch: preflightBatch(world),
     cordonNodes: cordonNodes(world),
     readWorkloads: readWorkloads(world),

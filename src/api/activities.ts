@@ -18,6 +18,7 @@ import type { ChangeActivities } from './changes.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { NoticeActivities } from './notices.js'
 import type { SteeringActivities } from './steering.js'
+import type { TurnActivities } from './turns.js'
 import type { VerifyActivities, VerifyJob } from './verify-activities.js'
 import type { Choice, WorkloadActivities } from './workloads.js'
 
@@ -223,6 +224,7 @@ export interface RolloutActivities
     VerifyActivities,
     SteeringActivities,
     ChangeActivities,
+    TurnActivities,
     ReleasedActivities {
   checkSpec(input: {
     readonly spec: unknown
@@ -243,8 +245,10 @@ export interface RolloutActivities
   prepareHosts(input: WithSpec): Promise<void>
   /** Releases the Lease. If `putBack` is true, first undoes the rollout's changes to the ConfigMap `noderoll`. */
   letGo(input: InCluster & { readonly putBack: boolean }): Promise<void>
-  /** Without `disturbance`, the choice ignores workloads. */
-  chooseNodes(input: WithSpec & AtPosition & { readonly disturbance?: Disturbance | undefined }): Promise<Choice>
+  /** Without `disturbance`, the choice ignores workloads. Releases do not set `takesTurns`, and never call `awaitTurn`. */
+  chooseNodes(
+    input: WithSpec & AtPosition & { readonly disturbance?: Disturbance | undefined; readonly takesTurns?: true },
+  ): Promise<Choice>
   preflightBatch(input: WithSpec & AtPosition & { readonly batch: Batch }): Promise<void>
   /**
    * noderoll needs `spec` and `position` to limit the number of unavailable worker nodes. Older noderoll versions do

@@ -42,6 +42,7 @@ export const ACTIVITIES = {
   completeGroups: { name: 'complete groups', colour: 'check', needsSlot: true },
   recordChange: { name: 'record change', colour: 'check', needsSlot: false },
   readPeers: { name: 'read peers', colour: 'check', needsSlot: true },
+  awaitTurn: { name: 'await turn', colour: 'check', needsSlot: true },
   preflightBatch: { name: 'preflight', colour: 'check', needsSlot: true },
   // For a node. The legend of a report has the order of these rows.
   cordonNodes: { name: 'cordon', colour: 'check', needsSlot: true },

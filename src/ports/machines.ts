@@ -51,6 +51,8 @@ export interface MachineGroup {
   /** The operation in progress on the group, or null. While there is one, `capacity` may be out of date. */
   readonly operation: string | null
   readonly model: GroupModel
+  /** The providerIDs of the machines that the group creates begin with this text, in lower case. */
+  readonly providerIdPrefix?: string
 }
 
 export interface Listing {

@@ -11,6 +11,8 @@ interface Tracked {
 export class NodeSteps {
   /** What the whole rollout waits for, for example the preflight. */
   waitsFor: readonly string[] = []
+  /** Ids of the machines whose nodes do not have their turn to drain yet. */
+  readonly queued = new Set<string>()
   private readonly nodes = new Map<string, Tracked>()
 
   /** Starts to track the nodes of a batch. Removes the nodes of earlier batches that are no longer in progress. */
@@ -40,6 +42,7 @@ export class NodeSteps {
         machineId,
         node,
         isDraining: shown.step === 'drain',
+        ...(this.queued.has(machineId) && { isQueued: true as const }),
         ...(surge === undefined ? {} : { surge, pool, zone }),
       }))
   }
@@ -56,6 +59,8 @@ export class NodeSteps {
 
   /** True while a node is in its preflight or its cordon. */
   get isCordoning(): boolean {
-    return this.shown.some(({ step }) => step === 'waiting' || step === 'cordon')
+    return [...this.nodes.values()].some(
+      ({ of, shown: { step } }) => (step === 'waiting' && !this.queued.has(of.machineId)) || step === 'cordon',
+    )
   }
 }

@@ -9,6 +9,7 @@ import type { GateReading } from '../core/steering/state.js'
 import type { Control } from './control.js'
 import type { BatchFailure, Ending } from './outcome.js'
 import { Spares } from './spares.js'
+import { TurnQueue } from './turn-queue.js'
 import { WorkloadTracker } from './workloads/tracker.js'
 
 /** Thrown if a node cannot go on now, although nothing is wrong with it. The scheduler may choose it again later. */
@@ -21,6 +22,7 @@ export class Rollout {
   readonly id: RolloutId
   readonly control: Control
   readonly spares: Spares
+  readonly turns = new TurnQueue()
   readonly workloads: WorkloadTracker
   readonly policy: SteeringPolicy
   /** The reading of the gates that is in progress. */

@@ -166,7 +166,7 @@ class Scheduler {
         control.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
         const summary = `choose the next nodes (${control.done.count} done so far)`
         const input = { ...rollout.fleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
-        const next = await step('chooseNodes', { summary, budgetSeconds }, input)
+        const next = await step('chooseNodes', { summary, budgetSeconds }, { ...input, takesTurns: true })
         control.look(next.view)
         rollout.isRepairing = control.settling?.hasFailed === true && next.kind !== 'done'
         return next

@@ -2,6 +2,7 @@ import type { RolloutActivities } from '../../api/activities.js'
 import type { Choice } from '../../api/workloads.js'
 import type { Batch } from '../../core/choice/batch.js'
 import { nextBatch as decide, type NextBatch } from '../../core/choice/next-batch.js'
+import { nodesToQueue, withTurns } from '../../core/choice/queued-nodes.js'
 import type { RolloutFacts } from '../../core/choice/work.js'
 import { bounded } from '../../core/progress.js'
 import { baselinesInForce } from '../../core/workloads/baselines.js'
@@ -62,7 +63,9 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const baselines = baselinesInForce(runningChanges(facts), facts.members, spec)
   const workloads =
     input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets, baselines))
-  const { next, notes } = await withinBudgets(input, step, known, readBudgets, workloads)
+  const isHeld = (workloads?.notes().length ?? 0) > 0
+  const { next: unblocked, notes } = await withinBudgets(input, step, known, readBudgets, workloads)
+  const next = input.takesTurns && !isHeld ? await withQueue(input, known, unblocked, workloads) : unblocked
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
   const view = {
@@ -73,6 +76,24 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   }
   const news = await workloads?.news(next.kind === 'batch' ? next.batch.nodes : [])
   return { done: { ...next, view, ...(news && { workloads: news }) } }
+}
+
+/** Fills the remaining slots with nodes that get their spares now, and wait for their turn to drain. */
+async function withQueue(
+  { position, running = [] }: Input,
+  facts: RolloutFacts,
+  next: NextBatch,
+  workloads: WorkloadCheck | undefined,
+): Promise<NextBatch> {
+  const chosen = next.kind === 'batch' ? next.batch : null
+  const mayJoin = chosen === null ? next.kind === 'full' : chosen.overlaps && !chosen.recovery && !chosen.again
+  const found = mayJoin ? nodesToQueue(facts, position, chosen?.nodes ?? []) : null
+  await (found && workloads?.admit(found))
+  const queued = found
+  const nodes = [...(chosen?.nodes ?? []), ...(queued?.nodes ?? [])]
+  const batch = chosen ?? queued
+  if (batch === null || nodes.length === 0) return next
+  return { kind: 'batch', batch: withTurns({ ...batch, nodes }, running.length), view: next.view }
 }
 
 /** Maximum number of searches for nodes that no disruption budget blocks. Each search reads pods. */

@@ -5,6 +5,7 @@ import { countPools } from '../../core/choice/next-batch.js'
 import type { GoalFacts } from '../../core/goals/goal.js'
 import { assessJob, withoutRemovedPools } from '../../core/goals/job.js'
 import { goalOf } from '../../core/goals/table.js'
+import { leavingNodes } from '../../core/leaving-nodes.js'
 import { type Membership, membership } from '../../core/membership.js'
 import type { EtcdView } from '../../core/model/etcd.js'
 import type { Machine } from '../../core/model/machine.js'
@@ -25,6 +26,8 @@ export interface ClusterFacts extends GoalFacts, Pick<Membership, 'unclaimed' | 
   readonly hiddenChanges: readonly Change[]
   readonly identity: string
   readonly nodes: readonly NodeRecord[]
+  /** The Nodes of deleted machines. No other field contains them. */
+  readonly leaving: readonly NodeRecord[]
   readonly machines: readonly Machine[]
   readonly machineGroups: readonly MachineGroup[]
 }
@@ -52,7 +55,9 @@ export async function readFacts(
     nodesNow().then((nodes) => ({ nodes, at: performance.now() })),
     provider.list(signal),
   ])
-  const nodes = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
+  const listed = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
+  const leaving = leavingNodes(listed, machines, machineGroups)
+  const nodes = listed.filter((node) => !leaving.includes(node))
   const { spec = {} } = step
   const signals = await readRebootSignals(step, machines)
   const stored = withoutRemovedPools(record.value, spec.job ?? {})
@@ -75,6 +80,7 @@ export async function readFacts(
     record,
     identity,
     nodes,
+    leaving,
     machines,
     machineGroups,
     pools,

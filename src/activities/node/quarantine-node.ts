@@ -1,3 +1,4 @@
+import { isDeletedByNoderoll } from '../../core/leaving-nodes.js'
 import { quarantine } from '../../core/marks/quarantine.js'
 import { defineStep } from '../run/define-step.js'
 import { changeNode, writerOf } from './change-node.js'
@@ -12,7 +13,9 @@ export const quarantineNode = defineStep<'quarantineNode', 'needsLease'>(
     if (name === null) return { kind: 'notOurs', why: 'the machine has no Node' }
     await step.mustHoldLease()
     const nodes = await step.connections.cluster.nodes(step.attempt.signal)
-    const others = nodes.filter((node) => node.marks.quarantine !== null && node.name !== name)
+    const others = nodes.filter(
+      (node) => node.marks.quarantine !== null && node.name !== name && !isDeletedByNoderoll(node),
+    )
     if (others.length >= limit) return { kind: 'full', others: others.map((node) => node.name) }
     const mark = { reason, ...writerOf(step) }
     const marked = await changeNode(step, name, (node) => quarantine(node, token, mark))

@@ -3,6 +3,7 @@ import type { RolloutSpec } from '../../core/spec.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import type { LeaseStep, Step } from '../run/define-step.js'
 import { checkStoredGroups, settleGroups } from './replace/stored-groups.js'
+import { tidyNodes } from './replace/tidy-nodes.js'
 import { zoneRefusals } from './replace/zone-refusals.js'
 import { hostRefusals } from './services/host-refusals.js'
 
@@ -16,6 +17,7 @@ interface OncePerRollout {
 /** A strategy that only has steps for single nodes is not in this list. */
 const STRATEGIES: readonly OncePerRollout[] = [
   { refuse: hostRefusals },
+  { release: tidyNodes },
   { refuse: zoneRefusals, begin: checkStoredGroups, release: settleGroups },
 ]
 

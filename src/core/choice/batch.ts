@@ -32,6 +32,8 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly keepsPods?: true
   /** True if noderoll adds a machine before it drains this node. Missing if the strategy never adds machines. */
   readonly surge?: boolean
+  /** True if the node waits for its turn before its cordon, because its drain can conflict with others. */
+  readonly takesTurn?: true
   /** The zone of the node, if it has one. It stays known after noderoll has deleted the machine. */
   readonly zone?: string | undefined
   /** Names of the other etcd or control-plane hosts that noderoll changes at the same time. */
@@ -118,6 +120,8 @@ export interface Position {
 export interface RunningNode extends Pick<BatchNode, 'machineId' | 'node' | 'surge' | 'zone'> {
   /** True while noderoll evicts the pods of this node. Disruption budgets may then block the drains of other nodes. */
   readonly isDraining: boolean
+  /** True until the node has its turn to drain. */
+  readonly isQueued?: true
   /** Older noderoll versions do not set this field. */
   readonly pool?: string
 }

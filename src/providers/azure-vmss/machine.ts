@@ -7,7 +7,7 @@ import { tagOf } from '../azure/tags.js'
 import { BOOTSTRAP_TAG, differencesFromModel } from './behind.js'
 import { versionOf } from './image.js'
 import type { AzureVmssOptions } from './options.js'
-import type { Instance, ScaleSet } from './schema.js'
+import { type Instance, isFlexible, type ScaleSet } from './schema.js'
 
 /** How noderoll changes the instances if the spec contains `inPlace`. */
 const STRATEGIES = { update: 'restart', reimage: 'reimage' } as const
@@ -58,7 +58,14 @@ export function toGroup(scaleSet: ScaleSet): MachineGroup {
       rootDiskGiB: profile?.osDisk?.diskSizeGB ?? null,
       imageVersion: versionOf(profile?.imageReference),
     },
+    providerIdPrefix: `azure://${idPrefixOf(scaleSet)}`.toLowerCase(),
   }
+}
+
+/** A VM of a Flexible scale set is a resource of its own, with a name such as `workers_1a2b3c4d`. */
+function idPrefixOf(scaleSet: ScaleSet): string {
+  if (!isFlexible(scaleSet)) return `${scaleSet.id}/virtualMachines/`
+  return `${scaleSet.id.replace(/\/virtualMachineScaleSets\//i, '/virtualMachines/')}_`
 }
 
 /** Splits the id of a machine, such as `workers/11` or `workers/workers_1a2b3c4d`. Returns null if the id has another form. */

@@ -6,6 +6,7 @@ import { checkOfNewNode, readPeers } from '../new-nodes.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { StepFailed } from '../node/step-failed.js'
 import { takeDown } from '../node/take-down.js'
+import { takeTurnAfter } from '../node/take-turn.js'
 import { verify } from '../node/verify.js'
 import { Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
@@ -16,11 +17,12 @@ import type { Strategy } from './strategy.js'
  * cordoned (VMSS-03). Without surge, it is added and verified after the deletion (VMSS-02).
  */
 export const replace: Strategy = {
-  async prepare(node) {
-    node.enter('addMachine')
-    await node.rollout.whileAdmitted('begin', () => readPeers(node.rollout, node.job))
-    await (node.job.node.surge ? addSpare(node) : untilFirstIsVerified(node))
-  },
+  prepare: (node) =>
+    takeTurnAfter(node, async () => {
+      node.enter('addMachine')
+      await node.rollout.whileAdmitted('begin', () => readPeers(node.rollout, node.job))
+      await (node.job.node.surge ? addSpare(node) : untilFirstIsVerified(node))
+    }),
   takeDown: (node) => takeDown(node, 'removeMachine'),
   async bringUp(node) {
     if (!node.job.node.surge) node.spare = await addVerifiedNode(node)

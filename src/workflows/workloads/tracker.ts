@@ -116,7 +116,7 @@ export class WorkloadTracker {
 
   recoveryJob(occasion: Occasion, workloads: readonly Disturbed[]): RecoveryJob {
     const { ledger, running } = this.control
-    const inProgress = running.flatMap(({ node }) => node ?? [])
+    const inProgress = running.flatMap(({ node, isQueued }) => (isQueued ? [] : (node ?? [])))
     return { spec: this.spec(), occasion, workloads, changes: ledger.changes, inProgress }
   }
 }

@@ -44,6 +44,13 @@ describe('a Flexible scale set', () => {
     expect(arm.vm('bastion').power).toBe('running')
   })
 
+  it('VMSS-13 reports how the providerIDs of its VMs begin', async () => {
+    const { machines, groups } = await scaleSetsOn(arm).list(signal())
+
+    const starts = machines.map(({ providerId }) => providerId?.toLowerCase().replace(/[0-9a-f]+$/, ''))
+    expect(starts).toEqual([0, 1].map(() => groups[0]?.providerIdPrefix))
+  })
+
   it('counts beside a Uniform scale set only if the spec names it', async () => {
     addScaleSet(arm, 'uniform', { capacity: 1 })
 

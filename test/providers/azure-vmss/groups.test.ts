@@ -28,6 +28,7 @@ describe('a scale set', () => {
     expect(group).toEqual({
       ...{ id: WORKERS, capacity: 3, version: expect.stringMatching(/^"\d+"$/), operation: null },
       model: { offering: 'Standard_D2s_v3', rootDiskGiB: 64, imageVersion: '13.0.1' },
+      providerIdPrefix: expect.stringMatching(/\/virtualmachinescalesets\/workers\/virtualmachines\/$/),
     })
     expect(await ended(machines, await machines.setCapacity(group, 5, signal()))).toEqual({ kind: 'done' })
 

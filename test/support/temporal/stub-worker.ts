@@ -163,6 +163,7 @@ export class StubWorker {
       restoreMachine: async () => ({ kind: 'running', wasDown: true }),
       readPeers: async () => ({ taints: [], daemonSets: [] }),
       findSpares: async () => [],
+      awaitTurn: async ({ waiting }) => ({ granted: waiting.nodes.map(({ machineId }) => machineId), why: {} }),
       findUnverified: async () => [],
       uncordonNode: async () => ({ kind: 'done' }),
       verifyNode: async () => ({ warnings: [] }),

@@ -2,6 +2,7 @@ import { failure } from '../../../api/failures.js'
 import type { RunningNode } from '../../../core/choice/batch.js'
 import type { Machine } from '../../../core/model/machine.js'
 import { type Member, nameOf } from '../../../core/model/member.js'
+import type { NodeRecord } from '../../../core/model/node.js'
 import { sayNames, sayReasons } from '../../../core/progress.js'
 import { addedMachines } from '../../../core/record.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
@@ -18,9 +19,10 @@ import { PortError, portErrorKind } from '../../../ports/errors.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
 import { normal } from '../../node/node-events.js'
-import { defineStep, type LeaseStep } from '../../run/define-step.js'
+import { defineStep } from '../../run/define-step.js'
 import { type Seen, waitFor } from '../../run/wait.js'
 import { type Adjusted, adjustGroup } from './adjust-group.js'
+import { markSpares } from './mark-spares.js'
 import { type Shortage, useNextOffering } from './next-offering.js'
 import { protectMachines } from './protect-machines.js'
 import { settleGroup } from './stored-groups.js'
@@ -28,6 +30,13 @@ import { settleGroup } from './stored-groups.js'
 const LEAST_SECONDS = 1
 /** If no node changes, noderoll reads all machines again after this time, unless the provider needs a longer pause. */
 const LONGEST_REST_MS = 20_000
+
+interface LastLook {
+  readonly seen: Seen<string[]>
+  readonly facts: ClusterFacts
+  readonly ready: string
+  readonly until: number
+}
 
 /**
  * Makes sure that a new machine can take over the pods of an old one (VMSS-03). Before the drain, waits until a spare
@@ -63,7 +72,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
     let lastError: readonly string[] = []
     /** True if noderoll has checked the group's capacity since the old machine was deleted, and raised it if needed. */
     let isRestored = false
-    let last: { readonly seen: Seen<string[]>; readonly ready: string; readonly until: number } | null = null
+    let last: LastLook | null = null
     // If the provider had no capacity for a new machine earlier, the group may contain machines that never started.
     // Delete these machines first, and restore the size of the group.
     const isAlone = running.every((other) => other.machineId === machineId)
@@ -82,16 +91,21 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
           ),
       },
       look: async () => {
-        const ready = await readyNodes(step)
+        const nodes = await connections.cluster.recentNodes(attempt.signal)
+        const ready = readyNodes(nodes)
         const hasEnded = await followOperation()
-        if (!hasEnded && last !== null && last.ready === ready && performance.now() < last.until) return last.seen
+        if (!hasEnded && last !== null && last.ready === ready && performance.now() < last.until) {
+          await markSpares(step, group, { ...last.facts, nodes })
+          return last.seen
+        }
         const facts = await readFacts(step, spec.pools, 'now')
+        await markSpares(step, group, facts)
         const found =
           (await fallBack(facts)) ?? (await look(facts).catch((error: unknown) => noteShortage(error, facts)))
         const seen = 'why' in found ? { ...found, why: [...found.why, ...lastError] } : found
         const now = performance.now()
         const restMs = Math.max(pollPauseMs, Math.min(LONGEST_REST_MS, (now - startedAt) / 5))
-        last = noCapacity === null ? { seen, ready, until: now + restMs } : null
+        last = noCapacity === null ? { seen, facts, ready, until: now + restMs } : null
         return seen
       },
     })
@@ -169,8 +183,7 @@ export const addMachine = defineStep<'addMachine', 'needsLease'>(
   },
 )
 
-async function readyNodes({ connections, attempt }: LeaseStep): Promise<string> {
-  const nodes = await connections.cluster.recentNodes(attempt.signal)
+function readyNodes(nodes: readonly NodeRecord[]): string {
   const ready = nodes.filter((node) => node.ready === 'ready' && !node.unschedulable)
   return ready.map(({ uid, providerId, taints }) => [uid, providerId, taints]).join()
 }

@@ -10,7 +10,7 @@ import { TakeDown, whyNotStopped } from '../../machine/take-down.js'
 import { hasJoined, myNode } from '../../node/my-node.js'
 import { normal, warning } from '../../node/node-events.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
-import { type Seen, waitFor } from '../../run/wait.js'
+import { waitFor } from '../../run/wait.js'
 import { adjustGroup, changeGroup } from './adjust-group.js'
 import { checkSpare } from './check-spare.js'
 
@@ -20,8 +20,8 @@ type RemoveInput = Parameters<RolloutActivities['removeMachine']>[0]
 const MOST_SENDS = 2
 
 /**
- * Deletes a drained machine (VMSS-06), and waits until the machine and its Node no longer exist. Checks right before
- * the request that the node is still cordoned and empty, and that its spare is still healthy.
+ * Deletes a drained machine (VMSS-06), and waits until it no longer exists. Its Node can stay for minutes (VMSS-13).
+ * Checks right before the request that the node is still cordoned and empty, and that its spare is still healthy.
  */
 export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
   {
@@ -37,7 +37,6 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
     const seconds = input.spec.limits.machineSeconds
     const takeDown = new TakeDown(input, step)
     let sent = 0
-    let isGone = false
     let operation: Operation = null
     return waitFor<Stopped>(step.attempt, {
       limit: {
@@ -52,9 +51,8 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
         const { machines } = step.connections
         const state = operation === null ? null : await machines.operation(operation, step.attempt.signal)
         if (state?.kind === 'running') return { why: [`the provider is deleting machine ${input.node.machineName}`] }
-        const machine = isGone ? null : await machines.get(input.node.machineId, step.attempt.signal)
-        isGone = machine === null
-        if (machine === null) return whetherNodeIsGone(input, step)
+        const machine = await machines.get(input.node.machineId, step.attempt.signal)
+        if (machine === null) return { done: { kind: 'stopped' } }
         const reason = state !== null && 'why' in state ? `: ${state.why}` : ''
         if (isBeingDeleted(machine) || (machine.operation !== null && (sent > 0 || (await isBegun(input, step)))))
           return { why: [`the provider is deleting machine ${machine.name}`] }
@@ -116,12 +114,4 @@ async function remove(input: RemoveInput, step: LeaseStep, takeDown: TakeDown): 
     await takeDown.takeBack(step)
     throw error
   }
-}
-
-/** Returns `done` if the cloud controller manager has deleted the Node of the deleted machine. */
-async function whetherNodeIsGone({ node, baseline }: RemoveInput, step: LeaseStep): Promise<Seen<Stopped>> {
-  const name = node.node
-  const found = name === null ? null : await step.connections.cluster.node(name, step.attempt.signal)
-  if (found === null || found.uid !== baseline.uid) return { done: { kind: 'stopped' } }
-  return { why: [`the machine is deleted, but the cloud controller manager has not deleted node ${name} yet`] }
 }

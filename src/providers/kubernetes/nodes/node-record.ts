@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { EXCLUDE_KEY } from '../../../core/goals/selection.js'
+import { SPARE_MARK } from '../../../core/groups/spare-mark.js'
 import { ADDED_ANNOTATIONS } from '../../../core/marks/additions.js'
 import type { Size } from '../../../core/model/machine.js'
 import type { NodeRecord, Readiness } from '../../../core/model/node.js'
@@ -41,6 +42,8 @@ export type WireNode = z.infer<typeof NODE>
 /** kubeadm uses the role `control-plane`, old versions of kubeadm use `master`, and RKE uses `controlplane`. */
 const CONTROL_PLANE_LABEL = /^node-role\.kubernetes\.io\/(control-plane|master|controlplane)$/
 
+const KEPT_ANNOTATIONS = [...ADDED_ANNOTATIONS, SPARE_MARK]
+
 const READINESS: Readonly<Record<string, Readiness>> = { True: 'ready', False: 'notReady' }
 
 export function readNode(item: unknown): NodeRecord {
@@ -64,7 +67,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     systemUuid: isBlank(systemUuid) ? null : systemUuid,
     labels,
     // Keep only the annotations that noderoll uses, because the cache stores them for every node.
-    annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => ADDED_ANNOTATIONS.includes(key))),
+    annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => KEPT_ANNOTATIONS.includes(key))),
     bootId: status?.nodeInfo?.bootID ?? null,
     ...(status?.nodeInfo?.kubeletVersion ? { kubeletVersion: status.nodeInfo.kubeletVersion } : {}),
     ...(status?.addresses ? { addresses: status.addresses.flatMap(({ address }) => address || []) } : {}),

@@ -1,0 +1,47 @@
+import { markSpareChange, unmarkSpareChange } from '../../../core/groups/spare-mark.js'
+import { matchMachines } from '../../../core/membership.js'
+import type { NodeRecord } from '../../../core/model/node.js'
+import { addedMachines } from '../../../core/record.js'
+import { inParallel } from '../../../ports/in-parallel.js'
+import type { ClusterFacts } from '../../cluster/facts.js'
+import { changeNode } from '../../node/change-node.js'
+import type { LeaseStep } from '../../run/define-step.js'
+
+const WRITES_AT_ONCE = 10
+
+/** The writes in progress, by the uid of the Node. All old nodes that wait for a spare see each new Node at once. */
+const writes = new Map<string, Promise<unknown>>()
+
+/** Protects the new nodes of a group from cluster-autoscaler. It deletes by id, so the provider's protection fails. */
+export async function markSpares(
+  step: LeaseStep,
+  groupId: string,
+  { nodes, machines, record }: Pick<ClusterFacts, 'nodes' | 'machines' | 'record'>,
+): Promise<void> {
+  const added = addedMachines(record.value.groups, machines)
+  const spares = machines.filter(({ id, group }) => group?.id === groupId && added.has(id))
+  const unmarked = nodes.filter((node) => markSpareChange(node) !== null)
+  const machinesOf = matchMachines(unmarked, spares)
+  const due = unmarked.filter(({ name }) => machinesOf.get(name)?.length === 1)
+  await inParallel(due, WRITES_AT_ONCE, (node) => markOnce(step, node))
+}
+
+async function markOnce(step: LeaseStep, node: NodeRecord): Promise<unknown> {
+  const mark = async (): Promise<unknown> => {
+    await step.mustHoldLease()
+    return changeNode(step, node.name, (now) => ({ change: markSpareChange(now) }))
+  }
+  // The other step may be cancelled, and its failure is not the failure of this step.
+  const other = writes.get(node.uid)
+  if (other !== undefined) return other.catch(mark)
+  const own = mark().finally(() => writes.delete(node.uid))
+  writes.set(node.uid, own)
+  return own
+}
+
+/** Also removes the annotations that a terminated rollout has left. */
+export async function unmarkSpares(step: LeaseStep, nodes: readonly NodeRecord[]): Promise<void> {
+  await inParallel(nodes.filter(unmarkSpareChange), WRITES_AT_ONCE, (node) =>
+    changeNode(step, node.name, (now) => ({ change: unmarkSpareChange(now) }), node),
+  )
+}

@@ -1,0 +1,61 @@
+import { batchNodeName } from '../../core/choice/batch.js'
+import { sayBatch } from '../../core/progress.js'
+import type { Rollout } from '../rollout.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+import { awaitRecovery } from '../workloads/recovery.js'
+import type { RollingNode } from './rolling-node.js'
+import { asStepOf } from './step-failed.js'
+
+/** A step knows only the nodes at its start, so it must be short. In a long wait, longer steps keep the history small. */
+const STEP_SECONDS = { least: 3, most: 60, perSecondWaited: 0.2 }
+
+const TURN = 'its turn to drain'
+
+/** Runs `prepare`, and then waits until the node may be drained (VMSS-14). Until then, the node stays in service. */
+export async function takeTurnAfter(node: RollingNode, prepare: () => Promise<void>): Promise<void> {
+  const { rollout } = node
+  const { takesTurn, machineId } = node.job.node
+  if (!takesTurn) return prepare()
+  rollout.control.nodes.queued.add(machineId)
+  try {
+    await prepare()
+    await rollout.whileAdmitted('begin', () => untilTurn(node))
+  } finally {
+    leaveQueue(rollout, machineId)
+  }
+}
+
+async function untilTurn(node: RollingNode): Promise<void> {
+  const { rollout, job, name } = node
+  const { turns, control } = rollout
+  node.enter('waiting')
+  control.nodes.hear(name, [TURN])
+  turns.join(job.node)
+  while (turns.waiting.includes(job.node)) {
+    rollout.mustAdmit('begin')
+    const checked = turns.checks.run('turn', () => grantTurns(node))
+    await asStepOf(name, 'preflight', checked)
+  }
+}
+
+async function grantTurns({ rollout, cohort }: RollingNode): Promise<void> {
+  const { spec, control, workloads, turns } = rollout
+  const { least, most, perSecondWaited } = STEP_SECONDS
+  const limitSeconds = Math.min(most, Math.max(least, ((Date.now() - turns.movedAtMs) / 1000) * perSecondWaited))
+  const waiting = { ...cohort.batch, nodes: turns.waiting }
+  const ahead = control.running.filter(({ isQueued }) => !isQueued)
+  const options = { summary: sayBatch(waiting), budgetSeconds: spec.limits.preflightSeconds + most + SLACK_SECONDS }
+  const input = { spec, waiting, ahead, disturbance: workloads.disturbance, limitSeconds }
+  const turn = await step('awaitTurn', options, input)
+  workloads.hear(turn.workloads, waiting.pool)
+  for (const machineId of turn.granted) leaveQueue(rollout, machineId)
+  for (const name of turns.waiting.map(batchNodeName)) control.nodes.hear(name, [TURN, ...(turn.why[name] ?? [])])
+  control.show()
+  // No node is ahead, so nothing else limits this wait.
+  if (turn.workloads?.awaited.length) await awaitRecovery(rollout, turn.workloads.awaited)
+}
+
+function leaveQueue({ control, turns }: Rollout, machineId: string): void {
+  turns.leave(machineId)
+  control.nodes.queued.delete(machineId)
+}
