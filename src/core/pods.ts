@@ -11,6 +11,8 @@ export interface PodRecord {
   /** A string, not an enum, because a pod can have a phase that Kubernetes does not define. */
   readonly phase: string
   readonly ready: boolean
+  /** Whole seconds since the pod became Ready. Missing if it is not Ready, or does not report the time. */
+  readonly readySeconds?: number
   readonly terminating: boolean
   readonly ageSeconds: number | null
   /** Seconds since a client requested the deletion. Null if the pod is not being deleted. */

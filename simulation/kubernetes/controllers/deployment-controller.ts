@@ -52,7 +52,7 @@ export class DeploymentController implements Controller {
 
   #setFor(deployment: Deployment): Workload {
     const { namespace = '', name, uid } = deployment.metadata
-    const { selector, template } = deployment.spec
+    const { selector, template, minReadySeconds } = deployment.spec
     const hash = hashOf(template)
     const known = this.#sets.get(uid).find(({ metadata }) => metadata.labels?.[HASH] === hash)
     if (known !== undefined) return known
@@ -61,6 +61,7 @@ export class DeploymentController implements Controller {
       metadata: { name: `${name}-${hash}`, labels, ownerReferences: [ownedBy(DEPLOYMENTS, deployment)] },
       spec: {
         replicas: 0,
+        ...(minReadySeconds === undefined ? {} : { minReadySeconds }),
         selector: { ...selector, matchLabels: { ...selector.matchLabels, [HASH]: hash } },
         template: { ...template, metadata: { ...template.metadata, labels } },
       },
@@ -104,9 +105,10 @@ export class DeploymentController implements Controller {
     const wanted = deployment.spec.replicas ?? 1
     const replicas = sum(sets, ({ status }) => status.replicas ?? 0)
     const ready = sum(sets, ({ status }) => status.readyReplicas ?? 0)
+    const availableReplicas = sum(sets, ({ status }) => status.availableReplicas ?? 0)
     const updated = sum(current, ({ status }) => status.replicas ?? 0)
-    const missing = Math.max(0, Math.max(wanted, replicas) - ready)
-    const isAvailable = ready >= wanted - limitsOf(deployment, wanted).unavailable
+    const missing = Math.max(0, Math.max(wanted, replicas) - availableReplicas)
+    const isAvailable = availableReplicas >= wanted - limitsOf(deployment, wanted).unavailable
     const available = {
       ...({ type: 'Available', status: isAvailable ? 'True' : 'False' } as const),
       reason: isAvailable ? 'MinimumReplicasAvailable' : 'MinimumReplicasUnavailable',
@@ -116,7 +118,8 @@ export class DeploymentController implements Controller {
       observedGeneration: deployment.metadata.generation ?? 0,
       ...(replicas === 0 ? {} : { replicas }),
       ...(updated === 0 ? {} : { updatedReplicas: updated }),
-      ...(ready === 0 ? {} : { readyReplicas: ready, availableReplicas: ready }),
+      ...(ready === 0 ? {} : { readyReplicas: ready }),
+      ...(availableReplicas === 0 ? {} : { availableReplicas }),
       ...(missing === 0 ? {} : { unavailableReplicas: missing }),
       conditions: withCondition(deployment.status.conditions, available, timestamp()),
     }

@@ -6,6 +6,7 @@ import { deleteObject } from '../objects/deletion.js'
 import { matchesSelector } from '../objects/label-selector.js'
 import type { Registry } from '../objects/registry.js'
 import { type Change, keyOfObject, type Store } from '../objects/store.js'
+import { availabilityOf } from './availability.js'
 import type { Controller } from './controller.js'
 import { isActive, ownedBy, type PodsByOwner, podFromTemplate, workloadKeys } from './pod-creation.js'
 
@@ -35,10 +36,10 @@ export class ReplicaSetController implements Controller {
     return workloadKeys(this.#store, REPLICA_SETS, change)
   }
 
-  reconcile(key: string): undefined {
+  reconcile(key: string): number | undefined {
     const [namespace = '', name = ''] = key.split('/')
     const set = this.#store.find(REPLICA_SETS, namespace, name)
-    if (set === undefined || isTerminating(set)) return
+    if (set === undefined || isTerminating(set)) return undefined
     this.#claimPods(set)
     const active = this.#pods.get(set.metadata.uid).filter(isActive)
     const surplus = active.length - (set.spec.replicas ?? 1)
@@ -48,7 +49,7 @@ export class ReplicaSetController implements Controller {
     for (const pod of active.sort(leastUsefulFirst).slice(0, Math.max(0, surplus))) {
       deleteObject(this.#store, PODS, namespace, pod.metadata.name)
     }
-    this.#writeStatus(set)
+    return this.#writeStatus(set)
   }
 
   /** Releases pods that no longer match, and adopts orphans (`ClaimPods` in Kubernetes' controller_ref_manager.go). */
@@ -66,18 +67,22 @@ export class ReplicaSetController implements Controller {
     }
   }
 
-  #writeStatus(set: Workload): void {
+  /** Returns the time until one more pod is available. */
+  #writeStatus(set: Workload): number | undefined {
     const pods = this.#pods.get(set.metadata.uid)
     const active = pods.filter(isActive)
-    const ready = active.filter((pod) => isTrue(pod.status.conditions, 'Ready')).length
+    const ready = active.filter((pod) => isTrue(pod.status.conditions, 'Ready'))
+    const { available, nextMs } = availabilityOf(set, ready)
     const status: WorkloadStatus = {
       replicas: active.length,
       ...(active.length === 0 ? {} : { fullyLabeledReplicas: active.length }),
-      ...(ready === 0 ? {} : { readyReplicas: ready, availableReplicas: ready }),
+      ...(ready.length === 0 ? {} : { readyReplicas: ready.length }),
+      ...(available === 0 ? {} : { availableReplicas: available }),
       terminatingReplicas: pods.filter(isTerminating).length,
       observedGeneration: set.metadata.generation ?? 0,
     } as WorkloadStatus
     if (!isDeepStrictEqual(status, set.status)) this.#store.put(REPLICA_SETS, { ...set, status })
+    return nextMs
   }
 }
 

@@ -5,6 +5,7 @@ import { isTerminating, isTrue } from '../objects/api-object.js'
 import { deleteObject } from '../objects/deletion.js'
 import type { Registry } from '../objects/registry.js'
 import type { Change, Store } from '../objects/store.js'
+import { availabilityOf } from './availability.js'
 import type { Controller } from './controller.js'
 import { type PodsByOwner, podFromTemplate, workloadKeys } from './pod-creation.js'
 
@@ -27,18 +28,18 @@ export class StatefulSetController implements Controller {
     return workloadKeys(this.#store, STATEFUL_SETS, change)
   }
 
-  reconcile(key: string): undefined {
+  reconcile(key: string): number | undefined {
     const [namespace = '', name = ''] = key.split('/')
     const set = this.#store.find(STATEFUL_SETS, namespace, name)
-    if (set === undefined || isTerminating(set)) return
+    if (set === undefined || isTerminating(set)) return undefined
     const replicas = set.spec.replicas ?? 1
     this.#fill(set, replicas)
     this.#shrink(set, replicas)
-    this.#writeStatus(set)
+    return this.#writeStatus(set)
   }
 
   /**
-   * Creates the pods in order. Each pod waits until all earlier pods are ready, unless `podManagementPolicy` is
+   * Creates the pods in order. Each pod waits until all earlier pods are available, unless `podManagementPolicy` is
    * `Parallel`.
    */
   #fill(set: StatefulSet, replicas: number): void {
@@ -48,7 +49,8 @@ export class StatefulSetController implements Controller {
       const pod = this.#store.find(PODS, namespace, podName)
       if (pod === undefined) this.#registry.create(PODS, namespace, podOf(set, ordinal, podName))
       else if (isFinished(pod) && !isTerminating(pod)) deleteObject(this.#store, PODS, namespace, podName)
-      const serves = pod !== undefined && !isTerminating(pod) && isReady(pod)
+      const serves =
+        pod !== undefined && !isTerminating(pod) && isReady(pod) && availabilityOf(set, [pod]).available > 0
       if (!serves && set.spec.podManagementPolicy !== 'Parallel') return
     }
   }
@@ -64,17 +66,20 @@ export class StatefulSetController implements Controller {
     }
   }
 
-  #writeStatus(set: StatefulSet): void {
+  /** Returns the time until one more pod is available. */
+  #writeStatus(set: StatefulSet): number | undefined {
     const pods = this.#pods.get(set.metadata.uid)
-    const ready = pods.filter((pod) => !isTerminating(pod) && isReady(pod)).length
+    const ready = pods.filter((pod) => !isTerminating(pod) && isReady(pod))
+    const { available, nextMs } = availabilityOf(set, ready)
     const status = {
       observedGeneration: set.metadata.generation ?? 0,
       replicas: pods.length,
       ...(pods.length === 0 ? {} : { currentReplicas: pods.length, updatedReplicas: pods.length }),
-      ...(ready === 0 ? {} : { readyReplicas: ready }),
-      ...{ collisionCount: 0, availableReplicas: ready },
+      ...(ready.length === 0 ? {} : { readyReplicas: ready.length }),
+      ...{ collisionCount: 0, availableReplicas: available },
     }
     if (!isDeepStrictEqual(status, set.status)) this.#store.put(STATEFUL_SETS, { ...set, status })
+    return nextMs
   }
 }
 

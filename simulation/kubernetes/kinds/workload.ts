@@ -11,6 +11,7 @@ export interface Workload extends ApiObject {
 }
 
 export interface WorkloadSpec {
+  readonly minReadySeconds?: number
   readonly replicas?: number
   readonly selector: LabelSelector
   readonly template: PodTemplate

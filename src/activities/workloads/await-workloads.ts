@@ -6,7 +6,14 @@ import { brokenNodes, type ChangedNode, sinceByName } from '../../core/workloads
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { type Circumstances, judgeWorkload, provesNode, type Verdict } from '../../core/workloads/verdict.js'
 import type { WorkloadId } from '../../core/workloads/workload.js'
-import { isDaemonSet, lostPods, sayReplicas, workloadPolicy } from '../../core/workloads/workload.js'
+import {
+  availableReplicas,
+  isDaemonSet,
+  lostPods,
+  sayReplicas,
+  sayUnavailable,
+  workloadPolicy,
+} from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
@@ -94,6 +101,9 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
     if (workload === null) return { kind: 'recovered' }
     const isSmall = workload.wanted <= MOST_POLLED_PODS
     const isWhole = lostPods(one, workload) === 0
+    // Only the next node waits for `minReadySeconds`. A Ready pod is no harm, so the time limit does not fail it.
+    if (isWhole && occasion.kind === 'beforeNode' && !isLate && lostPods(one, availableReplicas(workload)) > 0)
+      return { kind: 'harmed', why: `${sayUnavailable(one.id, workload)} (minReadySeconds)`, pods: [] }
     // Right after a drain, the status can still count the evicted pods.
     if (isWhole && !(isSmall && occasion.kind === 'beforeChange')) return { kind: 'recovered' }
     if (!isSmall && !isLate) return { kind: 'harmed', why: sayReplicas(one.id, workload), pods: [] }

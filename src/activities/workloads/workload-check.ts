@@ -14,6 +14,7 @@ import {
   type WorkloadNews,
 } from '../../core/workloads/ledger.js'
 import {
+  availableReplicas,
   byWorkload,
   isDaemonSet,
   isServing,
@@ -62,7 +63,8 @@ export async function workloadCheck(
   async function standingOf(one: OpenWorkload): Promise<Standing> {
     const now = await reader.workload(one.id)
     const isBack = !(one.id in inProgress)
-    if (now === null || lostPods(one, now) === 0) return isBack ? 'recovered' : 'progressing'
+    if (now === null || lostPods(one, availableReplicas(now)) === 0) return isBack ? 'recovered' : 'progressing'
+    if (lostPods(one, now) === 0) return 'progressing'
     if (isBack && (now.ready === 0 || one.inPlace)) return 'holdsRollout'
     if (!isOverdue(one, reader.nowMs - timeoutSeconds * 1000)) return 'recovering'
     const { unready } = await reader.withPods(one.id, now)
@@ -101,19 +103,23 @@ export async function workloadCheck(
     return { ...batch, nodes }
   }
 
-  async function canSpare({ now, pods }: WorkloadOnNode, node: BatchNode, leaving: number): Promise<boolean> {
+  async function canSpare(
+    { now, available, pods }: WorkloadOnNode,
+    node: BatchNode,
+    leaving: number,
+  ): Promise<boolean> {
     const { id } = now
     // A pod that had recovered can crash later. That must not become the state that the next node starts from.
-    const baseline = open.has(id) ? undefined : baselines.find((one) => one.id === id && hasRelapsed(one, now))
+    const earlier = baselines.find((one) => one.id === id && hasRelapsed(one, now))
+    // Pods that are Ready but not available yet count as disturbed, even if the rollout did not cause their start.
+    const baseline = open.has(id) ? undefined : (earlier ?? (available < now.ready ? now : undefined))
     if (baseline !== undefined) relapsed.set(id, baseline)
     if (leaving === 0 && !open.has(id) && baseline === undefined) return true
     const budgets = await readBudgets()
     const budget = budgets.find((one) => pods.some((pod) => selectsPod(one, pod))) ?? null
     const taken = { pods: pods.filter(isServing).length, leaving, nodesInProgress: running.length }
-    return maySpare(
-      { id, before: open.get(id) ?? baseline ?? now, now, ...taken, budget, isEvicted: isDrained(node) },
-      maxUnavailable,
-    )
+    const replicas = { before: open.get(id) ?? baseline ?? now, now: availableReplicas({ ...now, available }) }
+    return maySpare({ id, ...replicas, ...taken, budget, isEvicted: isDrained(node) }, maxUnavailable)
   }
 
   async function news(chosen: readonly BatchNode[]): Promise<WorkloadNews> {

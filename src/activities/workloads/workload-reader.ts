@@ -26,6 +26,7 @@ const ALL: LabelSelector = { matchLabels: {}, matchExpressions: [] }
 
 export interface WorkloadOnNode {
   readonly now: Disturbed
+  readonly available: number
   readonly pods: readonly PodRecord[]
 }
 
@@ -51,7 +52,8 @@ export class WorkloadReader {
       const pods = (await this.#podsOfOperators(namespace)).get(id)
       if (pods === undefined) return null
       const wanted = pods.filter(({ terminating }) => !terminating).length
-      return { ready: pods.filter(isServing).length, wanted, revision: '', selector: ALL, whyNoPods: null }
+      const ready = pods.filter(isServing).length
+      return { ready, available: ready, minReadySeconds: 0, wanted, revision: '', selector: ALL, whyNoPods: null }
     }
     const found = await this.#step.connections.cluster.workload(id, this.#step.attempt.signal)
     if (found === 'forbidden') this.warnings.add(sayLeftOut(id))
@@ -70,8 +72,8 @@ export class WorkloadReader {
     const found = await inParallel([...groups], READS_AT_ONCE, async ([id, pods]) => {
       const workload = await this.workload(id)
       if (workload === null) return []
-      const { ready, wanted, revision } = workload
-      return [{ now: { id, ready, wanted, revision, atMs: this.nowMs }, pods }]
+      const { ready, available, wanted, revision } = workload
+      return [{ now: { id, ready, wanted, revision, atMs: this.nowMs }, available, pods }]
     })
     return found.flat()
   }

@@ -16,10 +16,16 @@ export interface Demand {
   readonly isEvicted: boolean
 }
 
-/** True if the workload can spare these pods now. A whole workload can always spare the pods of one node. */
+/** True if the change of this node may begin. For a whole workload it always may, because the drain sets the pace. */
 export function maySpare(demand: Demand, maxUnavailable: MaxUnavailable): boolean {
   const disturbed = disturbedPods(demand)
   return demand.pods === 0 || disturbed === 0 || disturbed + demand.pods <= limitOf(demand, maxUnavailable)
+}
+
+/** Returns how many pods a workload without a disruption budget can lose at the same time. */
+export function podsAtOnce(before: Replicas, now: Replicas, limit: MaxUnavailable): number {
+  const share = (percent: number): number => Math.floor(((now.wanted - missingPods(before)) * percent) / 100)
+  return Math.max(1, 'count' in limit ? limit.count : share(limit.percent))
 }
 
 function disturbedPods({ id, before, now, leaving, nodesInProgress, budget, isEvicted }: Demand): number {
@@ -32,5 +38,5 @@ function disturbedPods({ id, before, now, leaving, nodesInProgress, budget, isEv
 
 function limitOf({ before, now, budget }: Demand, limit: MaxUnavailable): number {
   if (budget !== null) return budget.expectedPods - budget.desiredHealthy - missingPods(before)
-  return 'count' in limit ? limit.count : Math.floor(((now.wanted - missingPods(before)) * limit.percent) / 100)
+  return podsAtOnce(before, now, limit)
 }

@@ -10,6 +10,9 @@ export interface Replicas {
 }
 
 export interface Workload extends Replicas {
+  /** The pods that have been Ready for `minReadySeconds`. */
+  readonly available: number
+  readonly minReadySeconds: number
   /** Changes with the pod template. Empty if noderoll cannot read the template. */
   readonly revision: string
   readonly selector: LabelSelector
@@ -68,6 +71,15 @@ export function isServing(pod: PodRecord): boolean {
   return pod.ready && !pod.terminating
 }
 
+export function isAvailable(pod: PodRecord, { minReadySeconds }: Pick<Workload, 'minReadySeconds'>): boolean {
+  return isServing(pod) && (minReadySeconds === 0 || (pod.readySeconds ?? 0) >= minReadySeconds)
+}
+
+/** Returns the replicas of a workload as if its pods were Ready only after `minReadySeconds`. */
+export function availableReplicas({ available, wanted }: Pick<Workload, 'available' | 'wanted'>): Replicas {
+  return { ready: available, wanted }
+}
+
 export function byWorkload(pods: readonly PodRecord[]): Map<WorkloadId, PodRecord[]> {
   const groups = new Map<WorkloadId, PodRecord[]>()
   for (const pod of pods) {
@@ -99,6 +111,10 @@ export function sayUnready(pod: PodRecord): string {
   if (pod.nodeName === null) return `pod ${podName(pod)} has no node (${reason})`
   if (pod.terminating) return `pod ${podName(pod)} on ${pod.nodeName} is terminating`
   return `pod ${podName(pod)} on ${pod.nodeName} ${pod.hasStarted ? 'is not Ready' : 'has not started'} (${reason})`
+}
+
+export function sayUnavailable(id: WorkloadId, { available, wanted }: Pick<Workload, 'available' | 'wanted'>): string {
+  return `${id} has ${available} of ${wanted} pods available`
 }
 
 export function sayLeftOut(id: WorkloadId): string {

@@ -14,11 +14,13 @@ const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
 const WORKLOAD = z.object({
   metadata: z.object({ uid: TEXT, deletionTimestamp: TEXT, ownerReferences: z.array(z.unknown()).nullish() }),
-  spec: z.object({ replicas: COUNT, selector: SELECTOR, template: z.unknown() }),
+  spec: z.object({ replicas: COUNT, minReadySeconds: COUNT, selector: SELECTOR, template: z.unknown() }),
   status: z
     .object({
       readyReplicas: COUNT,
+      availableReplicas: COUNT,
       numberReady: COUNT,
+      numberAvailable: COUNT,
       desiredNumberScheduled: COUNT,
       currentNumberScheduled: COUNT,
       updatedNumberScheduled: COUNT,
@@ -40,8 +42,12 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
       if (metadata.deletionTimestamp) return 'gone'
       const template = TEMPLATE.safeParse(spec.template).data
       const failure = status?.conditions?.find((one) => one.type === 'ReplicaFailure' && one.status === 'True')
+      const ready = status?.readyReplicas ?? status?.numberReady ?? 0
+      const minReadySeconds = spec.minReadySeconds ?? 0
       return {
-        ready: status?.readyReplicas ?? status?.numberReady ?? 0,
+        ready,
+        available: minReadySeconds === 0 ? ready : (status?.availableReplicas ?? status?.numberAvailable ?? 0),
+        minReadySeconds,
         wanted: spec.replicas ?? status?.desiredNumberScheduled ?? 0,
         // `metadata.generation` would also change each time that an autoscaler sets the replicas.
         revision: createHash('sha256')

@@ -66,7 +66,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     annotations: Object.fromEntries(
       Object.entries(metadata.annotations ?? {}).filter(([key]) => KEPT_ANNOTATION.test(key)),
     ),
-    ...podStatus(status ?? {}),
+    ...podStatus(status ?? {}, nowMs),
     ...podNeeds(spec ?? {}),
     ...((spec?.restartPolicy ?? 'Always') === 'Always' ? {} : { runsToEnd: true }),
     hostNetwork: spec?.hostNetwork === true,

@@ -11,7 +11,7 @@ const CONTAINERS = z.array(z.object({ state: STATE, lastState: STATE })).nullish
 
 export const POD_STATUS = CAUSE.extend({
   phase: TEXT,
-  conditions: z.array(CAUSE.extend({ type: z.string(), status: z.string() })).nullish(),
+  conditions: z.array(CAUSE.extend({ type: z.string(), status: z.string(), lastTransitionTime: TEXT })).nullish(),
   initContainerStatuses: CONTAINERS,
   containerStatuses: CONTAINERS,
 })
@@ -21,10 +21,12 @@ const NEVER_RAN: readonly unknown[] = ['StartError', 'ContainerCannotRun', 'Cont
 
 export function podStatus(
   status: z.infer<typeof POD_STATUS>,
-): Pick<PodRecord, 'phase' | 'ready' | 'hasStarted' | 'whyNotReady'> {
+  nowMs: number,
+): Pick<PodRecord, 'phase' | 'ready' | 'readySeconds' | 'hasStarted' | 'whyNotReady'> {
   const condition = (name: string, is: string) =>
     status.conditions?.find((one) => one.type === name && one.status === is)
   const ready = condition('Ready', 'True') !== undefined
+  const readyMs = nowMs - Date.parse(condition('Ready', 'True')?.lastTransitionTime ?? '')
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])]
   const hasRun = (state: z.infer<typeof STATE>) =>
     Boolean(state?.running || (state?.terminated && !NEVER_RAN.includes(state.terminated.reason)))
@@ -35,6 +37,7 @@ export function podStatus(
   return {
     phase: status.phase ?? 'Unknown',
     ready,
+    ...(Number.isNaN(readyMs) ? {} : { readySeconds: Math.floor(readyMs / 1000) }),
     hasStarted: ready || containers.some(({ state, lastState }) => hasRun(state) || hasRun(lastState)),
     whyNotReady: ready || !cause ? null : oneLine([cause.reason, cause.message].filter(Boolean).join(': ')),
   }

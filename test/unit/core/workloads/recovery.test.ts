@@ -83,6 +83,8 @@ describe('whether a workload can spare the pods of one more node', () => {
 describe('the verdict on a disturbed workload', () => {
   const lacking: Workload = {
     ...of(2, 3),
+    available: 2,
+    minReadySeconds: 0,
     revision: 'a',
     selector: { matchLabels: {}, matchExpressions: [] },
     whyNoPods: null,
