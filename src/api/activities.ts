@@ -5,6 +5,7 @@ import type { OpenChange } from '../core/change/view.js'
 import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '../core/choice/batch.js'
 import type { NextBatch } from '../core/choice/next-batch.js'
 import type { PlanInBatches } from '../core/choice/plan-batches.js'
+import type { Pace } from '../core/drain/pace.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
 import type { Undo } from '../core/marks/undo.js'
 import type { PowerState } from '../core/model/machine.js'
@@ -49,6 +50,8 @@ export interface Drained {
    * Older noderoll versions do not set this field.
    */
   readonly warnings?: readonly string[]
+  /** The time is up, but successors have become available meanwhile. The workflow must continue the drain. */
+  readonly isUnfinished?: true
 }
 
 export type Stopped =
@@ -259,7 +262,13 @@ export interface RolloutActivities
   ): Promise<readonly Cordoned[]>
   /** `isRepeated`: noderoll drains the node again, because `stopMachine` or `removeMachine` returned `notDrained`. */
   drainNode(
-    input: NodeJob & { readonly policy: DrainPolicy; readonly limitSeconds: number; readonly isRepeated?: true },
+    input: NodeJob & {
+      readonly policy: DrainPolicy
+      readonly limitSeconds: number
+      readonly isRepeated?: true
+      /** Missing if the spec ignores workloads, and in rollouts of older noderoll versions. */
+      readonly pace?: Pace
+    },
   ): Promise<Drained>
   /**
    * `drainNode` for a policy with `startFirst` or `doNotDisrupt`. It has its own name, because older workers would

@@ -1,5 +1,6 @@
 import type { LabelSelector, PodRecord } from '../core/pods.js'
 import type { Workload, WorkloadId } from '../core/workloads/workload.js'
+import type { Kept } from './cluster.js'
 import type { Deadline } from './deadline.js'
 
 export interface PodSearch {
@@ -16,4 +17,6 @@ export interface Workloads {
   workload(id: WorkloadId, signal: Deadline): Promise<Workload | 'gone' | 'forbidden'>
   /** Calls `see` for each pod, and keeps only one page in memory. Returns false if the search ended at its limit. */
   searchPods(search: PodSearch, see: (pod: PodRecord) => void, signal: Deadline): Promise<boolean>
+  /** Watches the pods of a namespace that match the selector. The first list does not come from a cache. */
+  keepPods(namespace: string, selector: LabelSelector, onChange: () => void): Kept<PodRecord>
 }

@@ -13,6 +13,8 @@ export interface DrainOwner {
   recordReturning(node: NodeRecord, pods: readonly PodRecord[]): Promise<NodeRecord>
   /** Returns the seconds for an eviction now. Null means the pod's own grace period. */
   graceOf(pod: PodRecord): number | null
+  /** False once the pod can no longer wait for other pods of its workload. Missing if there is no deadline. */
+  mayWait?(pod: PodRecord): boolean
   /** The event that interrupts the node even without a drain. A refused pod then does not keep the others there. */
   readonly unavoidable?: string
 }

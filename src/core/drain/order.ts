@@ -35,8 +35,10 @@ export function whoseTurn<T extends { readonly pod: PodRecord }>(left: readonly 
 
 /** True if the API server refuses to evict each pod of the current group, while a later group waits. */
 export function isOrderStalled(left: readonly PodStanding[]): boolean {
-  const current = left.filter(({ standing }) => standing.kind !== 'queued')
-  return current.length < left.length && current.every(({ standing: { kind } }) => kind === 'held' || kind === 'later')
+  const kinds = left.map(({ standing }) => standing.kind)
+  // A paced pod may wait for a pod of its workload whose eviction is refused.
+  const current = kinds.filter((kind) => kind !== 'queued' && kind !== 'paced')
+  return kinds.includes('queued') && current.length > 0 && current.every((kind) => kind === 'held' || kind === 'later')
 }
 
 /**

@@ -8,6 +8,8 @@ export type Standing =
   | { readonly kind: 'waits'; readonly why: string }
   /** A disruption budget blocks the eviction. Example of `why`: `budget shop/api (needs 2 healthy, has 2)`. */
   | { readonly kind: 'held'; readonly budget: string; readonly why: string }
+  /** The workload of the pod cannot lose another pod now. */
+  | { readonly kind: 'paced'; readonly why: string }
   /** More than one disruption budget selects the pod, so the API server refuses every eviction. */
   | { readonly kind: 'overruled'; readonly why: string }
   /** The eviction failed for now, for example because the API server is busy. noderoll retries it. */
@@ -23,7 +25,13 @@ export interface PodStanding {
 const MOST_NAMES = 10
 
 /** Order of the messages about a drain: causes that an administrator must fix come first. */
-const ORDER = ['failed', 'overruled', 'held', 'later', 'waits', 'asked', 'due', 'queued'] as const
+const ORDER = ['failed', 'overruled', 'held', 'paced', 'later', 'waits', 'asked', 'due', 'queued'] as const
+
+/** True if an eviction has failed for good, and all other pods wait for their turn. */
+export function isStuck(left: readonly PodStanding[]): boolean {
+  const active = left.filter(({ standing: { kind } }) => kind !== 'queued' && kind !== 'paced')
+  return active.length > 0 && active.every(({ standing }) => standing.kind === 'failed')
+}
 
 /** Describes what a drain waits for. Pods with the same cause, such as the same budget, share one sentence. */
 export function sayWaits(left: readonly PodStanding[]): string[] {
@@ -54,6 +62,8 @@ function sayStanding(standing: Standing): string {
       return standing.why
     case 'held':
       return `is protected by ${standing.why}`
+    case 'paced':
+      return `is kept running, because ${standing.why}`
     case 'later':
       return `is not evicted yet (${standing.why})`
     case 'asked':

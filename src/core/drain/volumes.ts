@@ -35,3 +35,8 @@ export function attachmentsLeft(
 export function sayAttachment({ name, volume }: AttachmentRecord): string {
   return `volume ${volume ?? 'without a name'} is still attached (VolumeAttachment ${name})`
 }
+
+/** If a claim also has a mode for one writer, a second node cannot mount it for writing. */
+export function servesManyNodes(accessModes: readonly string[]): boolean {
+  return accessModes.includes('ReadWriteMany') || accessModes.join() === 'ReadOnlyMany'
+}

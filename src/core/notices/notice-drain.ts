@@ -33,6 +33,11 @@ export function policyForNotice(configured: DrainPolicy, notice: Notice, leftSec
   }
 }
 
+/** True if the pod can still wait for other pods of its workload, and then get its whole grace period. */
+export function hasTimeToWait(pod: PodRecord, policy: DrainPolicy, leftSeconds: number): boolean {
+  return leftSeconds >= HURRY_SECONDS + graceWithin(pod, policy, leftSeconds)
+}
+
 /** Shortens a grace period to the time that is left, but not to 0: that would not wait for the containers to stop. */
 export function graceWithin(pod: PodRecord, policy: DrainPolicy, leftSeconds: number): number {
   const usual = policy.gracePeriodSeconds ?? pod.graceSeconds ?? KUBERNETES_GRACE_SECONDS

@@ -6,6 +6,7 @@ import type { KubernetesApi } from './client/api.js'
 import { objectPath } from './client/call.js'
 import { isForbiddenByRules, oneLine } from './client/errors.js'
 import { labelSelector, SELECTOR, selectorText } from './client/label-selector.js'
+import { Mirror } from './client/mirror.js'
 import { LIST, objectIn, PAGE } from './client/objects.js'
 import { NEEDS, podNeeds } from './pods/pod-needs.js'
 import { podRecord, readPod } from './pods/pod-record.js'
@@ -29,6 +30,9 @@ const WORKLOAD = z.object({
     .nullish(),
 })
 const TEMPLATE = z.object({ spec: NEEDS })
+
+/** In case the watch has missed a change. */
+const LIST_PODS_EVERY_SECONDS = 60
 
 export function kubernetesWorkloads(api: KubernetesApi): Workloads {
   return {
@@ -61,6 +65,15 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
         ...(metadata.ownerReferences?.length ? { hasOwner: true } : {}),
       }
     },
+    keepPods: (namespace, selector, onChange) =>
+      new Mirror(api, {
+        what: `the pods of namespace ${namespace}`,
+        path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`,
+        query: { labelSelector: selectorText(selector) },
+        read: readPod,
+        made: podRecord,
+        beginsEverySeconds: LIST_PODS_EVERY_SECONDS,
+      }).open(onChange),
     searchPods: async ({ namespace, selector, mostPods }, see, signal) => {
       const doing = `list the pods of ${namespace === null ? 'the cluster' : `namespace ${namespace}`}`
       const path = `/api/v1${namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`}/pods`

@@ -1,27 +1,49 @@
 import { ActivityFailure } from '@temporalio/common'
 import { CancellationScope } from '@temporalio/workflow'
+import type { Drained, RolloutActivities } from '../../api/activities.js'
 import { isDrained } from '../../core/choice/batch.js'
+import type { Pace } from '../../core/drain/pace.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
 import { SLACK_SECONDS, step, timedStep } from '../steps.js'
 import type { RollingNode } from './rolling-node.js'
 
+type DrainJob = Parameters<RolloutActivities['drainNode']>[0]
+
 /** Evicts the pods of a node (CKS-16). Does nothing if there is no Node, or if its pods can stay during the change. */
 export async function drain(node: RollingNode, isRepeated = false): Promise<void> {
-  const { job, rollout } = node
+  const { job, drainPolicy: policy } = node
   if (!isDrained(job.node)) return
-  const policy = node.drainPolicy
   const limitSeconds = Math.max(0, Math.min(policy.timeoutSeconds, node.secondsLeft))
+  const pace = paceOf(node, node.areWorkloadsChecked && !isRepeated ? 'checked' : 'unchecked')
+  const input: DrainJob = { ...job, policy, limitSeconds, ...(pace && { pace }), ...(isRepeated && { isRepeated }) }
+  let round = await evictPods(node, input)
+  // A slow pace is no fault. The time limits start again for as long as successors become available.
+  while (round.output.isUnfinished && pace !== undefined) {
+    const settled = { ...policy, loadBalancerSettleSeconds: 0 }
+    round = await evictPods(node, { ...input, policy: settled, pace: { ...pace, start: 'continued' } })
+  }
+  node.secondsLeft -= round.workedSeconds
+  node.enter('drained')
+}
+
+function paceOf({ name, rollout: { spec, workloads } }: RollingNode, start: Pace['start']): Pace | undefined {
+  if (!workloads.isOn) return undefined
+  return { policy: workloadPolicy(spec), baselines: workloads.evictedFrom(name), sinceMs: Date.now(), start }
+}
+
+async function evictPods(node: RollingNode, input: DrainJob): Promise<{ output: Drained; workedSeconds: number }> {
+  const { job, rollout } = node
+  const { policy, limitSeconds } = input
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
-  const input = { ...job, policy, limitSeconds, ...(isRepeated ? { isRepeated } : {}) }
   const activity = policy.startFirst || policy.doNotDisrupt ? 'drainNodeGently' : 'drainNode'
-  const { output, workedSeconds } = await rollout
+  const round = await rollout
     .whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
     .catch(async (error: unknown) => {
       if (policy.startFirst) await reattachPods(node)
       throw error
     })
-  node.secondsLeft -= workedSeconds
-  rollout.control.warn(output.warnings ?? [])
-  node.enter('drained')
+  rollout.control.warn(round.output.warnings ?? [])
+  return round
 }
 
 /** Undoes `drain.startFirst`. If this fails, the final cleanup tries again and reports the pods that are left. */

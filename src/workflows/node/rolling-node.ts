@@ -32,6 +32,8 @@ export class RollingNode {
   spare: VerifyJob | undefined
   /** The last verification that the Node has passed. Null until then, and for a machine without a Node. */
   passed: { readonly check: VerifyJob; readonly node: VerifiedNode } | null = null
+  /** True if the choice of this node has checked its workloads, and that was only a moment before its drain. */
+  areWorkloadsChecked = false
   /** True once the open change lists the machine. */
   isNoted = false
   /** Identifies this turn of the node for its hooks. Null until its cordon, and without hooks. */

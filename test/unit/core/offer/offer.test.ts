@@ -18,7 +18,15 @@ const selecting = (matchLabels: Record<string, string>) => ({
 const podOf = (kind: string, name: string, more: Partial<PodRecord> = {}) =>
   aPod({ controller: { apiVersion: 'apps/v1', kind, name }, ...more })
 const aWorkload = (more: Partial<Workload> = {}): Workload => ({
-  ...{ ready: 3, wanted: 3, revision: 'a', whyNoPods: null, selector: { matchLabels: {}, matchExpressions: [] } },
+  ...{
+    ready: 3,
+    wanted: 3,
+    revision: 'a',
+    available: 0,
+    minReadySeconds: 0,
+    whyNoPods: null,
+    selector: { matchLabels: {}, matchExpressions: [] },
+  },
   ...more,
 })
 
