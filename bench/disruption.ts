@@ -17,12 +17,19 @@ const SIZE = sized({
 })
 
 const SINGLE: Workload = { name: 'single', replicas: 1, startSeconds: SIZE.startSeconds }
+const PAIR: Workload = { name: 'pair', replicas: 2, startSeconds: SIZE.startSeconds }
 const REPLICATED: readonly Workload[] = [
   { name: 'budget', replicas: 3, startSeconds: SIZE.startSeconds, minAvailable: 2 },
   { name: 'slow', replicas: 3, startSeconds: SIZE.slowStartSeconds },
 ]
+const WORKLOADS: readonly Workload[] = [...REPLICATED, SINGLE, PAIR]
 
-/** Restarts the nodes of the real cluster in three ways, and counts the failed requests. See docs/real-cluster.md. */
+interface Run {
+  readonly failures: number
+  readonly seconds: number
+}
+
+/** Restarts the nodes of the real cluster in four ways, and counts the failed requests. See docs/real-cluster.md. */
 export async function measureDisruption(): Promise<void> {
   const cluster = await RealCluster.start(UPGRADE)
   let noderoll: Installation | undefined
@@ -46,25 +53,30 @@ async function compare(cluster: RealCluster, noderoll: Installation): Promise<vo
   }
 
   await placeWorkloads(cluster)
-  const idleFailures = await measure('control_', cluster, () => sleep(SIZE.controlSeconds * 1000))
-  if (idleFailures > 0) throw new Error('requests fail without a rollout; run the benchmark on a less busy machine')
+  const idle = await measure('control_', cluster, () => sleep(SIZE.controlSeconds * 1000))
+  if (idle.failures > 0) throw new Error('requests fail without a rollout; run the benchmark on a less busy machine')
   await measure('default_', cluster, () => roll('large'))
 
   await placeWorkloads(cluster)
   await allowStartFirst(cluster)
-  const drain = { startFirst: [{ matchLabels: { app: SINGLE.name } }] }
-  const failures = await measure('', cluster, () => roll('small', { drain }))
+  const { drain } = await noderoll.init()
+  if (drain === undefined) throw new Error('noderoll init wrote no drain settings')
+  const ours = await measure('', cluster, () => roll('small', { drain }))
 
   await placeWorkloads(cluster)
-  await measure('kubectl_', cluster, () => restartWithKubectl(cluster, 'large'))
-  if (failures > 0) throw new Error(`${failures} requests failed in the rollout with drain.startFirst`)
+  await measure('kubectl_', cluster, () => restartWithKubectl(cluster, 'large', []))
+
+  await placeWorkloads(cluster)
+  const careful = await measure('careful_', cluster, () => restartWithKubectl(cluster, 'small', WORKLOADS))
+  figure('disruption', 'wall_over_careful_loop', ours.seconds / careful.seconds, 'ratio')
+  if (ours.failures > 0) throw new Error(`${ours.failures} requests failed with the drain settings of noderoll init`)
 }
 
-/** Gives each run the same start: one replica on each node, and the single replica on the first node. */
+/** Gives each run the same start: one replica on each node, and all pods of `single` and `pair` on the first node. */
 async function placeWorkloads(cluster: RealCluster): Promise<void> {
   await cluster.deleteWorkloads()
   await cluster.kubectl('cordon', ...NODES.slice(1))
-  await cluster.deploy([SINGLE])
+  await cluster.deploy([SINGLE, PAIR])
   await cluster.kubectl('uncordon', ...NODES.slice(1))
   await cluster.untilNodesAcceptPods()
   await cluster.deploy(REPLICATED)
@@ -74,8 +86,8 @@ async function placeWorkloads(cluster: RealCluster): Promise<void> {
   }
 }
 
-/** Prints the figures of one run, which lasts until all pods are Ready again. Returns the number of failed requests. */
-async function measure(prefix: string, cluster: RealCluster, action: () => Promise<void>): Promise<number> {
+/** Prints the figures of one run, which lasts until all pods are Ready again. */
+async function measure(prefix: string, cluster: RealCluster, action: () => Promise<void>): Promise<Run> {
   const print = (metric: string, value: number, unit = 'requests') => figure('disruption', prefix + metric, value, unit)
   const [seconds, traffic] = await underTraffic(cluster, async () => {
     const startedAt = performance.now()
@@ -83,17 +95,20 @@ async function measure(prefix: string, cluster: RealCluster, action: () => Promi
     await cluster.untilWorkloadsRun()
     return (performance.now() - startedAt) / 1000
   })
-  const workloads = [...REPLICATED, SINGLE]
-  for (const workload of workloads) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
-  const failures = workloads.flatMap((workload) => traffic.failuresOf(workload)).length
+  for (const workload of WORKLOADS) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
+  const failures = WORKLOADS.flatMap((workload) => traffic.failuresOf(workload)).length
   print('failed_requests', failures)
-  print('sent_requests', workloads.flatMap((workload) => traffic.sentTo(workload)).length)
+  print('sent_requests', WORKLOADS.flatMap((workload) => traffic.sentTo(workload)).length)
   print('duration', seconds, 's')
-  return failures
+  return { failures, seconds }
 }
 
-/** A careful script: it uncordons a node only when the node is Ready after its restart. */
-async function restartWithKubectl(cluster: RealCluster, offering: Offering): Promise<void> {
+/** A script that uncordons each node when it is Ready after its restart. It then waits for the `awaited` workloads. */
+async function restartWithKubectl(
+  cluster: RealCluster,
+  offering: Offering,
+  awaited: readonly Workload[],
+): Promise<void> {
   const { api, cloud } = cluster
   const acts: Act[] = [{ kind: 'stop' }, { kind: 'setOffering', offering }, { kind: 'start' }]
   for (const name of SIZE.nodes) {
@@ -112,5 +127,7 @@ async function restartWithKubectl(cluster: RealCluster, offering: Offering): Pro
     const isBack = () => readNode().then((node) => isReady(node) && node.status.nodeInfo.bootID !== bootID)
     await waitUntil(isBack, { for: `the restart of ${name}`, ...PATIENTLY })
     await cluster.kubectl('uncordon', name)
+    for (const workload of awaited)
+      await cluster.kubectl('rollout', 'status', `deployment/${workload.name}`, '--timeout=5m')
   }
 }

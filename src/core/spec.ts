@@ -43,7 +43,7 @@ export interface DrainPolicy {
   /** If set, the drain waits for pods whose annotations ask tools not to evict them. */
   readonly doNotDisrupt?: 'wait'
   /** Pods that noderoll evicts only when their successors are Ready. Never empty. */
-  readonly startFirst?: readonly PodSelector[]
+  readonly startFirst?: 'auto' | readonly PodSelector[]
   /** How long noderoll waits for a terminating pod after its grace period has ended. Null means no limit. */
   readonly skipWaitForDeleteSeconds: number | null
   /** How long noderoll waits for a terminating pod if the kubelet no longer reports the status of the node. */

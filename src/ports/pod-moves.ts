@@ -2,6 +2,7 @@ import type { PodChange } from '../core/drain/detached.js'
 import type { DeploymentRecord } from '../core/drain/start-first.js'
 import type { PodRecord } from '../core/pods.js'
 import type { PodSelector } from '../core/spec.js'
+import type { QuotaRoom } from '../core/workloads/successor-room.js'
 import type { Deadline } from './deadline.js'
 
 /** The Kubernetes requests for `drain.startFirst`. */
@@ -14,4 +15,6 @@ export interface PodMoves {
   /** Returns the Deployment that has created this ReplicaSet, or null. The ReplicaSet itself may no longer exist. */
   deploymentOf(namespace: string, replicaSet: string, signal: Deadline): Promise<DeploymentRecord | null>
   accessModesOf(namespace: string, claim: string, signal: Deadline): Promise<readonly string[]>
+  /** Returns the quotas that apply to every pod of this namespace. */
+  quotaRooms(namespace: string, signal: Deadline): Promise<QuotaRoom[]>
 }

@@ -81,9 +81,13 @@ export const drain = z.strictObject({
       'what to do with pods whose annotations ask Karpenter or the cluster autoscaler not to evict them. ' +
         'evict: evict these pods. wait: wait until they have finished or lost the annotation',
     ),
-  startFirst: podSelectors.describe(
-    'pods of Deployments that noderoll evicts only when their successor is Ready. Needs the ClusterRole noderoll-start-first',
-  ),
+  startFirst: z
+    .union([z.literal('auto'), z.array(podSelector)], 'must be auto or a list of pod selectors')
+    .default([])
+    .describe(
+      'pods of Deployments that noderoll evicts only when their successor is Ready. ' +
+        'auto: the Deployments that an eviction would take down. A list of selectors: the selected pods. Needs the ClusterRole noderoll-start-first',
+    ),
   skipWaitForDelete: duration(1)
     .optional()
     .describe('how long to wait for a terminating pod after its grace period. Default: no limit'),
@@ -129,7 +133,7 @@ export function drainProblems({ onBlocked, timeout, force, loadBalancerSettle }:
 }
 
 export function toDrainPolicy(checked: CheckedDrain): DrainPolicy {
-  const { order, force } = checked
+  const { order, force, startFirst } = checked
   return {
     timeoutSeconds: checked.timeout,
     gracePeriodSeconds: checked.gracePeriod ?? null,
@@ -143,7 +147,9 @@ export function toDrainPolicy(checked: CheckedDrain): DrainPolicy {
     skip: checked.skip.map(toPodSelector),
     waitCompleted: checked.waitCompleted.map(toPodSelector),
     ...(checked.doNotDisrupt === 'wait' ? { doNotDisrupt: 'wait' } : {}),
-    ...(checked.startFirst.length > 0 ? { startFirst: checked.startFirst.map(toPodSelector) } : {}),
+    ...(startFirst.length > 0
+      ? { startFirst: startFirst === 'auto' ? startFirst : startFirst.map(toPodSelector) }
+      : {}),
     skipWaitForDeleteSeconds: checked.skipWaitForDelete ?? null,
     unreachableWaitSeconds: checked.unreachableWait,
     volumes: checked.volumes,

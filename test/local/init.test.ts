@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import type { PlanReport } from '../../src/api/activities.js'
 import { specText } from '../../src/local/init/spec-text.js'
@@ -10,6 +10,7 @@ import { ScaleSetBed } from '../support/azure/scale-set-bed.js'
 import { CloudStackBed } from '../support/cloudstack/cloudstack-bed.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { RolloutBed } from '../support/rollout/rollout-bed.js'
+import { waitUntil } from '../support/wait.js'
 
 describe('noderoll init', () => {
   let bed: RolloutBed
@@ -62,6 +63,25 @@ describe('noderoll init', () => {
     await cloudStack.roll({ rollout: false, pools })
 
     expect(parse(specText(await survey()))).toMatchObject({ cluster: 'prod', pools })
+  })
+
+  it('turns drain.startFirst on only if the user may use it', async () => {
+    await new AzureBed(bed).startCluster({})
+    expect(parse(specText(await survey())).drain).toBeUndefined()
+    expect(specText(await survey())).toContain('#   startFirst: auto')
+
+    const [apiGroup, name] = ['rbac.authorization.k8s.io', 'noderoll-start-first']
+    const bindings = `/apis/${apiGroup}/v1/clusterrolebindings`
+    const subjects = [{ apiGroup, kind: 'User', name: 'noderoll' }]
+    await bed.kube.api.ok('POST', bindings, {
+      metadata: { name },
+      roleRef: { apiGroup, kind: 'ClusterRole', name },
+      subjects,
+    })
+    onTestFinished(async () => void (await bed.kube.api.call('DELETE', `${bindings}/${name}`)))
+    await waitUntil(async () => (await survey()).mayStartFirst, { for: 'the role' })
+
+    expect((await unchangedSpec()).drain).toEqual({ startFirst: 'auto' })
   })
 
   it('lists other nodes as SSH hosts, and replaces no file', async () => {

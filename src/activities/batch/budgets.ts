@@ -8,7 +8,7 @@ import {
   withoutSharedBudgets,
 } from '../../core/drain/disruption-budgets.js'
 import { startsFirst } from '../../core/drain/start-first.js'
-import type { BudgetRecord } from '../../core/pods.js'
+import type { BudgetRecord, PodRecord } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
@@ -48,16 +48,21 @@ export function budgetCheck(
   }
 }
 
-/** Finds disruption budgets that block every drain (`warnings`), and those that block parallel drains (`notes`). */
+/**
+ * Finds disruption budgets that block every drain (`warnings`), and those that block parallel drains (`notes`).
+ * `moved` has the UIDs of the pods that `drain.startFirst: auto` will move.
+ */
 export async function budgetsInPlan(
   step: Step,
   names: readonly string[],
   policy: DrainPolicy,
+  moved: ReadonlySet<string>,
 ): Promise<{ readonly warnings: readonly string[]; readonly notes: readonly string[] }> {
   const budgets = names.length === 0 ? [] : await step.connections.cluster.budgets(null, step.attempt.signal)
   if (budgets.length === 0) return { warnings: [], notes: [] }
   const pods = await podsOf(step, names.slice(0, MOST_NODES))
-  const evictedFirst = pods.map((one) => ({ ...one, pods: one.pods.filter((pod) => !startsFirst(pod, policy)) }))
+  const isEvictedFirst = (pod: PodRecord): boolean => !startsFirst(pod, policy) && !moved.has(pod.uid)
+  const evictedFirst = pods.map((one) => ({ ...one, pods: one.pods.filter(isEvictedFirst) }))
   const isWhole = names.length <= MOST_NODES
   return {
     warnings: budgets.filter(isHopeless).flatMap((budget) => {

@@ -44,10 +44,10 @@ export const readPlan = defineStep<'readPlan'>(
     const drained = works.flatMap(({ how, member: { node, need } }) =>
       node !== null && takesDown({ how }) && need.drains ? [node.name] : [],
     )
-    const budgets = await budgetsInPlan(step, drained, spec.drain)
     const data = await checkData(step, spec, facts, works)
     const notStartedFirst = await startFirstWarnings(step, spec, drained)
     const workloads = await readImpact(step, spec, facts, works)
+    const budgets = await budgetsInPlan(step, drained, spec.drain, workloads.moved)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
     const order = named(plan.groups)
@@ -67,6 +67,7 @@ export const readPlan = defineStep<'readPlan'>(
         ...(spec.rollout ? [] : [ONLY_STORED]),
         ...plan.notes,
         ...budgets.notes,
+        ...workloads.notes,
         ...verdict.warnings,
         ...plan.waitsFor.map((why) => `before the first change, the rollout waits for: ${why}`),
         ...facts.unclaimed.map(

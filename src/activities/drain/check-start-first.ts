@@ -1,6 +1,7 @@
 import { replicaSetOf } from '../../core/drain/detached.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { ownerOf } from '../../core/drain/returning.js'
+import { sayEvictedFirst } from '../../core/drain/start-first.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isServing } from '../../core/workloads/workload.js'
@@ -41,16 +42,20 @@ export async function startFirstWarnings(
     .flat()
     .filter((pod) => nodes.has(pod.nodeName) && isServing(pod) && !pod.mirror && daemonSetOf(pod) === null)
   const samples = [...new Map(evicted.map((pod) => [ownerOf(pod) ?? pod.uid, pod])).values()]
-  const check = async (pod: PodRecord) => whyEvictedFirst(step, pod, await deploymentOf(step, pod))
+  const check = async (pod: PodRecord) => {
+    const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod))
+    return why && sayEvictedFirst(pod, why)
+  }
   const warnings = await inParallel(samples, REQUESTS_AT_ONCE, check).catch((error) => [sayForbidden(error)])
   return [...unused, ...warnings.flatMap((warning) => warning ?? [])]
 }
 
+/** `auto` has no selectors, and refuses no rollout. The impact of a plan names the workloads that it cannot move. */
 function podsBySelector(
   { connections, attempt }: Step,
   { startFirst = [] }: RolloutSpec['drain'],
 ): Promise<PodRecord[][]> {
-  return inParallel(startFirst, REQUESTS_AT_ONCE, (selector) =>
+  return inParallel(startFirst === 'auto' ? [] : startFirst, REQUESTS_AT_ONCE, (selector) =>
     connections.cluster.selectedPods(selector, attempt.signal),
   )
 }

@@ -114,7 +114,7 @@ export async function drain(
   const sort = podSorter(cluster, policy)
   const evicting = evictions(step, policy, owner.graceOf, changed)
   const forced = forcedDeletion(step, policy)
-  const starting = successors(step, policy, mustBeMine)
+  const starting = successors(step, input, mustBeMine)
   const returning = returningPods(owner, input.isRepeated === true)
   const givenUp: string[] = []
   // The first drain starts with cached pods, which may not include new pods. If `stopMachine` finds a new pod, the

@@ -1,21 +1,28 @@
-import { detachChange, isDetached, replicaSetOf } from '../../core/drain/detached.js'
+import { detachChange, isDetached, type PodChange, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
 import {
   type DeploymentRecord,
+  isMovable,
   isPodOf,
+  type Successor,
+  sayEvictedFirst,
   startsFirst,
+  successorOf,
   whyNoSuccessor,
-  whyStillNeeded,
 } from '../../core/drain/start-first.js'
-import type { PodRecord } from '../../core/pods.js'
-import type { DrainPolicy } from '../../core/spec.js'
-import { isServing } from '../../core/workloads/workload.js'
-import { PortError } from '../../ports/errors.js'
+import { patienceSeconds } from '../../core/drain/successor-patience.js'
+import { type PodRecord, podName } from '../../core/pods.js'
+import type { DrainPolicy, WorkloadPolicy } from '../../core/spec.js'
+import { DEFAULT_POLICY, isServing } from '../../core/workloads/workload.js'
+import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
+import { neededMoves } from './needed-moves.js'
 
 /** Pause between two checks of one pod's successor. */
 export const SUCCESSOR_CHECK_MS = 1_000
 const PODS_AT_ONCE = 5
+const WAITS = 'is waiting for a successor (drain.startFirst)'
+const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
 
 interface Successors {
   readonly warnings: readonly string[]
@@ -23,61 +30,117 @@ interface Successors {
   start(due: readonly PodRecord[]): Promise<ReadonlyMap<string, string>>
 }
 
+interface SuccessorJob {
+  readonly policy: DrainPolicy
+  readonly limitSeconds: number
+  /** Missing if the drain evicts all pods of a workload at once. */
+  readonly pace?: { readonly policy: WorkloadPolicy }
+}
+
+/** The times count from the start of the drain. */
+interface Move {
+  readonly beganMs: number
+  readonly checkedMs: number
+  readonly why: string | null
+}
+
 /**
  * Implements `drain.startFirst`: detaches a pod from its ReplicaSet, which then creates a successor. Also completes the
  * move of pods that an earlier attempt or rollout has detached. `mustBeMine` throws if the batch has lost the node.
  */
-export function successors(step: Step, policy: DrainPolicy, mustBeMine: () => Promise<void>): Successors {
+export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Promise<void>): Successors {
   const {
     connections: { cluster },
     attempt,
   } = step
+  const { policy, limitSeconds } = job
+  const isAuto = policy.startFirst === 'auto'
+  const isNeeded = neededMoves(step, job.pace?.policy ?? { ...DEFAULT_POLICY, recovery: 'ignore' })
   const warnings: string[] = []
-  const checked = new Map<string, { readonly why: string | null; readonly atMs: number }>()
+  const errors: unknown[] = []
+  const moves = new Map<string, Move>()
   const withoutSuccessor = new Set<string>()
   return {
     warnings,
     start: async (due) => {
       const waiting = new Map<string, string>()
-      const moving = due.filter((pod) => isDetached(pod) || startsFirst(pod, policy))
-      const errors: unknown[] = []
+      const moving = due.filter((pod) => isDetached(pod) || (isAuto ? isMovable(pod) : startsFirst(pod, policy)))
       // Let all requests end before an error ends the drain. A late patch could otherwise follow the undo.
       await inParallel(moving, PODS_AT_ONCE, async (pod) => {
         const why = errors.length > 0 ? null : await whyRecently(pod).catch((error) => void errors.push(error))
         if (why) waiting.set(pod.uid, why)
       })
-      if (errors.length > 0) throw namingTheRole(errors[0])
+      if (errors.length > 0) throw namingTheRole(errors.splice(0)[0])
       return waiting
     },
   }
 
   async function whyRecently(pod: PodRecord): Promise<string | null> {
     if (withoutSuccessor.has(pod.uid)) return null
-    const last = checked.get(pod.uid)
-    const atMs = performance.now()
-    if (last !== undefined && atMs - last.atMs < SUCCESSOR_CHECK_MS) return last.why
-    const why = await advance(pod)
-    checked.set(pod.uid, { why, atMs })
+    const last = moves.get(pod.uid)
+    const checkedMs = attempt.sinceScheduledMs()
+    if (last !== undefined && checkedMs - last.checkedMs < SUCCESSOR_CHECK_MS) return last.why
+    const beganMs = last?.beganMs ?? checkedMs
+    const why = await advance(pod, beganMs).catch((error: unknown) => {
+      // `auto` must not fail a drain that works without it.
+      if (!isAuto) throw error
+      if (!isTemporary(error)) return evictAsUsual(pod, sayEvictedFirst(pod, sayRefusal(error)))
+      return waitOrGiveUp(pod, { kind: 'starting', why: error.message }, beganMs)
+    })
+    moves.set(pod.uid, { beganMs, checkedMs, why })
     return why
   }
 
-  async function advance(pod: PodRecord): Promise<string | null> {
+  async function advance(pod: PodRecord, beganMs: number): Promise<string | null> {
     const deployment = await deploymentOf(step, pod)
-    const warning = isDetached(pod) ? null : await whyEvictedFirst(step, pod, deployment)
-    if (warning !== null) warnings.push(warning)
-    if (warning !== null || deployment === null) {
-      withoutSuccessor.add(pod.uid)
-      return null
+    if (!isDetached(pod)) {
+      if (isAuto && (deployment === null || !(await isNeeded(pod, deployment)))) return evictAsUsual(pod)
+      const why = await whyEvictedFirst(step, pod, deployment)
+      if (why !== null) return evictAsUsual(pod, sayEvictedFirst(pod, why))
     }
+    if (deployment === null) return evictAsUsual(pod)
     const pods = await cluster.selectedPods({ ...deployment.selector, namespace: pod.namespace }, attempt.signal)
     // The drain's watch may not show the patch yet.
     const current = pods.find(({ uid }) => uid === pod.uid) ?? pod
-    if (isDetached(current)) return whyStillNeeded(current, deployment, pods)
-    const ready = pods.filter((one) => isPodOf(deployment, one) && isServing(one)).length
-    await mustBeMine()
+    if (!isDetached(current)) {
+      const ready = pods.filter((one) => isPodOf(deployment, one) && isServing(one)).length
+      await patch(current, detachChange(current, ready))
+      return WAITS
+    }
+    const successor = successorOf(current, deployment, pods)
+    if (successor.kind === 'available') return null
+    const why = waitOrGiveUp(current, successor, beganMs)
+    // A budget allows no eviction while none of its pods has a controller.
+    if (why === null && successor.kind === 'missing') await patch(current, reattachChange(current))
+    return why
+  }
+
+  function waitOrGiveUp(
+    pod: PodRecord,
+    { kind, why }: Extract<Successor, { why: string }>,
+    beganMs: number,
+  ): string | null {
+    const wait = { pod, leftSeconds: limitSeconds - beganMs / 1000, lacksNode: kind !== 'starting' }
+    const waited = (attempt.sinceScheduledMs() - beganMs) / 1000
+    if (waited < patienceSeconds(wait, policy)) return `${WAITS}: ${why}`
+    const stopped = `drain.startFirst stopped waiting for the successor of pod ${podName(pod)} after ${Math.round(waited)} s`
+    return evictAsUsual(pod, `${stopped}: ${why}. noderoll evicts the pod before its successor is Ready`)
+  }
+
+  function evictAsUsual({ uid }: PodRecord, warning?: string): null {
+    withoutSuccessor.add(uid)
+    if (warning !== undefined) warnings.push(warning)
+    return null
+  }
+
+  async function patch(pod: PodRecord, change: PodChange): Promise<void> {
+    await mustBeMine().catch((error: unknown) => {
+      // This error ends the drain in every mode.
+      errors.push(error)
+      throw error
+    })
     attempt.mayStillAct()
-    await cluster.patchPod(current, detachChange(current, ready), attempt.signal)
-    return 'is waiting for a successor (drain.startFirst)'
+    await cluster.patchPod(pod, change, attempt.signal)
   }
 }
 
@@ -86,7 +149,7 @@ export async function deploymentOf({ connections, attempt }: Step, pod: PodRecor
   return replicaSet === null ? null : connections.cluster.deploymentOf(pod.namespace, replicaSet, attempt.signal)
 }
 
-/** Returns a warning if noderoll cannot start the successor of this pod first. */
+/** Returns why noderoll cannot start the successor of this pod first, or null if it can. */
 export async function whyEvictedFirst(
   { connections: { cluster }, attempt }: Step,
   pod: PodRecord,
@@ -105,4 +168,10 @@ export function namingTheRole(error: unknown): unknown {
   const fix =
     'drain.startFirst needs the ClusterRole noderoll-start-first. Bind it (docs/drain.md), or remove drain.startFirst'
   return new PortError(error.kind, `${error.message}; ${fix}`, { cause: error, notAllowed: true })
+}
+
+/** Returns why the API server has refused a request for a move. Throws all other errors. */
+export function sayRefusal(error: unknown): string {
+  if (!(error instanceof PortError) || error.kind !== 'refused') throw error
+  return error.notAllowed ? NO_ROLE : error.message
 }

@@ -7,9 +7,14 @@ import type { NodeRecord } from '../../core/model/node.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isToDelete } from '../../core/strategies/rules.js'
-import { type PlannedDrain, planImpact } from '../../core/workloads/impact.js'
+import { exposedWorkloads, isToMove } from '../../core/workloads/down-workloads.js'
+import { movedPods, planImpact } from '../../core/workloads/impact.js'
+import type { PlannedDrain } from '../../core/workloads/impact-facts.js'
+import { BALANCERS_UNCHECKED, mayCutOffBalancers, settleAdvice } from '../../core/workloads/load-balancers.js'
 import { APPS_KINDS, byWorkload, partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
+import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
+import { moveObstacles } from '../drain/move-obstacles.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
 
@@ -20,6 +25,10 @@ export interface Impact {
   readonly impact: readonly string[]
   /** The checks that the rollout will leave out. */
   readonly warnings: readonly string[]
+  /** The checks that only this plan has left out. */
+  readonly notes: readonly string[]
+  /** The UIDs of the pods that `drain.startFirst: auto` will move. */
+  readonly moved: ReadonlySet<string>
 }
 
 /** Finds out what the planned changes do to the workloads. */
@@ -30,7 +39,7 @@ export async function readImpact(
   works: readonly Work[],
 ): Promise<Impact> {
   const members = works.filter(takesDown).map(({ member }) => member)
-  if (members.length === 0) return { impact: [], warnings: [] }
+  if (members.length === 0) return { impact: [], warnings: [], notes: [], moved: new Set() }
   const { pods, notes } = await readPods(step)
   const names = new Set(members.map(({ node }) => node?.name))
   const disturbed = pods.filter(({ nodeName }) => names.has(nodeName ?? ''))
@@ -39,8 +48,33 @@ export async function readImpact(
     existingDaemonSets(step, disturbed),
     missingPermissions(step, spec, disturbed),
   ])
-  const impact = planImpact({ nodes: facts.nodes, pods, drains, policy: spec.drain, daemonSets, silentSeconds: 0 })
-  return { impact: [...impact, ...notes], warnings }
+  const exposed = exposedWorkloads({ pods, drains })
+  const budgets = exposed.length > 0 ? await step.connections.cluster.budgets(null, step.attempt.signal) : []
+  const { nodes } = facts
+  const policies = { policy: spec.drain, workloads: workloadPolicy(spec) }
+  const read = { nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }
+  const obstacles = await moveObstacles(
+    step,
+    exposed.filter((one) => isToMove(one, read)),
+  )
+  const drained = nodes.filter(({ name }) => drains.has(name))
+  const services = mayCutOffBalancers(drained, spec.drain) ? await balancedServices(step) : []
+  return {
+    impact: [...planImpact({ ...read, obstacles }), ...settleAdvice(services ?? []), ...notes],
+    warnings,
+    notes: services === null ? [BALANCERS_UNCHECKED] : [],
+    moved: movedPods({ ...read, obstacles }),
+  }
+}
+
+/** Returns null without the permission, which the roles of older versions lack. */
+async function balancedServices({ connections, attempt }: Step): Promise<string[] | null> {
+  try {
+    return await connections.cluster.balancedServices(attempt.signal)
+  } catch (error) {
+    if (portErrorKind(error) !== 'refused') throw error
+    return null
+  }
 }
 
 async function readPods({ connections, attempt }: Step): Promise<{ pods: PodRecord[]; notes: string[] }> {

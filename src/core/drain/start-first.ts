@@ -1,6 +1,6 @@
 import { type LabelSelector, type PodRecord, podName } from '../pods.js'
 import type { DrainPolicy } from '../spec.js'
-import { isServing } from '../workloads/workload.js'
+import { isFinished, isServing } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
 
@@ -12,6 +12,8 @@ export interface DeploymentRecord {
   readonly availableReplicas: number
   /** False for the strategy `Recreate` and for `maxSurge: 0`. */
   readonly allowsExtraPod: boolean
+  /** Set if the pod template has a `nodeName`. */
+  readonly isPinned?: true
 }
 
 export interface ClaimAccess {
@@ -19,25 +21,32 @@ export interface ClaimAccess {
   readonly accessModes: readonly string[]
 }
 
-/** True if the spec asks for a successor before the eviction of this pod. `whyNoSuccessor` can still prevent it. */
+/** True if a selector asks for a successor before the eviction of this pod. `whyNoSuccessor` can still prevent it. */
 export function startsFirst(pod: PodRecord, { startFirst = [] }: Pick<DrainPolicy, 'startFirst'>): boolean {
-  return isServing(pod) && replicaSetOf(pod) !== null && startFirst.some((selector) => selectsPod(selector, pod))
+  return startFirst !== 'auto' && isMovable(pod) && startFirst.some((selector) => selectsPod(selector, pod))
 }
 
-/** Returns a warning if the pod and its successor must not run at the same time. Otherwise returns null. */
+export function isMovable(pod: PodRecord): boolean {
+  return isServing(pod) && replicaSetOf(pod) !== null
+}
+
+export function sayEvictedFirst(pod: PodRecord, why: string): string {
+  return `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. noderoll evicts it before its successor starts`
+}
+
+/** Returns why the pod and its successor must not run at the same time, or null if they may. */
 export function whyNoSuccessor(
   pod: PodRecord,
   deployment: DeploymentRecord | null,
   claims: readonly ClaimAccess[],
 ): string | null {
-  const because = (why: string): string =>
-    `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. noderoll evicts it before its successor starts`
-  if (deployment === null) return because('it does not belong to a Deployment')
-  if (!deployment.allowsExtraPod) return because('its Deployment has the strategy Recreate or maxSurge 0')
+  if (deployment === null) return 'it does not belong to a Deployment'
+  if (!deployment.allowsExtraPod) return 'its Deployment has the strategy Recreate or maxSurge 0'
+  if (deployment.isPinned) return 'its Deployment sets nodeName'
   // The claim of a generic ephemeral volume is named after its pod. The successor gets its own claim.
   const shared = claims.filter(({ name }) => !name.startsWith(`${pod.name}-`))
   const exclusive = shared.find((claim) => !servesManyNodes(claim))
-  return exclusive === undefined ? null : because(`only one node can use its claim ${exclusive.name}`)
+  return exclusive === undefined ? null : `only one node can use its claim ${exclusive.name}`
 }
 
 /** If a claim also has a mode for one writer, a second node cannot mount it for writing. */
@@ -45,24 +54,27 @@ function servesManyNodes({ accessModes }: ClaimAccess): boolean {
   return accessModes.includes('ReadWriteMany') || accessModes.join() === 'ReadOnlyMany'
 }
 
-/** Returns why a detached pod must keep running, or null if noderoll may evict it. `pods` are those of its Deployment. */
-export function whyStillNeeded(
-  pod: PodRecord,
-  deployment: DeploymentRecord,
-  pods: readonly PodRecord[],
-): string | null {
+/** How far the successor of a detached pod has come. `why` says what it lacks. */
+export type Successor =
+  | { readonly kind: 'available' }
+  | { readonly kind: 'missing' | 'unscheduled' | 'starting'; readonly why: string }
+
+/** noderoll may evict the detached pod when its successor is available. `pods` are those of its Deployment. */
+export function successorOf(pod: PodRecord, deployment: DeploymentRecord, pods: readonly PodRecord[]): Successor {
   const wanted = Math.min(deployment.replicas, readyBefore(pod))
   const others = pods.filter(
     (one) => one.uid !== pod.uid && isPodOf(deployment, one) && !isDetached(one) && !one.terminating,
   )
   // The status alone is not enough: it counts the detached pod until the controllers have seen the change.
   const ready = others.filter(isServing).length
-  if (Math.min(ready, deployment.availableReplicas) >= wanted) return null
-  const waits = 'is waiting for a successor (drain.startFirst)'
-  if (ready >= wanted) return `${waits}: the new pod is Ready, but not available yet (minReadySeconds)`
-  const starting = others.find((one) => !one.ready && one.phase !== 'Failed' && one.phase !== 'Succeeded')
-  if (starting === undefined) return `${waits}: ReplicaSet ${replicaSetOf(pod)} has not created it; check its events`
-  return `${waits}: pod ${podName(starting)} is not Ready (${starting.whyNotReady ?? starting.phase})`
+  if (Math.min(ready, deployment.availableReplicas) >= wanted) return { kind: 'available' }
+  if (ready >= wanted) return { kind: 'starting', why: 'the new pod is Ready, but not available yet (minReadySeconds)' }
+  const unready = others.filter((one) => !one.ready && !isFinished(one))
+  const next = unready.find(({ nodeName }) => nodeName !== null) ?? unready[0]
+  if (next === undefined)
+    return { kind: 'missing', why: `ReplicaSet ${replicaSetOf(pod)} has not created it; check its events` }
+  const why = `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
+  return { kind: next.nodeName === null ? 'unscheduled' : 'starting', why }
 }
 
 /** The selector of a Deployment can also match the pods of another one, such as a canary. */

@@ -1,43 +1,38 @@
 import { doNotDisruptKey } from '../drain/do-not-disrupt.js'
-import { type DrainFacts, podVerdict } from '../drain/filters.js'
-import { startsFirst } from '../drain/start-first.js'
-import type { Size } from '../model/machine.js'
-import type { NodeRecord } from '../model/node.js'
+import { podVerdict } from '../drain/filters.js'
 import { type PodRecord, podName, type Resources } from '../pods.js'
-import type { DrainPolicy } from '../spec.js'
-import { belongsToNode, freeAfterResize, isEnough, mayFit, type Room, roomOn } from './room.js'
-import { byWorkload, isFinished, isServing } from './workload.js'
-
-export interface PlannedDrain {
-  /** True if noderoll adds a node before this drain. */
-  readonly hasSpare: boolean
-  readonly size: Size
-  /** The sizes that the machine may get, by offering. Empty if it keeps its size. */
-  readonly newSizes: ReadonlyMap<string, Size>
-}
-
-export interface ImpactFacts extends DrainFacts {
-  readonly nodes: readonly NodeRecord[]
-  readonly pods: readonly PodRecord[]
-  /** By node name. */
-  readonly drains: ReadonlyMap<string, PlannedDrain>
-  readonly policy: DrainPolicy
-}
+import { downWorkloads, exposedWorkloads, isToMove, repellingPods, whyNotMoved } from './down-workloads.js'
+import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
+import { freeAfterResize, isEnough, mayFit, type Room, roomOn } from './room.js'
+import { isFinished } from './workload.js'
 
 const MOST_OF_A_KIND = 20
 
 /** Describes what the planned drains do to the pods, the most serious effects first. */
 export function planImpact(facts: ImpactFacts): string[] {
-  const podsOn = new Map(facts.nodes.map(({ name }) => [name, [] as PodRecord[]]))
-  for (const pod of facts.pods) if (!isFinished(pod)) podsOn.get(pod.nodeName ?? '')?.push(pod)
-  const rooms = facts.nodes.map((node) => roomOn(node, podsOn.get(node.name) ?? []))
+  const rooms = roomsOf(facts)
   return [
     ...firstOf(refusedPods(facts), 'the drains will refuse more pods'),
     ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
-    ...firstOf(downWorkloads(facts), 'more workloads will be down'),
+    ...firstOf(downWorkloads(facts, rooms), 'more workloads will be down'),
+    ...firstOf(runningJobs(facts), 'the drains will end more jobs'),
+    ...firstOf(repellingPods(facts, rooms), 'drain.startFirst does not apply to more pods'),
     ...firstOf(protectedPods(facts), 'more pods ask not to be disrupted'),
     ...firstOf(podsWithoutRoom(facts, rooms), 'more pods fit on no other node'),
   ]
+}
+
+/** Returns the UIDs of the pods whose successors `drain.startFirst: auto` can start first. */
+export function movedPods(facts: ImpactFacts): Set<string> {
+  const rooms = roomsOf(facts)
+  const moved = exposedWorkloads(facts).filter((one) => isToMove(one, facts) && whyNotMoved(one, facts, rooms) === null)
+  return new Set(moved.flatMap(({ serving }) => serving.map(({ uid }) => uid)))
+}
+
+function roomsOf({ nodes, pods }: ImpactFacts): Room[] {
+  const podsOn = new Map(nodes.map(({ name }) => [name, [] as PodRecord[]]))
+  for (const pod of pods) if (!isFinished(pod)) podsOn.get(pod.nodeName ?? '')?.push(pod)
+  return nodes.map((node) => roomOn(node, podsOn.get(node.name) ?? []))
 }
 
 function firstOf(lines: Iterable<string>, more: string): string[] {
@@ -68,13 +63,12 @@ function* protectedPods(facts: ImpactFacts): Iterable<string> {
   }
 }
 
-function* downWorkloads({ pods, drains, policy }: ImpactFacts): Iterable<string> {
-  for (const [id, serving] of byWorkload(pods.filter((pod) => isServing(pod) && !belongsToNode(pod)))) {
-    const node = serving[0]?.nodeName ?? ''
-    if (!drains.has(node) || serving.some(({ nodeName }) => nodeName !== node)) continue
-    if (serving.some((pod) => startsFirst(pod, policy))) continue
-    const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
-    yield `${id} will be down until a new pod is Ready: ${which} on ${node}`
+/** `protectedPods` names the jobs that have an annotation. */
+function* runningJobs(facts: ImpactFacts): Iterable<string> {
+  for (const pod of facts.pods.filter(({ nodeName, runsToEnd }) => runsToEnd && facts.drains.has(nodeName ?? ''))) {
+    if (!pod.hasStarted || isFinished(pod) || doNotDisruptKey(pod) !== null) continue
+    if (podVerdict(pod, facts.policy, facts).kind !== 'evict') continue
+    yield `pod ${podName(pod)} on ${pod.nodeName} runs a job, and its eviction will end that job. To let it finish, select it in drain.waitCompleted`
   }
 }
 
@@ -94,7 +88,14 @@ function* podsWithoutRoom(facts: ImpactFacts, rooms: readonly Room[]): Iterable<
   const found = new Map<string, readonly Room[]>()
   for (const { pod, room, drain } of movingPods(facts, rooms)) {
     if (drain.hasSpare) continue
-    const needs = JSON.stringify([pod.namespace, pod.requests, pod.tolerations, pod.nodeTerms, pod.avoids])
+    const needs = JSON.stringify([
+      pod.namespace,
+      pod.requests,
+      pod.tolerations,
+      pod.nodeTerms,
+      pod.avoids,
+      pod.hostPorts,
+    ])
     const fitting = found.get(needs) ?? twoThatFit(pod, rooms)
     found.set(needs, fitting)
     if (fitting.every((other) => other === room))

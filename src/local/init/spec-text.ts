@@ -5,7 +5,7 @@ import { counted, sayNames } from '../../core/progress.js'
 import type { Survey, SurveyedPool } from './survey.js'
 
 /** Writes a spec with comments. It describes the machines as they are, so it changes none until the user edits it. */
-export function specText({ cluster, kubernetes, machines, pools }: Survey): string {
+export function specText({ cluster, kubernetes, machines, pools, mayStartFirst }: Survey): string {
   const hasPools = pools.some(({ isSuggestion }) => !isSuggestion)
   const sections = [
     [
@@ -16,6 +16,7 @@ export function specText({ cluster, kubernetes, machines, pools }: Survey): stri
     [...comments(machines.advice), ...fields({ machines: { provider: machines.provider, ...machines.options } })],
     pools.length === 0 ? [] : [hasPools ? 'pools:' : '# pools:', ...indented(pools.flatMap(poolLines))],
     etcdLines(pools.filter(({ type }) => type !== 'worker')),
+    drainLines(mayStartFirst),
     [...comments(['With false, noderoll only stores the settings.']), ...fields({ rollout: true })],
   ]
   const texts = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'))
@@ -66,6 +67,14 @@ function paceLine({ machines }: SurveyedPool): string {
   return machines.some(({ group }) => group?.updatesBy === 'replace')
     ? '# maxSurge: 1  # new machines at the same time, or a percentage'
     : '# maxUnavailable: 1  # nodes at the same time, or a percentage'
+}
+
+function drainLines(mayStartFirst: boolean): string[] {
+  const lines = fields({ drain: { startFirst: 'auto' } })
+  return [
+    ...comments(['If an eviction would take a Deployment down, start its new pod first (docs/drain.md).']),
+    ...(mayStartFirst ? lines : comments(['This needs the ClusterRole noderoll-start-first.', ...lines])),
+  ]
 }
 
 function etcdLines(pools: readonly SurveyedPool[]): string[] {

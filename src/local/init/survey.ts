@@ -1,4 +1,5 @@
 import { NoderollError } from '../../client/noderoll-error.js'
+import type { Permission } from '../../core/access/permissions.js'
 import { membership, type PoolSelection } from '../../core/membership.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -18,6 +19,11 @@ import { readCluster } from './read-cluster.js'
 const MOST_WARNINGS = 5
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const NO_CLOUD = 'the nodes belong neither to Azure nor to a cluster of CloudStack, so the spec uses the provider ssh'
+const TO_START_FIRST: readonly Permission[] = [
+  { verb: 'patch', group: '', resource: 'pods' },
+  { verb: 'get', group: 'apps', resource: 'deployments' },
+  { verb: 'get', group: 'apps', resource: 'replicasets' },
+]
 
 export interface SurveyedPool extends PoolSelection {
   /** Empty if the provider did not respond. */
@@ -32,6 +38,8 @@ export interface Survey {
   readonly kubernetes: { readonly context: string; readonly kubeconfig?: string }
   readonly machines: Recognized
   readonly pools: readonly SurveyedPool[]
+  /** True if the user has the permissions for `drain.startFirst` in all namespaces. */
+  readonly mayStartFirst: boolean
   readonly warnings: readonly string[]
 }
 
@@ -56,9 +64,11 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
     if (nodes.length === 0) {
       throw new NoderollError('refused', `the context ${currentContext} has no nodes; choose another with --context`)
     }
+    const answers = await Promise.all(TO_START_FIRST.map((permission) => cluster.isAllowed(permission, signal)))
     const named = {
       cluster: record.cluster ?? clusterNameOf(currentContext),
       kubernetes: { context: currentContext, ...(kubeconfig === undefined ? {} : { kubeconfig }) },
+      mayStartFirst: answers.every((isAllowed) => isAllowed === true),
     }
     const workers = nodes.filter(isWorkerNode)
     const samples = workers.length > 0 ? workers : nodes

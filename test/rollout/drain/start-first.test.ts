@@ -1,11 +1,12 @@
 import type { WorkflowHandle } from '@temporalio/client'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import type { KubeObject } from '../../../simulation/kube-api.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { BUDGETS, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { onlyW1OutOfDate } from '../../support/rollout/drain-story.js'
 import { release } from '../../support/rollout/releases.js'
+import { allowStartFirst } from '../../support/rollout/start-first-role.js'
 import { waitUntil } from '../../support/wait.js'
 
 const NEVER_READY = 'simulation.noderoll.io/never-ready'
@@ -23,8 +24,10 @@ describeRollout('drain.startFirst', {}, (bed) => {
     await bed.startWorker()
     const { handle, successor } = await startMove()
 
+    const [detached] = await bed.kube.api.list(`${PODS}?labelSelector=noderoll.io/detached`)
     await makeReady(successor)
 
+    expect(detached?.metadata.annotations).toMatchObject({ 'argocd.argoproj.io/sync-options': 'Prune=false' })
     expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { count: 1 }, warnings: [] } })
     await expectOnly(successor)
     expect(await bed.kube.api.ok('GET', DEPLOYMENT)).toMatchObject({ metadata: { generation: 1 } })
@@ -45,7 +48,7 @@ describeRollout('drain.startFirst', {}, (bed) => {
 
   it('K1 keeps the old pod if its successor never becomes Ready', async () => {
     await runShop()
-    await allowStartFirst()
+    await allowStartFirst(bed)
     await bed.startWorker()
     let beforeRelease: KubeObject[] = []
     bed.beforeStep = async (step) => {
@@ -106,7 +109,7 @@ describeRollout('drain.startFirst', {}, (bed) => {
 
   it('the plan names a Deployment that allows no second pod, and a selector without pods', async () => {
     await runShop()
-    await allowStartFirst()
+    await allowStartFirst(bed)
     await bed.kube.api.ok('PATCH', DEPLOYMENT, { spec: { strategy: { type: 'Recreate', rollingUpdate: null } } })
     await bed.startWorker()
     const drain = { timeout: '20s', startFirst: [{ namespace: 'default' }, { namespace: 'typo' }] }
@@ -140,7 +143,7 @@ describeRollout('drain.startFirst', {}, (bed) => {
   }
 
   async function startMove(): Promise<{ handle: WorkflowHandle; successor: KubeObject }> {
-    await allowStartFirst()
+    await allowStartFirst(bed)
     const handle = await bed.start(spec())
     const successor = await podOn('w-2')
     expect((await podsOf(bed.kube.api, 'shop')).filter(({ metadata }) => !metadata.deletionTimestamp)).toHaveLength(2)
@@ -171,26 +174,5 @@ describeRollout('drain.startFirst', {}, (bed) => {
     expect(pod?.metadata).toMatchObject({ uid, ownerReferences: [{ kind: 'ReplicaSet' }] })
     expect(pod?.metadata.labels).toEqual(labels)
     expect(pod?.metadata.annotations).toEqual({ [NEVER_READY]: 'false' })
-  }
-
-  /** Grants the role in one namespace only. */
-  async function allowStartFirst(): Promise<void> {
-    const apiGroup = 'rbac.authorization.k8s.io'
-    const bindings = `/apis/${apiGroup}/v1/namespaces/default/rolebindings`
-    const name = 'noderoll-start-first'
-    const subjects = [{ apiGroup, kind: 'User', name: 'noderoll' }]
-    await bed.kube.api.ok('POST', bindings, {
-      metadata: { name },
-      roleRef: { apiGroup, kind: 'ClusterRole', name },
-      subjects,
-    })
-    onTestFinished(async () => {
-      await bed.kube.api.call('DELETE', `${bindings}/${name}`)
-    })
-    const noderoll = bed.kube.apiOf('noderoll')
-    await waitUntil(async () => (await noderoll.call('PATCH', `${PODS}/missing`, {})).status === 404, {
-      for: 'the role',
-    })
-    noderoll.close()
   }
 })

@@ -7,6 +7,7 @@ import { type Call, objectPath } from '../client/call.js'
 import { labelSelector, SELECTOR, selectorText } from '../client/label-selector.js'
 import { find, list, METADATA } from '../client/objects.js'
 import { podRecord, readPod } from './pod-record.js'
+import { readQuotaRoom } from './quota-room.js'
 
 const OBJECT = z.object({ metadata: METADATA.extend({ deletionTimestamp: z.string().nullish() }) })
 const CLAIM = z.object({ spec: z.object({ accessModes: z.array(z.string()).nullish() }) })
@@ -15,6 +16,7 @@ const DEPLOYMENT = OBJECT.extend({
   spec: z.object({
     replicas: z.number().nullish(),
     selector: SELECTOR,
+    template: z.object({ spec: z.object({ nodeName: z.string().nullish() }).nullish() }).nullish(),
     strategy: z.object({ type: z.string().nullish(), rollingUpdate: ROLLING_UPDATE.nullish() }).nullish(),
   }),
   status: z.object({ availableReplicas: z.number().nullish() }).nullish(),
@@ -60,6 +62,16 @@ export function podMoves(api: KubernetesApi): PodMoves {
       const found = await find(api, { doing: `read PersistentVolumeClaim ${namespace}/${claim}`, path }, CLAIM, signal)
       return found?.spec.accessModes ?? []
     },
+    quotaRooms: async (namespace, signal) => {
+      const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/resourcequotas`
+      const { items } = await list(
+        api,
+        { doing: `list the resource quotas of ${namespace}`, path },
+        readQuotaRoom,
+        signal,
+      )
+      return items.filter((quota) => quota !== null)
+    },
   }
 }
 
@@ -74,5 +86,6 @@ function deploymentRecord({ metadata, spec, status }: z.infer<typeof DEPLOYMENT>
     replicas: spec.replicas ?? 1,
     availableReplicas: status?.availableReplicas ?? 0,
     allowsExtraPod: spec.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%',
+    ...(spec.template?.spec?.nodeName ? { isPinned: true } : {}),
   }
 }

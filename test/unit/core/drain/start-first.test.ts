@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type DeploymentRecord, whyNoSuccessor, whyStillNeeded } from '../../../../src/core/drain/start-first.js'
+import { type DeploymentRecord, successorOf, whyNoSuccessor } from '../../../../src/core/drain/start-first.js'
 import type { PodRecord } from '../../../../src/core/pods.js'
 import { aPod } from '../../../support/builders.js'
 
@@ -38,7 +38,9 @@ it.each<[string, Partial<DeploymentRecord>, PodRecord[], string | null]>([
   ],
   ['the successor is not available yet', { availableReplicas: 0 }, [podOf('web-abc')], 'minReadySeconds'],
 ])('decides whether a detached pod may go: %s', (_, changes, pods, why) => {
-  expect(whyStillNeeded(OLD, { ...WEB, ...changes }, [OLD, ...pods])).toEqual(why && expect.stringContaining(why))
+  expect(successorOf(OLD, { ...WEB, ...changes }, [OLD, ...pods])).toMatchObject(
+    why === null ? { kind: 'available' } : { why: expect.stringContaining(why) },
+  )
 })
 
 it.each([
@@ -49,6 +51,7 @@ it.each([
   ['a volume for one writer and many readers', WEB, 'data', 'ReadWriteOnce,ReadOnlyMany', 'its claim data'],
   ['a volume that is only read', WEB, 'data', 'ReadOnlyMany', null],
   ['the strategy Recreate', { ...WEB, allowsExtraPod: false }, 'data', 'ReadOnlyMany', 'Recreate'],
+  ['a fixed node', { ...WEB, isPinned: true as const }, 'data', 'ReadOnlyMany', 'nodeName'],
   ['no Deployment', null, 'data', 'ReadOnlyMany', 'does not belong to a Deployment'],
 ])('decides whether two pods may run together: %s', (_, deployment, name, mode, why) => {
   expect(whyNoSuccessor(aPod(), deployment, [{ name, accessModes: mode.split(',') }])).toEqual(

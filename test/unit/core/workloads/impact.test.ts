@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
-import { type PlannedDrain, planImpact } from '../../../../src/core/workloads/impact.js'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/pods.js'
+import type { DrainPolicy } from '../../../../src/core/spec.js'
+import { planImpact } from '../../../../src/core/workloads/impact.js'
+import type { ImpactFacts, PlannedDrain } from '../../../../src/core/workloads/impact-facts.js'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
 import { aNode, aPod, DRAIN_POLICY } from '../../../support/builders.js'
 
 const SIZE = { cpu: 4, memoryMiB: 8192 }
@@ -9,12 +12,38 @@ const allocatable = { cpu: 3.5, memoryMiB: 7168 }
 const AGENT = { name: 'agent-1', controller: { apiVersion: 'apps/v1', kind: 'DaemonSet', name: 'agent' } }
 const SECOND = { name: 'web-2', nodeName: 'w-2', labels: { app: 'web' }, requests: { cpu: 2, memoryMiB: 0 } }
 const having = (matchLabels: Record<string, string>) => [{ matchLabels, matchExpressions: [] }]
+const ALL = { matchLabels: {}, matchExpressions: [] }
+const SHOP = { namespace: 'shop', ...ALL }
+const PAIR = [{}, { name: 'web-2' }]
+const UNPACED = { workloads: { ...DEFAULT_POLICY, recovery: 'ignore' } } as const
+const ZONE = 'topology.kubernetes.io/zone'
+const WEB = {
+  labels: { 'pod-template-hash': 'abc' },
+  controller: { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-abc' },
+}
+const APART = { ...WEB, avoidsNearby: [{ topologyKey: ZONE, selector: ALL }] }
+
+function inZones(...zones: string[]): NodeRecord[] {
+  return zones.map((zone, index) => aNode(`w-${index + 1}`, { labels: { [ZONE]: zone } }))
+}
+
+function budget(desiredHealthy: number, currentHealthy: number): BudgetRecord {
+  const counts = { desiredHealthy, currentHealthy, expectedPods: currentHealthy }
+  return {
+    namespace: 'shop',
+    name: 'web',
+    selector: ALL,
+    disruptionsAllowed: currentHealthy - desiredHealthy,
+    ...counts,
+  }
+}
 
 /** Plans the drain of w-1 in a cluster that also has w-2. */
 function impactOf(
   pods: Partial<PodRecord>[],
   other: Partial<NodeRecord> = {},
   drain: Partial<PlannedDrain> = {},
+  more: Partial<ImpactFacts> = {},
 ): string[] {
   return planImpact({
     nodes: [aNode('w-1', { allocatable }), aNode('w-2', { allocatable, ...other })],
@@ -23,19 +52,90 @@ function impactOf(
     policy: DRAIN_POLICY,
     daemonSets: new Set(['shop/agent']),
     silentSeconds: 0,
+    budgets: [],
+    workloads: DEFAULT_POLICY,
+    obstacles: new Map(),
+    ...more,
   })
 }
 
 describe('the impact of a plan', () => {
   it.each<[string, Partial<PodRecord>[], string | null]>([
     ['one replica', [{}], 'its only Ready pod runs on w-1'],
-    ['all replicas on one node', [{}, { name: 'web-2' }], 'all its 2 Ready pods run on w-1'],
+    ['all replicas on one node', [{}, { name: 'web-2' }], null],
     ['a second replica that is not Ready', [{}, { ...SECOND, ready: false }], 'its only Ready pod runs on w-1'],
     ['replicas on two nodes', [{}, SECOND], null],
     ['one replica on a node that stays', [SECOND], null],
-    ['a DaemonSet and a Job', [AGENT, { runsToEnd: true }], null],
+    ['a DaemonSet', [AGENT], null],
   ])('outage: %s', (_, pods, why) => {
     expect(impactOf(pods)).toEqual(why ? [`ReplicaSet shop/web will be down until a new pod is Ready: ${why}`] : [])
+  })
+
+  it.each<[string, Partial<ImpactFacts>, boolean]>([
+    ['the drain evicts them one after the other', {}, false],
+    ['the checks of workloads are off', UNPACED, true],
+    ['the workload is skipped', { workloads: { ...DEFAULT_POLICY, skip: [SHOP] } }, true],
+    ['the workload may lose all pods', { workloads: { ...DEFAULT_POLICY, maxUnavailable: { count: 2 } } }, true],
+    ['they share a claim', { pods: PAIR.map((pod) => aPod({ ...pod, claims: ['data'] })) }, true],
+    ['they fit on no other node', { nodes: [aNode('w-1')] }, true],
+    ['a budget keeps one of them', { ...UNPACED, budgets: [budget(1, 2)] }, false],
+    ['a budget is met by other pods', { ...UNPACED, budgets: [budget(1, 3)] }, true],
+    ['they stay on the node', { budgets: [budget(1, 2)], policy: { ...DRAIN_POLICY, skip: [SHOP] } }, true],
+  ])('outage of two replicas on one node: %s', (_, more, isDown) => {
+    const line = 'ReplicaSet shop/web will be down until a new pod is Ready: all its 2 Ready pods run on w-1'
+
+    expect(impactOf(PAIR, {}, {}, more).includes(line)).toBe(isDown)
+  })
+
+  it('a budget keeps a single replica up, unless noderoll may force the drain', () => {
+    const budgets = [budget(1, 1)]
+
+    expect(impactOf([{}], {}, {}, { budgets })).toEqual([])
+    expect(impactOf([{}], {}, {}, { budgets, policy: { ...DRAIN_POLICY, onBlocked: 'force' } })).toHaveLength(1)
+  })
+
+  it.each<[string, Partial<PodRecord>[], Partial<ImpactFacts>, string | null]>([
+    ['one replica', [WEB], {}, null],
+    ['two replicas that would go at once', [WEB, { ...WEB, name: 'web-2' }], UNPACED, null],
+    ['a host port that is free elsewhere', [{ ...WEB, hostPorts: [':80/TCP'] }], {}, null],
+    [
+      'a host port that is taken',
+      [WEB, { ...AGENT, nodeName: 'w-2' }].map((pod) => ({ ...pod, hostPorts: [':80/TCP'] })),
+      {},
+      'fits on no other node',
+    ],
+    ['a pinned pod', [{ ...WEB, nodeTerms: having({ 'metadata.name': 'w-1' }) }], {}, 'fits on no other node'],
+    ['an anti-affinity, and a free zone', [APART], { nodes: inZones('a', 'b') }, null],
+    ['an anti-affinity, and one zone', [APART], { nodes: inZones('a', 'a') }, `anti-affinity \\(${ZONE}`],
+    ['another obstacle', [WEB], { obstacles: new Map([['Deployment shop/web', 'of a quota']]) }, 'of a quota'],
+  ])('drain.startFirst auto: %s', (_, pods, more, why) => {
+    const [line] = impactOf(pods, {}, {}, { policy: { ...DRAIN_POLICY, startFirst: 'auto' }, ...more })
+
+    expect(line).toEqual(
+      why === null ? undefined : expect.stringMatching(`will be down.*cannot move it, because .*${why}`),
+    )
+  })
+
+  it('names a selected pod that keeps its successor out of its zone', () => {
+    const more = { nodes: inZones('a', 'a'), policy: { ...DRAIN_POLICY, startFirst: [SHOP] } }
+
+    expect(impactOf([APART], {}, { hasSpare: true }, more)).toEqual([
+      expect.stringMatching(/shop\/web-1.*anti-affinity/),
+    ])
+  })
+
+  it.each<[string, Partial<PodRecord>, Partial<DrainPolicy>, boolean]>([
+    ['it runs', {}, {}, true],
+    ['it has not started', { hasStarted: false, phase: 'Pending' }, {}, false],
+    ['it has finished', { phase: 'Succeeded' }, {}, false],
+    ['it runs on a node that stays', { nodeName: 'w-2' }, {}, false],
+    ['the drain waits for it', {}, { waitCompleted: [SHOP] }, false],
+  ])('a job: %s', (_, pod, policy, isNamed) => {
+    const lines = impactOf([{ runsToEnd: true, ...pod }], {}, {}, { policy: { ...DRAIN_POLICY, ...policy } })
+
+    expect(lines).toEqual(
+      isNamed ? [expect.stringMatching(/^pod shop\/web-1 on w-1 runs a job.*drain.waitCompleted/)] : [],
+    )
   })
 
   it.each<[string, Partial<PodRecord>, Partial<NodeRecord>, boolean]>([

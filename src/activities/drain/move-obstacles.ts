@@ -1,0 +1,41 @@
+import type { PodRecord } from '../../core/pods.js'
+import type { Exposed } from '../../core/workloads/down-workloads.js'
+import { type QuotaRoom, whyOverQuota } from '../../core/workloads/successor-room.js'
+import type { WorkloadId } from '../../core/workloads/workload.js'
+import { portErrorKind } from '../../ports/errors.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import type { Step } from '../run/define-step.js'
+import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+import { deploymentOf, sayRefusal, whyEvictedFirst } from './successors.js'
+
+/** Finds out for a plan why `drain.startFirst: auto` could not move these workloads. Changes nothing. */
+export async function moveObstacles(step: Step, workloads: readonly Exposed[]): Promise<Map<WorkloadId, string>> {
+  const { cluster } = step.connections
+  const { signal } = step.attempt
+  const byNamespace = new Map<string, Promise<QuotaRoom[]>>()
+  const found = await inParallel(workloads, READS_AT_ONCE, async ({ id, pod }) => {
+    const why = await obstacleOf(pod).catch(sayRefusal)
+    return why === null ? [] : [[id, why] as const]
+  })
+  return new Map(found.flat())
+
+  async function obstacleOf(pod: PodRecord): Promise<string | null> {
+    const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod))
+    if (why !== null) return why
+    const quotas = byNamespace.get(pod.namespace) ?? checkNamespace(pod)
+    byNamespace.set(pod.namespace, quotas)
+    return whyOverQuota(pod, await quotas)
+  }
+
+  /** Also tries the permission, because an administrator can grant the role for single namespaces. */
+  async function checkNamespace(pod: PodRecord): Promise<QuotaRoom[]> {
+    await cluster.patchPod(pod, 'dryRun', signal)
+    return cluster.quotaRooms(pod.namespace, signal).catch(withoutQuotas)
+  }
+}
+
+/** The role of an older version cannot read quotas. The drain still notices a full quota. */
+function withoutQuotas(error: unknown): QuotaRoom[] {
+  if (portErrorKind(error) !== 'refused') throw error
+  return []
+}

@@ -1,0 +1,36 @@
+import { isDetached, replicaSetOf } from '../../core/drain/detached.js'
+import { type DeploymentRecord, isPodOf } from '../../core/drain/start-first.js'
+import type { PodRecord } from '../../core/pods.js'
+import type { WorkloadPolicy } from '../../core/spec.js'
+import { needsSuccessors } from '../../core/workloads/outage.js'
+import { isServing } from '../../core/workloads/workload.js'
+import type { Step } from '../run/define-step.js'
+
+/** Returns a function that decides for `drain.startFirst: auto`. All pods of a ReplicaSet get the same answer. */
+export function neededMoves(
+  { connections: { cluster }, attempt }: Step,
+  workloads: WorkloadPolicy,
+): (pod: PodRecord, deployment: DeploymentRecord) => Promise<boolean> {
+  const answers = new Map<string, Promise<boolean>>()
+  return (pod, deployment) => {
+    const key = `${pod.namespace}/${replicaSetOf(pod)}`
+    const answer = answers.get(key) ?? wouldGoDown(pod, deployment)
+    answers.set(key, answer)
+    answer.catch(() => answers.delete(key))
+    return answer
+  }
+
+  async function wouldGoDown({ namespace, nodeName }: PodRecord, deployment: DeploymentRecord): Promise<boolean> {
+    const pods = await cluster.selectedPods({ ...deployment.selector, namespace }, attempt.signal)
+    const serving = pods.filter((one) => isPodOf(deployment, one) && isServing(one) && !isDetached(one))
+    const elsewhere = serving.filter((one) => one.nodeName !== nodeName)
+    if (elsewhere.length > 0) {
+      // Another drain can take the pods of a cordoned node at any moment.
+      const nodes = await cluster.recentNodes(attempt.signal)
+      const cordoned = new Set<string | null>(nodes.flatMap(({ name, unschedulable }) => (unschedulable ? [name] : [])))
+      if (elsewhere.some((one) => !cordoned.has(one.nodeName))) return false
+    }
+    const budgets = serving.length > 1 ? await cluster.budgets(namespace, attempt.signal) : []
+    return needsSuccessors(serving, { budgets, workloads })
+  }
+}

@@ -1,0 +1,29 @@
+import type { PodRecord } from '../pods.js'
+import type { DrainPolicy } from '../spec.js'
+import { repelsSuccessor } from '../workloads/successor-room.js'
+
+/** The scheduler can need some seconds for a node that has just returned, for a new volume, or for a preemption. */
+const TO_GET_A_NODE_SECONDS = 30
+
+export interface SuccessorWait {
+  readonly pod: PodRecord
+  /** The time that the drain had left when the move of this pod began. */
+  readonly leftSeconds: number
+  /** True if no successor has a node: it is Pending, or the ReplicaSet could not create it. */
+  readonly lacksNode: boolean
+}
+
+/**
+ * Returns how long a pod waits for its successor. After this time, noderoll evicts it as usual.
+ * A pod that a selector names keeps running, unless it is itself the reason why its successor gets no node.
+ */
+export function patienceSeconds(
+  { pod, leftSeconds, lacksNode }: SuccessorWait,
+  { startFirst, gracePeriodSeconds }: Pick<DrainPolicy, 'startFirst' | 'gracePeriodSeconds'>,
+): number {
+  if (startFirst !== 'auto' && !(lacksNode && repelsSuccessor(pod))) return Number.POSITIVE_INFINITY
+  // Leave enough time for the eviction. If the grace period does not fit into the drain, the pod must end earlier anyway.
+  const grace = gracePeriodSeconds ?? pod.graceSeconds ?? 0
+  const half = (leftSeconds - (grace < leftSeconds ? grace : 0)) / 2
+  return lacksNode ? Math.min(half, TO_GET_A_NODE_SECONDS) : half
+}

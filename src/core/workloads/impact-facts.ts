@@ -1,0 +1,25 @@
+import type { DrainFacts } from '../drain/filters.js'
+import type { Size } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../pods.js'
+import type { DrainPolicy } from '../spec.js'
+import type { Guards } from './outage.js'
+import type { WorkloadId } from './workload.js'
+
+export interface PlannedDrain {
+  /** True if noderoll adds a node before this drain. */
+  readonly hasSpare: boolean
+  readonly size: Size
+  /** The sizes that the machine may get, by offering. Empty if it keeps its size. */
+  readonly newSizes: ReadonlyMap<string, Size>
+}
+
+export interface ImpactFacts extends DrainFacts, Guards {
+  readonly nodes: readonly NodeRecord[]
+  readonly pods: readonly PodRecord[]
+  /** By node name. */
+  readonly drains: ReadonlyMap<string, PlannedDrain>
+  readonly policy: DrainPolicy
+  /** Why `drain.startFirst: auto` cannot move a workload, apart from the room on the nodes. */
+  readonly obstacles: ReadonlyMap<WorkloadId, string>
+}

@@ -1,0 +1,33 @@
+import { type PodRecord, type Resources, selectsLabels } from '../pods.js'
+import { isEnough, mayFit, type Room } from './room.js'
+
+/** What a ResourceQuota still allows in its namespace. An amount without a limit is infinite. */
+export interface QuotaRoom extends Resources {
+  readonly name: string
+  readonly pods: number
+}
+
+/** True if the pod's anti-affinity also keeps its successor from other nodes, for example from those of its zone. */
+export function repelsSuccessor({ avoidsNearby = [], labels }: PodRecord): boolean {
+  return avoidsNearby.some(({ selector }) => selectsLabels(selector, labels))
+}
+
+/** Returns why no other node accepts a second pod while this one runs. A spare is like the pod's node, but empty. */
+export function whyNoRoomBeside(pod: PodRecord, rooms: readonly Room[], hasSpare: boolean): string | null {
+  const fits = (room: Room): boolean => (room.node.name === pod.nodeName ? hasSpare : mayFit(pod, room))
+  const closed = (pod.avoidsNearby ?? []).map(({ topologyKey, selector }) => {
+    const isAvoided = (other: PodRecord) => other.namespace === pod.namespace && selectsLabels(selector, other.labels)
+    const values = rooms.filter(({ pods }) => pods.some(isAvoided)).flatMap(({ labels }) => labels[topologyKey] ?? [])
+    return { topologyKey, values: new Set<string | undefined>(values) }
+  })
+  const closedBy = ({ labels }: Room) => closed.find(({ topologyKey, values }) => values.has(labels[topologyKey]))
+  if (rooms.some((room) => fits(room) && closedBy(room) === undefined)) return null
+  const fitting = rooms.find(fits)
+  if (fitting === undefined) return 'a second pod fits on no other node now'
+  return `its required anti-affinity (${closedBy(fitting)?.topologyKey}) leaves no node for a second pod`
+}
+
+export function whyOverQuota(pod: PodRecord, quotas: readonly QuotaRoom[]): string | null {
+  const full = quotas.find((quota) => quota.pods < 1 || !isEnough(quota, pod))
+  return full === undefined ? null : `ResourceQuota ${pod.namespace}/${full.name} allows no second pod`
+}
