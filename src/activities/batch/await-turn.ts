@@ -10,10 +10,9 @@ import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { pause } from '../run/wait.js'
 import { workloadCheck } from '../workloads/workload-check.js'
-import { WorkloadReader } from '../workloads/workload-reader.js'
-import { budgetReader } from './budgets.js'
+import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
+import { budgetReader, podsOf } from './budgets.js'
 
-const LISTS_AT_ONCE = 10
 const CHECKS_PER_STEP = 20
 /** A check reads the pods of all waiting nodes. So the pause after it is at least this many times as long. */
 const REST_PER_CHECK = 3
@@ -50,12 +49,8 @@ async function look(job: TurnJob, step: Step, baselines: readonly Disturbed[]): 
     disturbance && (await workloadCheck(step, spec, { ...disturbance, occupied }, ahead, readBudgets, baselines))
   const spared = (await workloads?.admit(waiting)) ?? waiting
   const budgets = spared.nodes.length > 0 && spared.nodes.length + ahead.length > 1 ? await readBudgets() : []
-  const podsOf = (names: readonly string[]): Promise<NodePods[]> =>
-    inParallel(budgets.length === 0 ? [] : names, LISTS_AT_ONCE, async (node) => ({
-      node,
-      pods: await step.connections.cluster.podsOn(node, step.attempt.signal),
-    }))
-  const [own, others] = await Promise.all([podsOf(spared.nodes.map(batchNodeName)), podsOf(occupied)])
+  const read = (names: readonly string[]): Promise<NodePods[]> => podsOf(step, budgets.length === 0 ? [] : names)
+  const [own, others] = await Promise.all([read(spared.nodes.map(batchNodeName)), read(occupied)])
   const { batch, notes } = whoseTurn(spared, own, budgets, others, ahead.length === 0)
   const why = waiting.nodes
     .filter((node) => !batch.nodes.includes(node))
@@ -76,7 +71,7 @@ async function statusLags({ spec, disturbance }: TurnJob, step: Step, turn: Turn
     ({ id, wanted }) => disturbance?.inProgress[id] && !isDaemonSet(id) && wanted <= MOST_COUNTED_PODS,
   )
   const reader = new WorkloadReader(step, spec)
-  const lags = await inParallel(disturbed, LISTS_AT_ONCE, async ({ id, ready }) => {
+  const lags = await inParallel(disturbed, READS_AT_ONCE, async ({ id, ready }) => {
     const workload = await reader.workload(id)
     return workload !== null && (await reader.withPods(id, workload)).now.ready < ready
   })

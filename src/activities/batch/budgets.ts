@@ -74,6 +74,6 @@ export async function budgetsInPlan(
   }
 }
 
-function podsOf({ connections: { cluster }, attempt: { signal } }: Step, nodes: readonly string[]) {
+export function podsOf({ connections: { cluster }, attempt: { signal } }: Step, nodes: readonly string[]) {
   return inParallel(nodes, LISTS_AT_ONCE, async (node) => ({ node, pods: await cluster.podsOn(node, signal) }))
 }

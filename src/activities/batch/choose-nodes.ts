@@ -63,9 +63,8 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const baselines = baselinesInForce(runningChanges(facts), facts.members, spec)
   const workloads =
     input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets, baselines))
-  const isHeld = (workloads?.notes().length ?? 0) > 0
   const { next: unblocked, notes } = await withinBudgets(input, step, known, readBudgets, workloads)
-  const next = input.takesTurns && !isHeld ? await withQueue(input, known, unblocked, workloads) : unblocked
+  const next = input.takesTurns ? await withQueue(input, known, unblocked, workloads) : unblocked
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
   const view = {
@@ -88,10 +87,11 @@ async function withQueue(
   const chosen = next.kind === 'batch' ? next.batch : null
   const mayJoin = chosen === null ? next.kind === 'full' : chosen.overlaps && !chosen.recovery && !chosen.again
   const found = mayJoin ? nodesToQueue(facts, position, chosen?.nodes ?? []) : null
-  await (found && workloads?.admit(found))
-  const queued = found
-  const nodes = [...(chosen?.nodes ?? []), ...(queued?.nodes ?? [])]
-  const batch = chosen ?? queued
+  const all = found && { ...found, nodes: [...(chosen?.nodes ?? []), ...found.nodes] }
+  const admitted = all && ((await workloads?.admitLater(all)) ?? all)
+  const queued = found?.nodes.filter((node) => admitted?.nodes.includes(node)) ?? []
+  const nodes = [...(chosen?.nodes ?? []), ...queued]
+  const batch = chosen ?? found
   if (batch === null || nodes.length === 0) return next
   return { kind: 'batch', batch: withTurns({ ...batch, nodes }, running.length), view: next.view }
 }

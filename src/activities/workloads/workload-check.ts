@@ -31,6 +31,8 @@ import { READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from './workload-r
 export interface WorkloadCheck {
   /** Removes the nodes whose workloads cannot spare their pods now. */
   admit(batch: Batch): Promise<Batch>
+  /** Like `admit`, for nodes that ask again before their drain. Removes them only if no node may start at all. */
+  admitLater(batch: Batch): Promise<Batch>
   /** Explains in `progress` why slots stay free. */
   notes(): string[]
   news(chosen: readonly BatchNode[]): Promise<WorkloadNews>
@@ -58,7 +60,7 @@ export async function workloadCheck(
   const relapsed = new Map<WorkloadId, Disturbed>()
   const isHeld = awaited.size > 0
   const notes = () => (awaited.size === 0 ? [] : [`more nodes wait for the pods of ${sayNames([...awaited])}`])
-  return { admit, notes, news }
+  return { admit: (batch) => admit(batch, 'now'), admitLater: (batch) => admit(batch, 'later'), notes, news }
 
   async function standingOf(one: OpenWorkload): Promise<Standing> {
     const now = await reader.workload(one.id)
@@ -81,7 +83,7 @@ export async function workloadCheck(
     return takesDown(node) && node.node !== null ? reader.workloadsOn(node.node) : []
   }
 
-  async function admit(batch: Batch): Promise<Batch> {
+  async function admit(batch: Batch, drains: 'now' | 'later'): Promise<Batch> {
     if (isHeld) return { ...batch, nodes: batch.nodes.filter((node) => !takesDown(node)) }
     const found = await inParallel(batch.nodes, READS_AT_ONCE, workloadsOf)
     const isShared = found.flat().some(({ now: { id } }) => id in inProgress && !isDaemonSet(id))
@@ -93,7 +95,7 @@ export async function workloadCheck(
       const workloads = found[index] ?? []
       const spares = await Promise.all(workloads.map((one) => canSpare(one, node, leaving.get(one.now.id) ?? 0)))
       for (const { now } of workloads.filter((_, at) => !spares[at])) awaited.add(now.id)
-      if (spares.includes(false) || tracked.size >= MOST_OPEN) continue
+      if ((drains === 'now' && spares.includes(false)) || tracked.size >= MOST_OPEN) continue
       nodes.push(node)
       for (const { now, pods } of workloads) {
         leaving.set(now.id, (leaving.get(now.id) ?? 0) + pods.filter(isServing).length)

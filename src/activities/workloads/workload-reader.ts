@@ -17,6 +17,7 @@ import {
 } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
+import { withoutLeavingPods } from './leaving-pods.js'
 
 export const READS_AT_ONCE = 10
 export const MOST_PODS_OF_WORKLOAD = 20_000
@@ -57,7 +58,7 @@ export class WorkloadReader {
     }
     const found = await this.#step.connections.cluster.workload(id, this.#step.attempt.signal)
     if (found === 'forbidden') this.warnings.add(sayLeftOut(id))
-    return typeof found === 'string' ? null : found
+    return typeof found === 'string' ? null : withoutLeavingPods(this.#step, id, found)
   })
 
   /** Returns the workloads that have pods on this node, except those that the spec excludes. */

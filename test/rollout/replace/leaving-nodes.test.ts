@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
+import type { ArmClusterOptions } from '../../../simulation/arm/arm-cluster.js'
 import { AZURE_CACHE_MS } from '../../../simulation/kubelets/cloud-controller.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
+import { PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
@@ -11,8 +12,8 @@ describeRollout('Nodes that stay after the deletion of their instances', { keeps
   const azure = new ScaleSetBed(bed)
   const CLEAN = { outcome: 'done', state: 'Running', leftCordoned: [], warnings: [] }
 
-  async function start(capacity: number, nodeStaysMs = AZURE_CACHE_MS): Promise<string[]> {
-    await azure.startScaleSets({ workers: { capacity } }, { kubelets: { nodeStaysMs } })
+  async function start(capacity: number, kubelets: ArmClusterOptions['kubelets'] = {}): Promise<string[]> {
+    await azure.startScaleSets({ workers: { capacity } }, { kubelets: { nodeStaysMs: AZURE_CACHE_MS, ...kubelets } })
     useNewImage(azure)
     await bed.startWorker()
     return azure.nodeNames()
@@ -47,13 +48,22 @@ describeRollout('Nodes that stay after the deletion of their instances', { keeps
   })
 
   it('VMSS-13 does not wait for the DaemonSet pods of deleted instances', async () => {
-    await start(3)
-    const agent = { on: {}, replicas: 3, tolerations: [{ operator: 'Exists' }] }
-    await runWorkload(bed.kube.api, 'DaemonSet', 'agent', agent)
+    // The pod of a deleted instance stays Ready until Kubernetes notices. So the next node finds one Ready pod too many.
+    const old = await start(2, { markNotReadyAtOnce: false })
+    const { api } = bed.kube
+    await runWorkload(api, 'DaemonSet', 'agent', { on: {}, replicas: 2, tolerations: [{ operator: 'Exists' }] })
+    beforeNth(bed, 'completeGroups', 1, async () => {
+      const status = { conditions: [{ type: 'Ready', status: 'False' }] }
+      for (const { metadata, spec } of await podsOf(api, 'agent'))
+        if (old.includes(spec.nodeName)) await api.ok('PATCH', `${PODS}/${metadata.name}/status`, { status })
+      const ready = async () =>
+        (await api.ok('GET', '/apis/apps/v1/namespaces/default/daemonsets/agent')).status?.numberReady
+      await waitUntil(async () => (await ready()) === 2, { for: 'the status of the DaemonSet' })
+    })
 
-    const end = await azure.roll({ pools: { worker: { maxSurge: 2 } }, workloads: { timeout: '8s' } })
+    const end = await azure.roll({ pools: { worker: {} }, workloads: { timeout: '8s' } })
 
-    expect(end).toMatchObject({ kind: 'completed', result: { ...CLEAN, done: { count: 3 } } })
+    expect(end).toMatchObject({ kind: 'completed', result: { ...CLEAN, done: { count: 2 } } })
   })
 
   it('VMSS-13 starts although an autoscaler has just deleted an instance', async () => {
@@ -93,7 +103,7 @@ describeRollout('Nodes that stay after the deletion of their instances', { keeps
   })
 
   it('VMSS-13 completes if the Nodes go during the rollout', async () => {
-    await start(2, 300)
+    await start(2, { nodeStaysMs: 300 })
 
     const end = await azure.roll({ pools: { worker: {} } })
 
