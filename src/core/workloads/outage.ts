@@ -2,6 +2,7 @@ import { selectsPod as isUnderBudget } from '../drain/disruption-budgets.js'
 import { selectsPod } from '../drain/filters.js'
 import type { BudgetRecord, PodRecord } from '../pods.js'
 import type { WorkloadPolicy } from '../spec.js'
+import { podsAtOnce } from './allowance.js'
 
 export interface Guards {
   readonly budgets: readonly BudgetRecord[]
@@ -13,14 +14,14 @@ export interface Guards {
  * them one after the other, so their successors must be able to start on another node.
  */
 export function guardOf(serving: readonly PodRecord[], { budgets, workloads }: Guards): 'budget' | 'pace' | null {
-  const needsOne = (budget: BudgetRecord): boolean =>
-    Math.max(0, budget.currentHealthy - serving.length) < budget.desiredHealthy &&
-    serving.every((pod) => isUnderBudget(budget, pod))
-  if (budgets.some(needsOne)) return 'budget'
-  const { recovery, skip, maxUnavailable: limit } = workloads
+  // A budget replaces the pace. It can also count the pods of other workloads.
+  const budget = budgets.find((one) => serving.every((pod) => isUnderBudget(one, pod)))
+  if (budget !== undefined)
+    return Math.max(0, budget.currentHealthy - serving.length) < budget.desiredHealthy ? 'budget' : null
+  const { recovery, skip, maxUnavailable } = workloads
   if (recovery === 'ignore' || serving.some((pod) => skip.some((selector) => selectsPod(selector, pod)))) return null
-  const atOnce = 'count' in limit ? limit.count : Math.floor((serving.length * limit.percent) / 100)
-  return Math.max(1, atOnce) < serving.length && !shareAClaim(serving) ? 'pace' : null
+  const replicas = { ready: serving.length, wanted: serving.length }
+  return podsAtOnce(replicas, replicas, maxUnavailable) < serving.length && !shareAClaim(serving) ? 'pace' : null
 }
 
 /** True if `drain.startFirst: auto` moves these pods. A budget for a single pod would only block the drain. */

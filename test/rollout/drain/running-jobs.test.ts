@@ -17,7 +17,7 @@ describeRollout('a running job', {}, (bed) => {
     await waitUntil(async () => (await serving(api, 'runner')).length === 1, { for: 'the job' })
     await bed.startWorker()
     const impactOf = async (drain: object) => {
-      const spec = bed.spec({ pools: { worker: { offering: 'large' } }, drain })
+      const spec = bed.spec({ pools: { worker: { offering: 'large' } }, drain, batchTimeout: '20m' })
       const plan: PlanReport = await (await bed.startType('planRollout', spec)).result()
       return plan.impact
     }

@@ -79,7 +79,7 @@ describe('the impact of a plan', () => {
     ['they share a claim', { pods: PAIR.map((pod) => aPod({ ...pod, claims: ['data'] })) }, true],
     ['they fit on no other node', { nodes: [aNode('w-1')] }, true],
     ['a budget keeps one of them', { ...UNPACED, budgets: [budget(1, 2)] }, false],
-    ['a budget is met by other pods', { ...UNPACED, budgets: [budget(1, 3)] }, true],
+    ['a budget is met by other pods', { budgets: [budget(1, 3)] }, true],
     ['they stay on the node', { budgets: [budget(1, 2)], policy: { ...DRAIN_POLICY, skip: [SHOP] } }, true],
   ])('outage of two replicas on one node: %s', (_, more, isDown) => {
     const line = 'ReplicaSet shop/web will be down until a new pod is Ready: all its 2 Ready pods run on w-1'
