@@ -3,7 +3,7 @@ import { failedOf, failure } from '../../api/failures.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
 import { isOrderStalled, orderPatienceSeconds, whoseTurn } from '../../core/drain/order.js'
 import { lastEvictionsChange, returningOf, sayReturning } from '../../core/drain/returning.js'
-import { type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
+import { isStuck, type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
 import { cordonAgain } from '../../core/marks/cordon.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -14,10 +14,11 @@ import { AlreadyDone, myNode } from '../node/my-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
-import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
+import { blockedFailure } from './blocked-drain.js'
 import type { DrainOwner } from './drain-owner.js'
 import { evictions } from './evictions.js'
 import { forcedDeletion } from './forced-deletion.js'
+import { pacer } from './pacer.js'
 import { podSorter } from './pods-left.js'
 import { returningPods, whyReturnedAreNeeded } from './returning-pods.js'
 import { SUCCESSOR_CHECK_MS, successors } from './successors.js'
@@ -52,7 +53,8 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
     logAs: 'drain',
     events: {
       began: () => normal('NoderollDraining', 'Evicting the pods of this node'),
-      ended: ({ evicted }) => normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`),
+      ended: ({ evicted, isUnfinished }) =>
+        isUnfinished ? null : normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`),
       failedAs: 'NoderollDrainFailed',
     },
   },
@@ -93,7 +95,7 @@ function batchOwner(step: LeaseStep, job: DrainJob): DrainOwner {
 /** Drains a node that `owner` has cordoned. */
 export async function drain(
   step: Step,
-  input: Pick<DrainJob, 'policy' | 'limitSeconds' | 'isRepeated'>,
+  input: Pick<DrainJob, 'policy' | 'limitSeconds' | 'isRepeated' | 'pace'>,
   found: NodeRecord,
   owner: DrainOwner,
 ): Promise<Drained> {
@@ -105,7 +107,7 @@ export async function drain(
   let nodeChanged = false
   let reassuredAtMs = performance.now()
   let podsLeft = 0
-  let budgets: readonly string[] = []
+  let standings: readonly PodStanding[] = []
   let { order } = policy
   let stalledAtMs: number | null = null
   let settled: NodeJS.Timeout | undefined
@@ -115,6 +117,7 @@ export async function drain(
   const evicting = evictions(step, policy, owner.graceOf, changed)
   const forced = forcedDeletion(step, policy)
   const starting = successors(step, input, mustBeMine)
+  const pacing = pacer(step, input, owner, changed)
   const returning = returningPods(owner, input.isRepeated === true)
   const givenUp: string[] = []
   // The first drain starts with cached pods, which may not include new pods. If `stopMachine` finds a new pod, the
@@ -141,35 +144,27 @@ export async function drain(
     })
   } catch (error) {
     if (!(error instanceof OutOfTime)) throw error
-    await evicting.end()
-    throw await blocked(error.message)
+    const evicted = await evicting.end()
+    const { unavoidable } = owner
+    if (pacing.hasAdvanced() && !unavoidable) return { evicted, warnings: warnings(), isUnfinished: true }
+    const found = { why: error.message, standings, forced: forced.warnings, isOrderStalled: stalledAtMs !== null }
+    throw await blockedFailure(step, { policy, limitSeconds, unavoidable, ...found })
   } finally {
+    pacing.close()
     clearTimeout(settled)
     // Even after a failure, wait for running eviction requests: they must end before the next step restores the node.
     await evicting.end()
   }
   const returned = Object.keys(owner.returningOf(node) ?? {}).map((controller) => sayReturning(controller, name))
-  return {
-    evicted: await evicting.end(),
-    warnings: [...forced.warnings, ...givenUp, ...starting.warnings, ...returned],
-  }
+  return { evicted: await evicting.end(), warnings: [...warnings(), ...returned] }
 
-  async function blocked(why: string): Promise<Error> {
-    const limit = `${Math.round(limitSeconds)} s (${owner.unavoidable ?? 'drain.timeout or batchTimeout'})`
-    const others =
-      policy.onBlocked === 'stop' && !owner.unavoidable ? ', or set drain.onBlocked to quarantine or force' : ''
-    // This read only improves the message, so its failure must not hide the blocked drain.
-    const unready = await budgetsWaitFor(step, budgets).catch(() => [])
-    const remedy = unready.length > 0 ? '. Fix that pod first' : `. Add a replica${others}`
-    const advice = budgets.length > 0 ? remedy : ''
-    const reorder = stalledAtMs === null ? '' : '. If these pods wait for a later group, set drain.order to together'
-    const left = [why, ...unready, ...forced.warnings].join('; ')
-    return failure('DrainBlocked', `the drain did not end within ${limit}: ${left}${advice}${reorder}`)
+  function warnings(): string[] {
+    return [...forced.warnings, ...givenUp, ...starting.warnings, ...pacing.warnings]
   }
 
   /** Checks the node and evicts the next pods. */
   async function look(): Promise<Seen<true>> {
-    budgets = []
+    standings = []
     await mustBeMine()
     const { signal } = attempt
     const left = await sort(await pods.current(signal), node, signal, owner.returningOf(node))
@@ -235,29 +230,29 @@ export async function drain(
     const turn = new Set(whoseTurn([...left.evict, ...left.wait], order).map(({ pod }) => pod.uid))
     const due = left.evict.map(({ pod }) => pod).filter(({ uid }) => turn.has(uid))
     const needed = await starting.start(due)
+    const unneeded = due.filter(({ uid }) => !needed.has(uid))
+    const paced = await pacing.hold(unneeded)
     evicting.want(
-      due.filter(({ uid }) => !needed.has(uid)),
+      unneeded.filter(({ uid }) => !paced.has(uid)),
       reassuredAtMs + CERTAIN_MS,
     )
     const standingOf = (pod: PodRecord): Standing => {
       const why = needed.get(pod.uid)
       if (why !== undefined) return { kind: 'waits', why }
-      return turn.has(pod.uid) ? evicting.standingOf(pod) : { kind: 'queued' }
+      return turn.has(pod.uid) ? (paced.get(pod.uid) ?? evicting.standingOf(pod)) : { kind: 'queued' }
     }
-    const standings: PodStanding[] = [
+    standings = [
       ...left.evict.map(({ pod }) => ({ pod, standing: standingOf(pod) })),
       ...left.wait.map(({ pod, why }) => ({ pod, standing: { kind: 'waits', why } as const })),
     ]
-    await endStalledOrder(standings)
+    await endStalledOrder()
     const refused = await forced.forceOne(standings, node, isStillHeld)
-    budgets = standings.flatMap(({ standing }) => (standing.kind === 'held' ? [standing.budget] : []))
     const why = [...refused, ...sayWaits(standings)]
-    const isStuck = standings.every(({ standing: { kind } }) => kind === 'failed' || kind === 'queued')
-    if (isStuck) throw failure('DrainBlocked', why.join('; '))
+    if (isStuck(standings)) throw failure('DrainBlocked', why.join('; '))
     return { why }
   }
 
-  async function endStalledOrder(standings: readonly PodStanding[]): Promise<void> {
+  async function endStalledOrder(): Promise<void> {
     const nowMs = attempt.sinceScheduledMs()
     stalledAtMs = isOrderStalled(standings) ? (stalledAtMs ?? nowMs) : null
     if (stalledAtMs === null || nowMs - stalledAtMs < orderPatienceSeconds(order, limitSeconds) * 1000) return

@@ -1,10 +1,13 @@
+import { Context } from '@temporalio/activity'
 import { failedOf, failure } from '../../api/failures.js'
+import type { Pace } from '../../core/drain/pace.js'
 import { type Returning, withLastEvictions } from '../../core/drain/returning.js'
 import { NOTHING } from '../../core/marks/transition.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { graceWithin, isTooLateToDrain, policyForNotice } from '../../core/notices/notice-drain.js'
+import { graceWithin, hasTimeToWait, isTooLateToDrain, policyForNotice } from '../../core/notices/notice-drain.js'
 import { cordonForNotice } from '../../core/notices/notice-mark.js'
 import { currentNotice } from '../../core/notices/notice-state.js'
+import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
 import { drain } from '../drain/drain-node.js'
 import type { DrainOwner } from '../drain/drain-owner.js'
 import { normal } from '../node/node-events.js'
@@ -48,12 +51,15 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
         return node
       },
       graceOf: (pod) => graceWithin(pod, policy, leftSeconds()),
+      mayWait: (pod) => hasTimeToWait(pod, policy, leftSeconds()),
       unavoidable: `the ${job.notice.type} of ${job.nodeName}`,
     }
     try {
       const limitSeconds = attempt.sinceScheduledMs() / 1000 + leftSeconds()
       const listening = { ...step, attempt: { ...attempt, waitsFor } }
-      const { evicted } = await drain(listening, { policy, limitSeconds }, await confirm(), owner)
+      const sinceMs = Context.current().info.scheduledTimestampMs
+      const pace: Pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs, start: 'unchecked' }
+      const { evicted } = await drain(listening, { policy, limitSeconds, pace }, await confirm(), owner)
       void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
       return { kind: 'drained', returning }
     } catch (error) {

@@ -3,6 +3,7 @@ import type { DrainPolicy } from '../spec.js'
 import { isFinished, isServing } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
+import { servesManyNodes } from './volumes.js'
 
 export interface DeploymentRecord {
   readonly name: string
@@ -45,13 +46,8 @@ export function whyNoSuccessor(
   if (deployment.isPinned) return 'its Deployment sets nodeName'
   // The claim of a generic ephemeral volume is named after its pod. The successor gets its own claim.
   const shared = claims.filter(({ name }) => !name.startsWith(`${pod.name}-`))
-  const exclusive = shared.find((claim) => !servesManyNodes(claim))
+  const exclusive = shared.find(({ accessModes }) => !servesManyNodes(accessModes))
   return exclusive === undefined ? null : `only one node can use its claim ${exclusive.name}`
-}
-
-/** If a claim also has a mode for one writer, a second node cannot mount it for writing. */
-function servesManyNodes({ accessModes }: ClaimAccess): boolean {
-  return accessModes.includes('ReadWriteMany') || accessModes.join() === 'ReadOnlyMany'
 }
 
 /** How far the successor of a detached pod has come. `why` says what it lacks. */
