@@ -1,8 +1,9 @@
 import { defineUpdate } from '@temporalio/workflow'
 import type { SoakReport } from '../core/admission/soak.js'
 import type { Position } from '../core/choice/batch.js'
-import type { RolloutSpec } from '../core/spec.js'
-import type { Gate, Window } from '../core/steering/policy.js'
+import type { RolloutSpec, Target } from '../core/spec.js'
+import type { Gate, ObjectGate } from '../core/steering/gate.js'
+import type { Window } from '../core/steering/policy.js'
 import type { Approval, Calendar, GateReading, SteeringState } from '../core/steering/state.js'
 import type { RecoveryJob } from './workloads.js'
 
@@ -49,6 +50,21 @@ export interface SteeringActivities {
   readWindows(input: { readonly windows: readonly Window[]; readonly nowMs: number }): Promise<Calendar>
   /** A gate that cannot be read is unknown. */
   readGates(input: { readonly gates: readonly Gate[] }): Promise<readonly GateReading[]>
+  /** Reads each gate on objects once. The verdict `pass` means only that its expression is true now. */
+  readObjectGates(input: {
+    readonly target: Target
+    readonly gates: readonly ObjectGate[]
+  }): Promise<readonly GateReading[]>
+  /** Reads each gate on objects once. The verdict `pass` means only that its expression is true now. */
+  readObjectGates(input: {
+    readonly target: Target
+    readonly gates: readonly ObjectGate[]
+  }): Promise<readonly GateReading[]>
+  /** Reads each gate on objects once. The verdict `pass` means only that its expression is true now. */
+  readObjectGates(input: {
+    readonly target: Target
+    readonly gates: readonly ObjectGate[]
+  }): Promise<readonly GateReading[]>
   /** Checks the changed nodes and their workloads once. Does not wait. */
   checkSoak(
     input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'> & {

@@ -31,6 +31,7 @@ export const ACTIVITIES = {
   // Between nodes.
   readWindows: { name: 'read windows', colour: 'check', needsSlot: true },
   readGates: { name: 'read gates', colour: 'check', needsSlot: true },
+  readObjectGates: { name: 'read gates', colour: 'check', needsSlot: true },
   checkSoak: { name: 'check soak', colour: 'check', needsSlot: true },
   chooseNodes: { name: 'choose nodes', colour: 'check', needsSlot: true },
   nextBatch: { name: 'choose nodes', colour: 'check', needsSlot: true },

@@ -1,3 +1,4 @@
+import type { Reference } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
 import type { Target } from '../core/spec.js'
 import type { Cluster } from './cluster.js'
@@ -5,12 +6,14 @@ import type { Endpoints } from './endpoints.js'
 import type { ControlPlane } from './etcd.js'
 import type { Executions } from './executions.js'
 import type { Machines } from './machines.js'
+import type { Objects } from './objects.js'
 import type { Records } from './records.js'
 
 /** Connections to the systems that noderoll uses for one cluster. */
 export interface Connections {
   readonly cluster: Cluster
   readonly records: Records
+  readonly objects: Objects
   readonly machines: Machines
   /** Null if the spec has no `etcd` section, for example because the cloud provider manages the control plane. */
   readonly controlPlane: ControlPlane | null
@@ -25,6 +28,8 @@ export interface World {
   connect(target: Target): Promise<Connections>
   /** Checks the provider settings, and whether this worker may use them. Returns the problems. Sends no request. */
   checkTarget(target: Target): Problem[]
+  /** Checks whether this worker may read these resources for gates. */
+  checkGateResources(references: readonly Reference[]): Problem[]
   readonly executions: Executions
   readonly endpoints: Endpoints
 }

@@ -19,10 +19,12 @@ const KINDS: Readonly<Record<string, string>> = {
 /** Names that Kubernetes or a cloud uses for a field. */
 const OTHER_NAMES: Readonly<Record<string, RegExp>> = {
   labels: /^matchLabels$/i,
-  matchLabels: /^labels$/i,
+  matchLabels: /^label(s|Selector)$/i,
   offering: /^((vm)?size|sku|(instance|machine)Type|serviceOffering)$/i,
   rootDiskGiB: /^(os|root)?disk(size)?(Gi?B)?$/i,
   select: /^(node)?selector$/i,
+  expect: /^expr(ession)?$/i,
+  resource: /^(kind|plural)$/i,
 }
 
 const OR = new Intl.ListFormat('en-GB', { type: 'disjunction' })
@@ -36,6 +38,8 @@ export function didYouMean(field: string): string {
 export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly string[] = []): Parsed<T> {
   /** The unknown fields. Each key is the path of a field, and `meant` is the known field with the most similar name. */
   const unknown = new Map<string, { readonly parent: string; readonly meant: string | null }>()
+  /** The mistakes in each value that fits no kind of its union, by its path. */
+  const ofUnions = new Map<string, readonly Problem[]>()
   const parsed = schema.safeParse(value, {
     // For each unknown field, find the valid field name that is most similar. Do this here, because zod passes the
     // schema only to this callback.
@@ -49,6 +53,10 @@ export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly strin
           unknown.set(pathOf([parent, name]), { parent, meant })
         }
       }
+      if (issue.code === 'invalid_union' && issue.inst instanceof z.ZodUnion) {
+        const path = pathOf([...(issue.path ?? [])])
+        ofUnions.set(path, asClosestKind(issue.inst, issue.input, [...at, path]))
+      }
       return issueWords(issue)
     },
   })
@@ -58,6 +66,8 @@ export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly strin
   const misspelt = [...unknown.values()].filter(({ meant }) => meant !== null)
   const problems = issues.flatMap((issue): Problem[] => {
     const path = pathOf(issue.path)
+    const ofUnion = issue.code === 'invalid_union' ? ofUnions.get(path) : undefined
+    if (ofUnion?.length) return [...ofUnion]
     if (issue.code === 'unrecognized_keys') {
       return issue.keys.map((key) => {
         const meant = unknown.get(pathOf([path, key]))?.meant ?? null
@@ -72,6 +82,17 @@ export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly strin
     return follows ? [] : [{ where: pathOf([...at, path]) || 'spec', what: issue.message, fix: '' }]
   })
   return { ok: false, problems }
+}
+
+/** Returns the mistakes of a value as the kind of object that knows most of its fields. */
+function asClosestKind({ options }: z.ZodUnion, value: unknown, at: readonly string[]): readonly Problem[] {
+  const knownFields = (kind: z.core.$ZodType): number => {
+    const object = kind instanceof z.ZodPipe ? kind.in : kind
+    return object instanceof z.ZodObject ? Object.keys(Object(value)).filter((key) => key in object.shape).length : 0
+  }
+  const [closest] = options.toSorted((a, b) => knownFields(b) - knownFields(a))
+  const parsed = closest instanceof z.ZodType ? read(closest, value, at) : null
+  return parsed?.ok === false ? parsed.problems : []
 }
 
 function meantField(name: string, fields: readonly string[]): string | null {

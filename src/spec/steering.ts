@@ -1,32 +1,10 @@
 import { z } from 'zod'
-import { ENDPOINT_NAME } from '../core/access/endpoints.js'
 import type { Problem } from '../core/model/problem.js'
-import { type Gate, type Hooks, NO_STEERING, type Stage, type SteeringPolicy } from '../core/steering/policy.js'
+import { isObjectGate } from '../core/steering/gate.js'
+import { type Hooks, NO_STEERING, type Stage, type SteeringPolicy } from '../core/steering/policy.js'
+import { endpoint, gates } from './gates.js'
 import { stages, waitTime } from './stages.js'
 import { windows } from './windows.js'
-
-const endpoint = z
-  .string()
-  .regex(ENDPOINT_NAME, "must be a name from namedEndpoints in the worker's access file, not an address")
-
-const gate = z
-  .strictObject({
-    name: z
-      .string()
-      .regex(/^\w[\w .-]{0,62}$/, 'must be a name of letters, digits, spaces and dashes, with at most 63 characters')
-      .describe('name of the gate in messages'),
-    endpoint: endpoint.describe("name of a Prometheus in the worker's access file"),
-    query: z.string().min(1).describe('PromQL query. Each series of its result must be within min and max'),
-    min: z.number().optional().describe('lowest value that passes'),
-    max: z.number().optional().describe('highest value that passes'),
-    onFail: z
-      .enum(['stop', 'hold'])
-      .default('stop')
-      .describe('outside a soak. stop: the rollout fails. hold: it waits until the gate passes'),
-  })
-  .refine(({ min, max }) => (min ?? max) !== undefined, 'must have min or max')
-  .refine(({ min, max }) => min === undefined || max === undefined || min <= max, 'can never pass: min is above max')
-  .transform(({ min = null, max = null, ...others }): Gate => ({ ...others, min, max }))
 
 const hooks = z
   .strictObject({
@@ -57,12 +35,9 @@ export const steeringShape = {
   nodeDuration: waitTime(1, 7)
     .optional()
     .describe('how much of a window one node needs. Default: the measured duration, or 5m without a measurement'),
-  gates: z
-    .array(gate)
-    .max(20, 'must have at most 20 gates')
-    .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'has two gates with the same name')
+  gates: gates
     .optional()
-    .describe('Prometheus queries that must pass before each node, and during each soak'),
+    .describe('Prometheus queries and Kubernetes objects that must pass before each node, and during each soak'),
   checkInterval: waitTime(1, 30)
     .optional()
     .describe('time between two checks during a soak, or while a gate holds the rollout. Default: 1m'),
@@ -93,9 +68,11 @@ function allStages(policy: SteeringPolicy): Stage[] {
   return [policy.stages, ...Object.values(policy.stagesOfPools)].flat()
 }
 
-/** An undo has no stages and no gates, because the failure that it repairs must not block it. */
+/** An undo has no stages and no queries, because the failure that it repairs must not block it. */
 export function toSteering(request: Written): { readonly steering?: SteeringPolicy } {
-  const steering = { ...policyOf(request), ...(request.undo && { stages: [], stagesOfPools: {}, gates: [] }) }
+  const written = policyOf(request)
+  const ofUndo = { stages: [], stagesOfPools: {}, gates: written.gates.filter(isObjectGate) }
+  const steering = { ...written, ...(request.undo && ofUndo) }
   const rules = allStages(steering).length + steering.windows.length + steering.gates.length
   return rules > 0 || steering.hooks !== null ? { steering } : {}
 }

@@ -7,6 +7,7 @@ import type { Problem } from '../core/model/problem.js'
 import { bytesOfFile } from '../files/bytes.js'
 import { asProblem, FileError } from '../files/file-error.js'
 import { readChecked } from '../files/read-document.js'
+import { gateResource } from '../spec/object-gate.js'
 import { namedEndpoints } from './named-endpoints.js'
 
 const VARIABLE = 'NODEROLL_ACCESS_FILE'
@@ -23,6 +24,7 @@ export const accessFile = z.strictObject({
   files: paths,
   azureSubscriptions: z.array(z.guid('must be the id of an Azure subscription')).optional(),
   urls: addresses,
+  gateResources: z.array(gateResource).optional(),
   namedEndpoints: namedEndpoints.optional(),
 })
 

@@ -23,6 +23,8 @@ export function worldOfOneTarget(executions: Executions, access: Access, only: T
   return {
     ...world,
     checkTarget: (target) => (isTheOne(target) ? world.checkTarget(target) : [refusal]),
+    // The gates of an open change can name other resources than the spec.
+    checkGateResources: () => [],
     connect: async (target) => {
       if (!isTheOne(target)) throw new PortError('refused', sayProblems([refusal]), { notAllowed: true })
       return world.connect(target)

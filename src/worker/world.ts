@@ -1,4 +1,4 @@
-import { type Access, referencesIn } from '../core/access/access.js'
+import { type Access, accessProblems, isListed, referencesIn } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
 import type { KubernetesAccess, MachinesAccess, Target } from '../core/spec.js'
 import type { Connections, World } from '../ports/connections.js'
@@ -8,6 +8,7 @@ import type { Machines } from '../ports/machines.js'
 import { httpEndpoints } from '../providers/endpoints/endpoints.js'
 import { KubernetesApi } from '../providers/kubernetes/client/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
+import { kubernetesObjects } from '../providers/kubernetes/gates/objects.js'
 import { kubernetesRecords } from '../providers/kubernetes/records/records.js'
 import type { Provider, Providers } from '../providers/provider.js'
 import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
@@ -35,6 +36,7 @@ export function createWorld(executions: Executions, access: Access): OpenWorld {
     executions,
     endpoints: httpEndpoints(access.namedEndpoints),
     checkTarget: (target) => problemsOf(target, access, MACHINES),
+    checkGateResources: (references) => accessProblems(references.filter((one) => !isListed(one, access))),
     connect: (target) => {
       const key = JSON.stringify(target)
       const connections = known.get(key) ?? connect(target, access, kubernetes)
@@ -89,7 +91,11 @@ async function connect(target: Target, access: Access, kubernetes: Map<string, K
 
 function connectKubernetes(access: KubernetesAccess) {
   const api = new KubernetesApi(access)
-  return { cluster: kubernetesCluster(api), records: kubernetesRecords(api, access.namespace) }
+  return {
+    cluster: kubernetesCluster(api),
+    records: kubernetesRecords(api, access.namespace),
+    objects: kubernetesObjects(api),
+  }
 }
 
 async function open<T>(

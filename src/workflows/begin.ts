@@ -4,6 +4,7 @@ import type { InCluster, RolloutId } from '../api/activities.js'
 import { failedOf, failure, RELEASE_COMMAND } from '../api/failures.js'
 import { TAKEOVER_SECONDS } from '../api/timing.js'
 import type { RolloutSpec } from '../core/spec.js'
+import { isObjectGate } from '../core/steering/gate.js'
 import { NO_STEERING } from '../core/steering/policy.js'
 import { inherit } from './change/inherit.js'
 import type { Control } from './control.js'
@@ -65,7 +66,8 @@ export async function beginUndo(
   control: Control,
   why: string,
 ): Promise<RolloutSpec> {
-  const steering = { ...NO_STEERING, hooks: changed.steering?.hooks ?? null }
+  const { gates, checkSeconds, hooks } = changed.steering ?? NO_STEERING
+  const steering = { ...NO_STEERING, gates: gates.filter(isObjectGate), checkSeconds, hooks }
   const spec: RolloutSpec = { ...changed, steering, job: { undo: 'own', skipNodes: changed.job?.skipNodes ?? [] } }
   const options = { summary: `undo the change of ${spec.target.cluster}` }
   await step('checkSettings', options, { spec, rollout })

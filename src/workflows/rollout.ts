@@ -2,8 +2,10 @@ import { TemporalFailure } from '@temporalio/common'
 import { CancellationScope, condition, isCancellation } from '@temporalio/workflow'
 import type { InFleet, RolloutId } from '../api/activities.js'
 import { admit } from '../core/admission/admit.js'
+import { countingGates } from '../core/admission/object-gate.js'
 import type { Admission, Intent, SteeringFacts } from '../core/admission/rule.js'
 import type { RolloutSpec } from '../core/spec.js'
+import { type Gate, isObjectGate, type ObjectGate } from '../core/steering/gate.js'
 import { NO_STEERING, type SteeringPolicy } from '../core/steering/policy.js'
 import type { GateReading } from '../core/steering/state.js'
 import type { Control } from './control.js'
@@ -27,6 +29,7 @@ export class Rollout {
   readonly policy: SteeringPolicy
   /** The reading of the gates that is in progress. */
   gateReading: Promise<readonly GateReading[]> | null = null
+  objectReading: Promise<void> | null = null
   /** True while the latest choice has machines of a failed change. The gates must not block their repair. */
   isRepairing = false
   /** The failures by node, in the order in which they happened. */
@@ -44,6 +47,17 @@ export class Rollout {
 
   get spec(): RolloutSpec {
     return this.control.settling === null ? this.wholeSpec : { ...this.wholeSpec, settles: true }
+  }
+
+  /** The gate of a failure counts until it has passed, even if this spec has changed or removed it. */
+  get gates(): readonly Gate[] {
+    const owed = this.control.settling?.gates ?? []
+    return [...owed, ...this.policy.gates.filter(({ name }) => !owed.some((gate) => gate.name === name))]
+  }
+
+  get objectGates(): readonly ObjectGate[] {
+    const isRepair = this.isRepairing || Boolean(this.wholeSpec.job?.undo)
+    return countingGates(this.gates.filter(isObjectGate), this.control.steering, isRepair)
   }
 
   storeChange(): Promise<void> {
@@ -84,7 +98,7 @@ export class Rollout {
     const pool = intent === 'cordon' ? state.rollingPool : state.nextPool
     const { hold } = this.control
     const gatedSinceMs = hold?.kind === 'gate' ? Date.parse(hold.since) : undefined
-    return { policy: this.policy, state, pool, nowMs: Date.now(), gatedSinceMs }
+    return { policy: this.policy, state, pool, nowMs: Date.now(), gatedSinceMs, objectGates: this.objectGates }
   }
 
   admits(intent: Intent): boolean {

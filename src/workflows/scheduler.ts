@@ -8,6 +8,7 @@ import type { Held } from '../core/admission/rule.js'
 import { type Batch, batchNodeName, type Skip } from '../core/choice/batch.js'
 import { turnKindOf, whyNoProgress } from '../core/choice/loop-guard.js'
 import type { RolloutSpec } from '../core/spec.js'
+import { withNodeReturned } from '../core/steering/object-watch.js'
 import { noteFailure } from './change/note-failure.js'
 import { beginOwedSoak, finishMachines, passesChecks } from './change/prove.js'
 import type { Control } from './control.js'
@@ -203,6 +204,7 @@ class Scheduler {
     this.ended++
     // A node that the admission held back has not had its turn.
     if (end === 'unchanged' && !this.rollout.admits(node.cohort.intent)) return
+    control.steering = withNodeReturned(control.steering, Date.now())
     control.countTurn(end === 'done' ? turnKindOf(node.job.node) : 'none', node.job.node)
   }
 

@@ -4,12 +4,18 @@ import { newChange } from '../../src/core/change/change.js'
 import { NO_SETTINGS } from '../../src/core/model/pool.js'
 import * as current from '../../src/providers/kubernetes/records/record-data.js'
 import { aRecord, LARGE } from '../support/builders.js'
+import { policyOf } from '../support/steering/policy.js'
 import { installRelease, isInHistory, RELEASES } from './releases.js'
 
+const GATE = {
+  name: 'nodes',
+  objects: { apiVersion: 'v1', resource: 'nodes', matchLabels: { a: 'b' } },
+  expect: 'true',
+}
 const RECORD = aRecord({
   pools: { worker: { type: 'worker', select: { kind: 'rest' }, settings: LARGE } },
   poolOrder: ['worker'],
-  changes: [newChange('worker', 'settings', '2026-01-02')],
+  changes: [{ ...newChange('worker', 'settings', '2026-01-02'), rules: policyOf({ gates: [GATE] }) }],
   unverified: ['workers/7'],
   peers: { workers: { taints: [], daemonSets: [{ namespace: 'kube-system', name: 'csi' }] } },
   lastChange: { rollout: 'a', at: '2026-01-02', pools: { worker: { from: NO_SETTINGS, to: LARGE } }, models: {} },

@@ -37,6 +37,16 @@ it('a program for the release 28dbdbb5 that builds a PlanReport still compiles',
   expect(errorsOf(program)).toEqual([])
 })
 
+it('a program for the release d6cf829c that reads the gates of a spec still compiles', () => {
+  const program = `
+    import type { RolloutRequest } from 'noderoll'
+
+    export const queries = ({ gates = [] }: RolloutRequest): string[] => gates.map(({ query }) => query)
+    export const limits = ({ gates = [] }: RolloutRequest): number[] => gates.map(({ min, max }) => min ?? max ?? 0)`
+
+  expect(errorsOf(program)).toEqual([])
+})
+
 it('a program for the other releases that reads the batches of a PlanReport still compiles', () => {
   const program = `
     import type { PlanReport } from 'noderoll'

@@ -157,7 +157,8 @@ function worldOf(cluster: Cluster, records: ReturnType<typeof kubernetesRecords>
     executions: EXECUTIONS,
     endpoints: httpEndpoints(),
     checkTarget: () => [],
-    connect: async () => ({ cluster, records, machines, controlPlane: null }),
+    checkGateResources: () => [],
+    connect: async () => ({ cluster, records, objects: { test: async () => [] }, machines, controlPlane: null }),
   }
 }
 

@@ -9,6 +9,7 @@ import type { RolloutFacts } from '../../core/choice/work.js'
 import { goalOf } from '../../core/goals/table.js'
 import { asDonor } from '../../core/steering/donor.js'
 import { estimateEndMs, type PoolWork } from '../../core/steering/estimate.js'
+import { isMetricGate } from '../../core/steering/gate.js'
 import { steeringNotes, windowRefusals } from '../../core/steering/plan-notes.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/steering/policy.js'
 import { START_STATE } from '../../core/steering/state.js'
@@ -18,6 +19,7 @@ import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { sayProblem } from '../cluster/this-cluster.js'
 import { defineStep } from '../run/define-step.js'
 import { calendarOf } from './calendar.js'
+import { planObjectGates } from './plan-object-gates.js'
 import { readGates } from './read-gates.js'
 
 const NO_UNDO_OF_HOSTS =
@@ -41,7 +43,9 @@ export const planSteering = defineStep<'planSteering'>(
     const calendar = policy.windows.length === 0 ? null : calendarOf(policy.windows, nowMs)
     const state = { ...START_STATE, ...inherited, calendar, recordedSeconds: facts.record.value.nodeSeconds }
     const unknownEndpoints = endpoints.check(endpointsIn(policy)).map(sayProblem)
-    const gates = unknownEndpoints.length > 0 ? [] : await readGates(endpoints, policy.gates, step.attempt.signal)
+    const queries = unknownEndpoints.length > 0 ? [] : policy.gates.filter(isMetricGate)
+    const gates = await readGates(endpoints, queries, step.attempt.signal)
+    const ofObjects = await planObjectGates(step, policy.gates, works, Boolean(spec.job?.undo))
     const endMs = works.length === 0 ? null : estimateEndMs(policy, state, works, nowMs)
     const hasHosts = facts.members.some(({ machine }) => machine.host !== undefined)
     const plan = {
@@ -49,6 +53,7 @@ export const planSteering = defineStep<'planSteering'>(
       notes: [
         ...steeringNotes(policy, state, works, nowMs),
         ...gates.flatMap(({ verdict, why }) => (verdict === 'pass' ? why : [])),
+        ...ofObjects.notes,
       ],
       warnings: [
         ...(policy.onSoakFailure === 'undo' && !hasHosts && works.length > 0 && !opened.some(hasWayBack)
@@ -57,11 +62,13 @@ export const planSteering = defineStep<'planSteering'>(
         ...gates.flatMap(({ verdict, why, isRefused }) =>
           verdict === 'pass' || isRefused ? [] : `${why}. No node begins until this gate passes`,
         ),
+        ...ofObjects.warnings,
       ],
       refusals: [
         ...unknownEndpoints,
         ...(policy.onSoakFailure === 'undo' && hasHosts ? [NO_UNDO_OF_HOSTS] : []),
         ...gates.flatMap(({ why, isRefused }) => (isRefused ? `${why}. Correct this gate` : [])),
+        ...ofObjects.refusals,
         ...windowRefusals(policy, state, works, nowMs),
       ],
     }
@@ -85,8 +92,8 @@ function endpointsIn({ gates, hooks }: SteeringPolicy): EndpointUse[] {
     const name = hooks?.[hook] ?? null
     return name === null ? [] : [{ where: `hooks.${hook}`, name, types: ['webhook'] }]
   })
-  const ofGates = gates.map(
-    ({ endpoint }, index): EndpointUse => ({ where: `gates.${index}.endpoint`, name: endpoint, types: ['prometheus'] }),
+  const ofGates = gates.flatMap((gate, index): EndpointUse[] =>
+    isMetricGate(gate) ? [{ where: `gates.${index}.endpoint`, name: gate.endpoint, types: ['prometheus'] }] : [],
   )
   return [...ofGates, ...ofHooks]
 }

@@ -7,12 +7,14 @@ import { callHook } from './call-hook.js'
 import { checkSoak } from './check-soak.js'
 import { planSteering } from './plan-steering.js'
 import { readGates } from './read-gates.js'
+import { readObjectGates } from './read-object-gates.js'
 
-/** Windows, gates and hooks need no connection to the cluster. So the second hook also runs while the cluster is down. */
+/** Windows, queries and hooks need no connection to the cluster. So the second hook also runs while the cluster is down. */
 export function steeringActivities(world: World): SteeringActivities {
   return {
     planSteering: planSteering(world),
     checkSoak: checkSoak(world),
+    readObjectGates: readObjectGates(world),
     readWindows: ({ windows, nowMs }, limit?: WorkLimit) =>
       attempting('', async () => calendarOf(windows, nowMs), limit),
     readGates: ({ gates }, limit?: WorkLimit) =>

@@ -1,5 +1,6 @@
 import type { Problem } from '../model/problem.js'
 import type { Target } from '../spec.js'
+import { type ObjectGate, resourceOf } from '../steering/gate.js'
 import { isSameAddress } from './address.js'
 import type { NamedEndpoints } from './endpoints.js'
 
@@ -14,12 +15,14 @@ export interface Access {
   readonly azureSubscriptions?: readonly string[] | undefined
   /** Addresses of simulated machines, for tests. */
   readonly urls?: readonly string[] | undefined
+  /** The Kubernetes resources that gates may read, such as `volumes.longhorn.io`. */
+  readonly gateResources?: readonly string[] | undefined
   readonly namedEndpoints?: NamedEndpoints | undefined
 }
 
 type Part = Exclude<keyof Access, 'namedEndpoints'>
 
-/** A file, address or Azure subscription in a field of the spec. */
+/** A file, address, resource or Azure subscription in a field of the spec. */
 export interface Reference {
   readonly where: string
   readonly part: Part
@@ -41,6 +44,10 @@ export function referencesIn(target: Target, machines: NamingOptions, etcd: Nami
   ]
 }
 
+export function gateReferences(gates: readonly ObjectGate[]): Reference[] {
+  return gates.map(({ objects }) => ({ where: 'gates', part: 'gateResources', value: resourceOf(objects) }))
+}
+
 function inOptions(where: string, options: Readonly<Record<string, unknown>>, naming: NamingOptions): Reference[] {
   return Object.entries(naming).flatMap(([option, part]) =>
     [options[option] ?? []].flat().map((value) => ({
@@ -56,6 +63,7 @@ function inOptions(where: string, options: Readonly<Record<string, unknown>>, na
 export function isListed({ part, value }: Reference, access: Access): boolean {
   const listed = access[part]
   if (part === 'azureSubscriptions') return listed?.some((id) => id.toLowerCase() === value.toLowerCase()) ?? true
+  if (part === 'gateResources') return listed?.includes(value) ?? false
   if (part === 'kubeconfigs' || part === 'files')
     return listed?.some((path) => value === path || value.startsWith(`${path}/`)) ?? false
   return listed?.some((address) => isSameAddress(value, address)) ?? false

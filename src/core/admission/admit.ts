@@ -1,6 +1,7 @@
 import { sayNames } from '../progress.js'
 import { untilApproved } from './approval.js'
 import { untilGatesPass } from './gate.js'
+import { untilObjectsPass, untilSoakMayCount } from './object-gate.js'
 import { type Admission, type AdmissionFacts, type AdmissionRule, type Intent, YES } from './rule.js'
 import { whileSoaking } from './soak.js'
 import { outsideWindows } from './window.js'
@@ -17,7 +18,14 @@ const whilePaused: AdmissionRule = ({ paused }, intent) =>
   paused && intent !== 'takeDown' ? { kind: 'hold', by: 'pause', why: 'the rollout is paused', untilMs: null } : YES
 
 /** The first objection counts. So noderoll asks for an approval by day, and reads the gates only in a window. */
-const STEERING_RULES = [whileSoaking, untilApproved, outsideWindows, untilGatesPass]
+const STEERING_RULES = [
+  untilSoakMayCount,
+  whileSoaking,
+  untilApproved,
+  outsideWindows,
+  untilGatesPass,
+  untilObjectsPass,
+]
 
 const asSteered: AdmissionRule = ({ steering }, intent) => {
   if (steering === undefined || intent === 'begin' || intent === 'takeDown') return YES

@@ -1,7 +1,7 @@
 import { sayReasons } from '../progress.js'
-import type { Gate } from '../steering/policy.js'
+import type { Gate, MetricGate } from '../steering/gate.js'
 import type { GateReading } from '../steering/state.js'
-import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
+import { type Admission, type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
 
 interface Series {
   readonly labels: Readonly<Record<string, string>>
@@ -10,22 +10,29 @@ interface Series {
 
 const LONGEST_LABELS = 200
 
-export const untilGatesPass: AdmissionRule<SteeringFacts> = ({ policy, state, pool, nowMs, gatedSinceMs = nowMs }) => {
+export const untilGatesPass: AdmissionRule<SteeringFacts> = (facts) => {
+  const { policy, state, pool } = facts
   const open = state.gates.filter(({ verdict }) => verdict !== 'pass')
   if (pool === null || open.length === 0) return YES
   const stops = ({ name, verdict }: GateReading): boolean =>
     verdict === 'fail' && policy.gates.some((gate) => gate.name === name && gate.onFail === 'stop')
   const why = sayReasons(open.map((gate) => gate.why))
-  if (nowMs - gatedSinceMs >= LONGEST_GATE_HOLD_HOURS * 3_600_000)
-    return { kind: 'stop', by: 'gate', why: `${why}, for ${LONGEST_GATE_HOLD_HOURS} h` }
   // Before its first node, the change cannot be the cause.
-  return state.hasChanged && open.some(stops)
-    ? { kind: 'stop', by: 'gate', why }
-    : { kind: 'hold', by: 'gate', why, untilMs: null }
+  return state.hasChanged && open.some(stops) ? { kind: 'stop', by: 'gate', why } : heldByGates(facts, why, null)
+}
+
+export function heldByGates(
+  { nowMs, gatedSinceMs = nowMs }: SteeringFacts,
+  why: string,
+  untilMs: number | null,
+): Admission {
+  return nowMs - gatedSinceMs >= LONGEST_GATE_HOLD_HOURS * 3_600_000
+    ? { kind: 'stop', by: 'gate', why: `${why}, for ${LONGEST_GATE_HOLD_HOURS} h` }
+    : { kind: 'hold', by: 'gate', why, untilMs }
 }
 
 /** A gate passes only if its query returns a series, and all series are numbers within its limits. */
-export function judgeGate(gate: Gate, series: readonly Series[]): GateReading {
+export function judgeGate(gate: MetricGate, series: readonly Series[]): GateReading {
   const { name, min, max } = gate
   for (const one of series) {
     const isHigh = max !== null && one.value > max

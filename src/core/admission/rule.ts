@@ -1,4 +1,5 @@
 import type { Progress } from '../progress.js'
+import type { ObjectGate } from '../steering/gate.js'
 import type { SteeringPolicy } from '../steering/policy.js'
 import type { SteeringState } from '../steering/state.js'
 import type { HoldKind } from './hold.js'
@@ -32,6 +33,8 @@ export interface SteeringFacts {
   /** The pool of the node that asks. Null if noderoll has not chosen a node yet. */
   readonly pool: string | null
   readonly nowMs: number
+  /** The gates on objects that count now. */
+  readonly objectGates?: readonly ObjectGate[]
   /** Since when gates hold the rollout. */
   readonly gatedSinceMs?: number | undefined
 }

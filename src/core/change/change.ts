@@ -1,5 +1,6 @@
 import type { SettingsChange } from '../model/pool.js'
-import type { Gate, SteeringPolicy } from '../steering/policy.js'
+import type { Gate } from '../steering/gate.js'
+import type { SteeringPolicy } from '../steering/policy.js'
 import type { Approval, PassedSoak } from '../steering/state.js'
 import type { Disturbed } from '../workloads/ledger.js'
 import type { MachineKey } from './machine-key.js'

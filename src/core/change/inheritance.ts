@@ -1,7 +1,7 @@
 import { isBeingDeleted } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import type { Member } from '../model/member.js'
-import type { Gate } from '../steering/policy.js'
+import type { Gate } from '../steering/gate.js'
 import type { PoolPosition, SteeringState } from '../steering/state.js'
 import type { Ledger } from '../workloads/ledger.js'
 import { type Acceptance, type Change, union } from './change.js'

@@ -1,5 +1,6 @@
 import { sayNames } from '../progress.js'
 import { isRolled, type JobSpec, type RolloutSpec } from '../spec.js'
+import { type Gate, isObjectGate } from '../steering/gate.js'
 import { NO_STEERING, type SteeringPolicy } from '../steering/policy.js'
 import { stagesOf } from '../steering/stages.js'
 import { type Change, isExhausted } from './change.js'
@@ -15,9 +16,14 @@ export function overStored(own: SteeringPolicy, stored: SteeringPolicy): Steerin
     ...own,
     ...(own.stages.length === 0 && { stages: stored.stages, onSoakFailure: stored.onSoakFailure }),
     windows: own.windows.length === 0 ? stored.windows : own.windows,
-    gates: own.gates.length === 0 ? stored.gates : own.gates,
+    gates: [...own.gates, ...stored.gates.filter((gate) => !own.gates.some((one) => replaces(one, gate)))],
     hooks: own.hooks ?? stored.hooks,
   }
+}
+
+/** Queries and gates on objects are two kinds of rules. */
+function replaces(own: Gate, stored: Gate): boolean {
+  return isObjectGate(own) === isObjectGate(stored) || own.name === stored.name
 }
 
 /** Returns the rules of a rollout with these changes, or undefined if those of its spec apply as they are. */

@@ -1,4 +1,5 @@
 import { usualSeconds } from '../admission/window.js'
+import { settleSecondsOf } from './gate.js'
 import type { Stage, SteeringPolicy } from './policy.js'
 import { isUnsoaked, positionIn, sizeOf, stageAt } from './stages.js'
 import type { Span, SteeringState } from './state.js'
@@ -33,7 +34,7 @@ export function stagesLeft(policy: SteeringPolicy, state: SteeringState, work: P
   return stages
 }
 
-/** Estimates the end with soaks and windows, but without approvals and gates. Null if it lies beyond the calendar. */
+/** Estimates the end with soaks and windows, but without approvals and failing gates. Null if it lies beyond the calendar. */
 export function estimateEndMs(
   policy: SteeringPolicy,
   state: SteeringState,
@@ -43,7 +44,7 @@ export function estimateEndMs(
   const { soak, calendar } = state
   let atMs = soak === null ? nowMs : Math.max(nowMs, (soak.checkedAtMs ?? nowMs) + soak.leftMs)
   for (const work of works) {
-    const nodeMs = usualSeconds(policy, state, work.pool) * 1000
+    const nodeMs = (usualSeconds(policy, state, work.pool) + settleSecondsOf(policy.gates)) * 1000
     for (const { stage, nodes } of stagesLeft(policy, state, work)) {
       if (nodes === 0 && soak !== null) continue
       const rounds = Math.ceil(nodes / Math.max(1, work.atOnce))

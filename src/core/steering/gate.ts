@@ -42,3 +42,8 @@ export function isMetricGate(gate: Gate): gate is MetricGate {
 export function resourceOf({ apiVersion, resource }: ObjectSelection): string {
   return [resource, ...apiVersion.split('/').slice(0, -1)].join('.')
 }
+
+/** Returns the shortest wait after a node. */
+export function settleSecondsOf(gates: readonly Gate[]): number {
+  return Math.max(0, ...gates.filter(isObjectGate).map(({ settleSeconds }) => settleSeconds))
+}

@@ -1,4 +1,5 @@
 import type { MaxUnavailable } from '../model/pool.js'
+import type { Gate } from './gate.js'
 
 export interface Stage {
   /** Null means all remaining nodes of the pool. */
@@ -19,15 +20,6 @@ export interface Window {
   readonly timeZone: string
   /** Ranges of local dates, such as `2027-12-24`. Both ends are included. */
   readonly except: readonly { readonly first: string; readonly last: string }[]
-}
-
-export interface Gate {
-  readonly name: string
-  readonly endpoint: string
-  readonly query: string
-  readonly min: number | null
-  readonly max: number | null
-  readonly onFail: 'stop' | 'hold'
 }
 
 export interface Hooks {

@@ -75,6 +75,33 @@ export interface GateReading {
   readonly why: string
 }
 
+export interface WatchedGate extends GateReading {
+  /** The whole gate as a text. A retry can have another gate with the same name. */
+  readonly key: string
+  /** From this time on, a true reading passes. Null if the latest reading was not true. */
+  readonly settlesAtMs: number | null
+  readonly passes: boolean
+  /** True if the gate has passed since the last node returned, whatever it says now. */
+  readonly hasRecovered: boolean
+}
+
+/** What a rollout remembers about its gates on objects. */
+export interface ObjectWatch {
+  /** True once a node has returned, in this rollout or in an earlier attempt at its change. */
+  readonly isDisturbed: boolean
+  readonly returnedAtMs: number | null
+  /** The latest readings since then. */
+  readonly readings: readonly WatchedGate[]
+  /** From this time on, a decision needs a new reading. */
+  readonly dueMs: number
+  /** The names of the gates that have been true in this rollout. */
+  readonly wereTrue: readonly string[]
+  /** What the latest choice has found. A `recovery` does not wait for the gates, and the `end` does. */
+  readonly next: 'recovery' | 'end' | 'other'
+  /** The same for the latest nodes that got a slot. */
+  readonly rolling: ObjectWatch['next']
+}
+
 /** What the rules of the admission remember. It survives a continue-as-new. */
 export interface SteeringState {
   /** The pool whose next node wants to begin. Null if noderoll must choose first. */
@@ -99,6 +126,8 @@ export interface SteeringState {
   readonly gates: readonly GateReading[]
   /** From this time on, the next node needs a new reading of the gates. */
   readonly gatesDueMs: number
+  /** Missing until the rollout has something to remember. */
+  readonly objects?: ObjectWatch
   /** The gates whose failure a person has accepted. They do not count until they have passed once. */
   readonly waivedGates: readonly string[]
 }

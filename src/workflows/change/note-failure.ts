@@ -3,7 +3,7 @@ import { failureIdOf } from '../../core/change/change.js'
 import { currentStage } from '../../core/steering/stages.js'
 import { type BatchFailure, withNode } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
-import { gatesInForce } from '../steering/gates.js'
+import { openGates } from '../steering/gates.js'
 
 const LONGEST_MESSAGE = 1_000
 /** A check has found damage. */
@@ -19,10 +19,9 @@ export function noteFailure(rollout: Rollout): void {
   const { ending, control, policy } = rollout
   const failures = ending.kind === 'failed' ? ending.failures : []
   const cause = failures.find(({ type, outcome }) => OF_CHECKS.includes(type) || AFTER_ACT.includes(outcome))
-  const { soak, gates: readings, hasChanged } = control.steering
+  const { soak, hasChanged } = control.steering
   const isOfGate = cause?.type === 'GateFailed'
   if (cause === undefined || (isOfGate && !hasChanged && soak === null && control.settling === null)) return
-  const isOpen = (name: string): boolean => readings.some((one) => one.name === name && one.verdict !== 'pass')
   const failure = {
     id: failureIdOf(rollout.id),
     type: cause.type,
@@ -30,7 +29,7 @@ export function noteFailure(rollout: Rollout): void {
     at: new Date().toISOString(),
     nodes: failures.filter(({ outcome }) => AFTER_ACT.includes(outcome)).map(({ node }) => node),
     soakSeconds: null,
-    gates: isOfGate || cause.type === 'SoakFailed' ? gatesInForce(rollout).filter(({ name }) => isOpen(name)) : [],
+    gates: isOfGate || cause.type === 'SoakFailed' ? openGates(rollout) : [],
   }
   control.changeLog.add({ kind: 'failed', failure, ...(control.lastPool !== null && { blamed: control.lastPool }) })
   if (soak === null) return

@@ -1,11 +1,11 @@
 import type { Owed } from '../../api/changes.js'
-import type { Gate } from '../../core/steering/policy.js'
+import { isMetricGate, type MetricGate } from '../../core/steering/gate.js'
 import { currentStage, withSoak } from '../../core/steering/stages.js'
 import { completeGroups } from '../new-nodes.js'
 import { repeatHook } from '../node/hooks.js'
 import { asStepOf, failureOf } from '../node/step-failed.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
-import { readGates } from '../steering/gates.js'
+import { readMetricGates } from '../steering/gates.js'
 import { step } from '../steps.js'
 import { confirmWorkloads } from '../workloads/recovery.js'
 
@@ -38,11 +38,11 @@ export function beginOwedSoak({ control, policy }: Rollout): void {
   control.steering = withSoak(steering, owed.pool, seconds)
 }
 
-/** The second half, after the soaks: the changed nodes and their workloads run, and the gates of a failure pass. */
+/** The second half, after the soaks: the changed nodes and their workloads run, and the queries of a failure pass. */
 export async function passesChecks(rollout: Rollout, { hasTraces }: Owed): Promise<boolean> {
   const passed = await asProof(rollout, async () => {
     const { settling, ledger } = rollout.control
-    await confirmGates(rollout, settling?.gates ?? [])
+    await confirmGates(rollout, settling?.gates.filter(isMetricGate) ?? [])
     const hasWork = hasTraces || ledger.open.length + ledger.changes.nodes.length > 0
     if (hasWork && rollout.ending.kind === 'done') await confirmWorkloads(rollout)
     return true
@@ -50,9 +50,9 @@ export async function passesChecks(rollout: Rollout, { hasTraces }: Owed): Promi
   return passed !== null
 }
 
-async function confirmGates(rollout: Rollout, gates: readonly Gate[]): Promise<void> {
+async function confirmGates(rollout: Rollout, gates: readonly MetricGate[]): Promise<void> {
   if (gates.length === 0) return
-  const readings = await readGates(rollout)
+  const readings = await readMetricGates(rollout)
   const open = readings.find(({ name, verdict }) => verdict !== 'pass' && gates.some((gate) => gate.name === name))
   if (open === undefined) return
   const message = `${open.why}. An earlier rollout of this change stopped at this gate`

@@ -1,6 +1,7 @@
 import type { Choice } from '../../api/workloads.js'
 import { batchNodeName, leftToRoll, takesDown } from '../../core/choice/batch.js'
 import { sayReasons } from '../../core/progress.js'
+import { withSlotTaken } from '../../core/steering/object-watch.js'
 import {
   firstNodesOf,
   leftInStage,
@@ -14,11 +15,13 @@ import { isToDelete } from '../../core/strategies/rules.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import type { Rollout } from '../rollout.js'
 import { askAdmission } from './ask.js'
+import { noteChoice } from './object-gates.js'
 
 /** Asks the admission about a choice. Nodes that only return to service always pass. */
 export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<boolean> {
   const { spec, control, policy } = rollout
   if (spec.steering === undefined) return true
+  noteChoice(rollout, choice)
   const pool = choice.kind === 'batch' && choice.batch.nodes.some(takesDown) ? choice.batch.pool : null
   control.steering = { ...control.steering, nextPool: pool }
   if (pool === null && choice.kind !== 'done') return true
@@ -46,7 +49,7 @@ function nextInStage({ policy, control }: Rollout, choice: Choice): SteeringStat
 export function withinStage({ control, policy }: Rollout, choice: Choice, inProgress: number): Choice {
   const pool = control.steering.nextPool
   if (choice.kind !== 'batch' || pool === null) return choice
-  control.steering = { ...control.steering, nextPool: null, rollingPool: pool }
+  control.steering = { ...withSlotTaken(control.steering), nextPool: null, rollingPool: pool }
   const room = leftInStage(policy, control.steering, pool) - inProgress
   if (room <= 0) return { kind: 'full', until: 'oneEnds', view: choice.view }
   const batch = firstNodesOf(choice.batch, room)

@@ -1,5 +1,6 @@
 import { withDonorTried } from '../../core/admission/soak.js'
 import type { BatchNode } from '../../core/choice/batch.js'
+import { withNodeReturned } from '../../core/steering/object-watch.js'
 import { Cohort } from '../node/cohort.js'
 import { cordon, preflight } from '../node/cordon.js'
 import { drain } from '../node/drain.js'
@@ -26,6 +27,7 @@ export async function drainDonor(rollout: Rollout, donor: BatchNode): Promise<vo
   await hookAfter(node, 'unchanged')
 
   rollout.workloads.ended(node.job)
+  if (node.reached !== 'nothing') control.steering = withNodeReturned(control.steering, Date.now())
   control.steering = withDonorTried(control.steering, hadItsTurn ? [node.name] : [], Date.now())
 }
 

@@ -1,26 +1,38 @@
 import { CancellationScope } from '@temporalio/workflow'
 import { failedOf } from '../../api/failures.js'
 import { unknownGate } from '../../core/admission/gate.js'
+import { readingsForSoak } from '../../core/admission/object-gate.js'
 import { sayNames } from '../../core/progress.js'
-import type { Gate } from '../../core/steering/policy.js'
+import { type Gate, isMetricGate, type MetricGate } from '../../core/steering/gate.js'
+import { readingOf } from '../../core/steering/object-watch.js'
 import type { GateReading } from '../../core/steering/state.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'
+import { endWaivers, OLDEST_READING_SECONDS, validMs } from './gate-readings.js'
+import { readObjectGates } from './object-gates.js'
 
-/** No node begins with an older reading of the gates. */
-const OLDEST_READING_SECONDS = 60
+/** Reads both kinds of gates for one check of a soak. */
+export async function readGates(rollout: Rollout): Promise<readonly GateReading[]> {
+  const [ofMetrics] = await Promise.all([readMetricGates(rollout), readObjectGates(rollout)])
+  return [...ofMetrics, ...readingsForSoak(rollout.objectGates, rollout.control.steering)]
+}
 
-/** The gate of a failure counts until it has passed, even if this spec has changed or removed it. */
-export function gatesInForce({ policy, control, isRepairing }: Rollout): Gate[] {
-  const owed = control.settling?.gates ?? []
-  return isRepairing ? [] : [...owed, ...policy.gates.filter(({ name }) => !owed.some((gate) => gate.name === name))]
+/** Returns the gates whose latest reading did not pass. */
+export function openGates(rollout: Rollout): Gate[] {
+  const { steering } = rollout.control
+  const isOpen = ({ name }: Gate): boolean => steering.gates.some((one) => one.name === name && one.verdict !== 'pass')
+  const ofObjects = rollout.objectGates.filter((gate) => readingOf(steering, gate)?.passes === false)
+  return [...metricGates(rollout).filter(isOpen), ...ofObjects]
+}
+
+function metricGates({ gates, isRepairing }: Rollout): MetricGate[] {
+  return isRepairing ? [] : gates.filter(isMetricGate)
 }
 
 /** Nodes that ask at the same time share one reading, so the cancellation of one node must not interrupt it. */
-export async function readGates(rollout: Rollout): Promise<readonly GateReading[]> {
+export async function readMetricGates(rollout: Rollout): Promise<readonly GateReading[]> {
   const { control } = rollout
-  const { checkSeconds } = rollout.policy
-  const gates = gatesInForce(rollout)
+  const gates = metricGates(rollout)
   if (gates.length === 0) {
     control.steering = { ...control.steering, gates: [] }
     return []
@@ -31,12 +43,8 @@ export async function readGates(rollout: Rollout): Promise<readonly GateReading[
   )
   const all = await rollout.gateReading
   rollout.gateReading = null
-  const isWaived = ({ name }: GateReading): boolean => control.steering.waivedGates.includes(name)
-  const readings = all.filter((reading) => reading.verdict === 'pass' || !isWaived(reading))
-  const names = readings.filter(isWaived).map(({ name }) => name)
-  if (names.length > 0) control.changeLog.add({ kind: 'gatesPassed', names })
-  const waivedGates = control.steering.waivedGates.filter((name) => !names.includes(name))
-  const gatesDueMs = Date.now() + Math.min(checkSeconds, OLDEST_READING_SECONDS) * 1000
-  control.steering = { ...control.steering, gates: readings, gatesDueMs, waivedGates }
+  endWaivers(rollout, all)
+  const readings = all.filter(({ name }) => !control.steering.waivedGates.includes(name))
+  control.steering = { ...control.steering, gates: readings, gatesDueMs: Date.now() + validMs(rollout) }
   return readings
 }

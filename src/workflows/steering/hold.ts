@@ -23,10 +23,10 @@ export async function waitOnHold(rollout: Rollout, held: Held, mustWake: () => b
 /** Soaks and the time limits of approvals go on during a pause. */
 function askAgainAtMs({ control, policy }: Rollout, { by, untilMs }: Held): number | null {
   const { soak, question } = control.steering
-  const opensMs = by === 'window' && untilMs !== null ? untilMs : Number.POSITIVE_INFINITY
+  const opensMs = (by === 'window' || by === 'gate') && untilMs !== null ? untilMs : Number.POSITIVE_INFINITY
   if (soak !== null) return Math.min(nextCheckMs(soak, policy.checkSeconds), opensMs)
   if (question !== null) return question.untilMs
-  return by === 'gate' ? Date.now() + policy.checkSeconds * 1000 : untilMs
+  return by === 'gate' ? Math.min(Date.now() + policy.checkSeconds * 1000, opensMs) : untilMs
 }
 
 function shown({ by: kind, why: reason, untilMs }: Held, { cluster, hold, steering }: Control): Hold {

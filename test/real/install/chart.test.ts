@@ -31,6 +31,8 @@ function render(values: object) {
       container.env.map((one: Record<string, unknown>) => [one.name, one.value ?? one.valueFrom]),
     ),
     accounts: objects.filter(({ kind }) => kind === 'ServiceAccount').map((account) => account.metadata),
+    gateRules: objects.find(({ kind, metadata }) => kind === 'ClusterRole' && metadata.name === 'noderoll-gates')
+      ?.rules,
     subjects: [
       ...new Set(objects.flatMap(({ subjects = [] }) => subjects).map((one) => `${one.namespace}/${one.name}`)),
     ],
@@ -69,9 +71,20 @@ it.each<[string, object, object]>([
   ],
   [
     'an existing service account in all bindings',
-    { serviceAccount: { create: false, name: 'mine' }, startFirst: true },
+    { serviceAccount: { create: false, name: 'mine' }, startFirst: true, access: { gateResources: ['nodes'] } },
     { accounts: [], pod: { serviceAccountName: 'mine' }, subjects: ['ops/mine'] },
   ],
+  [
+    'a role for exactly the resources of gates',
+    { access: { gateResources: ['volumes.longhorn.io', 'nodes'] } },
+    {
+      gateRules: [
+        { apiGroups: ['longhorn.io'], resources: ['volumes'], verbs: ['get', 'list'] },
+        { apiGroups: [''], resources: ['nodes'], verbs: ['get', 'list'] },
+      ],
+    },
+  ],
+  ['no role for gates without rbac', { rbac: false, access: { gateResources: ['nodes'] } }, { gateRules: undefined }],
   [
     'the values of an older chart',
     { serviceAccount: null, ssh: null, podLabels: null, azure: { identity: null } },
@@ -93,6 +106,10 @@ it.each<[string, object, object]>([
   ],
 ])('the chart renders %s', (_, values, expected) => {
   expect(render(values)).toMatchObject(expected)
+})
+
+it.each(['secrets', 'secrets.', '*', '*.longhorn.io'])('the chart refuses to grant %s for gates', (resource) => {
+  expect(() => render({ access: { gateResources: [resource] } })).toThrow(/gateResources/)
 })
 
 it('the values in docs/chart.md give the workers their keys, programs and a folder for downloads', () => {

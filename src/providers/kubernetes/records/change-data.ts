@@ -13,7 +13,7 @@ export const SETTINGS = z.object({
 export const SETTINGS_CHANGE = z.object({ from: SETTINGS, to: SETTINGS })
 
 const KIND = z.enum(['settings', 'reboot', 'replace'])
-const GATE = z.object({
+const METRIC_GATE = z.object({
   name: z.string(),
   endpoint: z.string(),
   query: z.string(),
@@ -21,6 +21,20 @@ const GATE = z.object({
   max: z.number().nullable(),
   onFail: z.enum(['stop', 'hold']),
 })
+const OBJECT_GATE = z.object({
+  name: z.string(),
+  objects: z.object({
+    apiVersion: z.string(),
+    resource: z.string(),
+    namespace: z.string().optional(),
+    name: z.string().optional(),
+    matchLabels: TEXT_BY_NAME.optional(),
+  }),
+  expect: z.string(),
+  onFail: z.enum(['stop', 'hold']),
+  settleSeconds: z.number(),
+})
+const GATE = z.union([METRIC_GATE, OBJECT_GATE])
 const STAGES = z.array(
   z.object({
     nodes: z.union([z.object({ count: z.number() }), z.object({ percent: z.number() })]).nullable(),

@@ -1,0 +1,67 @@
+import { sayReasons } from '../progress.js'
+import type { ObjectGate } from '../steering/gate.js'
+import { readingOf, settledAtMs, watchOf } from '../steering/object-watch.js'
+import type { GateReading, SteeringState } from '../steering/state.js'
+import { sayTimeSpan } from '../time/time-span.js'
+import { heldByGates } from './gate.js'
+import { type Admission, type AdmissionRule, type Intent, type SteeringFacts, YES } from './rule.js'
+
+/**
+ * Returns the gates that can hold the rollout now. A bad change can keep a gate false until it is repaired or undone.
+ * So during a repair, a gate counts only once it has been true.
+ */
+export function countingGates(gates: readonly ObjectGate[], state: SteeringState, isRepair: boolean): ObjectGate[] {
+  const { wereTrue } = watchOf(state)
+  return gates.filter(({ name }) => !state.waivedGates.includes(name) && (!isRepair || wereTrue.includes(name)))
+}
+
+/** A node that an earlier rollout has left out of service may be why a gate is false. So its recovery does not wait. */
+export function dependsOnObjects({ state, pool }: SteeringFacts, intent: Intent): boolean {
+  const { next, rolling } = watchOf(state)
+  if (intent === 'cordon') return pool !== null && rolling !== 'recovery'
+  return next === 'end' || (pool !== null && next !== 'recovery')
+}
+
+export const untilObjectsPass: AdmissionRule<SteeringFacts> = (facts, intent) =>
+  dependsOnObjects(facts, intent) ? untilPassed(facts, facts.objectGates ?? []) : YES
+
+export const untilSoakMayCount: AdmissionRule<SteeringFacts> = (facts) => {
+  const { state, objectGates = [] } = facts
+  if (state.soak === null || state.soak.failure !== null) return YES
+  return untilPassed(
+    facts,
+    objectGates.filter((gate) => !readingOf(state, gate)?.hasRecovered),
+  )
+}
+
+/** A gate is false after each node. So until it has recovered, it only keeps the time of a soak from counting. */
+export function readingsForSoak(gates: readonly ObjectGate[], state: SteeringState): GateReading[] {
+  return gates.map((gate) => {
+    const { verdict = 'unknown', why = '', hasRecovered = false } = readingOf(state, gate) ?? {}
+    return { name: gate.name, ...(hasRecovered ? { verdict, why } : { verdict: 'unknown', why: sayOpen(gate, state) }) }
+  })
+}
+
+function untilPassed(facts: SteeringFacts, gates: readonly ObjectGate[]): Admission {
+  const { state } = facts
+  const open = gates.filter((gate) => !readingOf(state, gate)?.passes)
+  if (open.length === 0) return YES
+  const why = sayReasons(open.map((gate) => sayOpen(gate, state)))
+  const stops = open.some((gate) => gate.onFail === 'stop' && readingOf(state, gate)?.verdict === 'fail')
+  // Before its first node, the change cannot be the cause.
+  if (stops && watchOf(state).isDisturbed) return { kind: 'stop', by: 'gate', why }
+  const ends = open.map((gate) => readingOf(state, gate)?.settlesAtMs ?? Number.POSITIVE_INFINITY)
+  const untilMs = Math.max(...ends)
+  return heldByGates(facts, why, Number.isFinite(untilMs) ? untilMs : null)
+}
+
+function sayOpen(gate: ObjectGate, state: SteeringState): string {
+  const reading = readingOf(state, gate)
+  if (reading === undefined) return `gate ${gate.name} needs a new reading`
+  return reading.verdict === 'pass' ? `${reading.why}, and settles for ${sayTimeSpan(gate.settleSeconds)}` : reading.why
+}
+
+/** True if a new reading can end the wait of a soak for its gates. */
+export function hasSettledUnread(state: SteeringState, nowMs: number): boolean {
+  return nowMs >= (settledAtMs(watchOf(state).readings) ?? Number.POSITIVE_INFINITY)
+}

@@ -1,0 +1,73 @@
+import { z } from 'zod'
+import { type ObjectGate, type ObjectSelection, resourceOf } from '../../../core/steering/gate.js'
+import type { TestedObject } from '../../../core/steering/object-reading.js'
+import { PortError } from '../../../ports/errors.js'
+import type { Objects } from '../../../ports/objects.js'
+import { objectTest } from '../../../spec/object-gate.js'
+import { read } from '../../../spec/read.js'
+import { sayProblems } from '../../../spec/say-problems.js'
+import type { KubernetesApi } from '../client/api.js'
+import type { Answer } from '../client/call.js'
+import { isForbiddenByRules } from '../client/errors.js'
+import { selectorText } from '../client/label-selector.js'
+import { LIST, METADATA, objectIn, PAGE } from '../client/objects.js'
+import { testObjects } from './test-objects.js'
+
+const OBJECT = z.looseObject({ metadata: METADATA.pick({ name: true, namespace: true }).loose() })
+const OBJECTS = LIST.extend({ items: z.array(OBJECT).nullish() })
+
+export function kubernetesObjects(api: KubernetesApi): Objects {
+  return {
+    test: async (gate, signal) => {
+      mustBeValid(gate)
+      const { objects, expect } = gate
+      const doing = `list ${resourceOf(objects)}`
+      const query: Record<string, string> = { limit: PAGE, ...selectorsOf(objects) }
+      const tested: TestedObject[] = []
+      for (;;) {
+        const answer = await api.call({ doing, path: pathOf(objects), query }, signal)
+        mustBeReadable(answer, objects)
+        const { items, metadata } = objectIn(answer, OBJECTS, doing)
+        const names = (items ?? []).map(({ metadata: { namespace, name } }) =>
+          namespace ? `${namespace}/${name}` : name,
+        )
+        const results = testObjects(expect, items ?? [], answer.dateMs ?? Date.now())
+        tested.push(...results.map((result, index) => ({ ...result, name: names[index] ?? '' })))
+        if (!metadata?.continue) return tested
+        query.continue = metadata.continue
+      }
+    },
+  }
+}
+
+/** Any workflow in the Temporal namespace can run activities with any gate. */
+function mustBeValid({ objects, expect }: ObjectGate): void {
+  const parsed = read(objectTest, { objects, expect })
+  if (!parsed.ok) throw new PortError('refused', sayProblems(parsed.problems))
+}
+
+function pathOf({ apiVersion, resource, namespace }: ObjectSelection): string {
+  const root = apiVersion.includes('/') ? '/apis' : '/api'
+  return `${root}/${apiVersion}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${resource}`
+}
+
+/** A list with a selector tells a missing object from an unknown resource. A `get` returns 404 for both. */
+function selectorsOf({ name, matchLabels }: ObjectSelection): Record<string, string> {
+  return {
+    ...(name !== undefined && { fieldSelector: `metadata.name=${name}` }),
+    ...(matchLabels !== undefined && { labelSelector: selectorText({ matchLabels, matchExpressions: [] }) }),
+  }
+}
+
+function mustBeReadable(answer: Answer, objects: ObjectSelection): void {
+  const { apiVersion, resource, namespace } = objects
+  if (answer.code === 404) {
+    const what = `the cluster has no ${namespace === undefined ? '' : 'namespaced '}resource ${resource} in ${apiVersion}`
+    throw new PortError('refused', `${what}; kubectl api-resources shows the names and versions`)
+  }
+  if (isForbiddenByRules(answer)) {
+    const where = namespace === undefined ? 'in the whole cluster' : `in the namespace ${namespace}`
+    const fix = 'grant this permission (docs/object-gates.md#permissions)'
+    throw new PortError('refused', `noderoll may not list ${resourceOf(objects)} ${where}; ${fix}`)
+  }
+}

@@ -1,0 +1,42 @@
+import { z } from 'zod'
+import { ENDPOINT_NAME } from '../core/access/endpoints.js'
+import type { Gate, MetricGate } from '../core/steering/gate.js'
+import { objectGate } from './object-gate.js'
+
+export const endpoint = z
+  .string()
+  .regex(ENDPOINT_NAME, "must be a name from namedEndpoints in the worker's access file, not an address")
+
+const name = z
+  .string()
+  .regex(/^\w[\w .-]{0,62}$/, 'must be a name of letters, digits, spaces and dashes, with at most 63 characters')
+  .describe('name of the gate in messages')
+
+const metricGate = z
+  .strictObject({
+    name,
+    endpoint: endpoint.describe("name of a Prometheus in the worker's access file"),
+    query: z.string().min(1).describe('PromQL query. Each series of its result must be within min and max'),
+    min: z.number().optional().describe('lowest value that passes'),
+    max: z.number().optional().describe('highest value that passes'),
+    onFail: z
+      .enum(['stop', 'hold'])
+      .default('stop')
+      .describe('outside a soak. stop: the rollout fails. hold: it waits until the gate passes'),
+  })
+  .refine(({ min, max }) => (min ?? max) !== undefined, 'must have min or max')
+  .refine(({ min, max }) => min === undefined || max === undefined || min <= max, 'can never pass: min is above max')
+  .transform(({ min = null, max = null, ...others }): MetricGate => ({ ...others, min, max }))
+
+const ofObjects = objectGate(name)
+
+/** A program for an older release reads these fields of each gate, and must still compile. */
+type ReadableAsMetricGate = Partial<Record<'endpoint' | 'query', z.input<z.ZodAny>> & Record<'min' | 'max', never>>
+type WrittenGate = z.input<typeof metricGate> | (z.input<typeof ofObjects> & ReadableAsMetricGate)
+
+const gate: z.ZodType<Gate, WrittenGate> = z.union([metricGate, ofObjects])
+
+export const gates = z
+  .array(gate)
+  .max(20, 'must have at most 20 gates')
+  .refine((all) => new Set(all.map(({ name }) => name)).size === all.length, 'has two gates with the same name')

@@ -1,0 +1,18 @@
+import type { GateReading } from '../../core/steering/state.js'
+import type { Rollout } from '../rollout.js'
+
+/** No node begins with an older reading of the gates. */
+export const OLDEST_READING_SECONDS = 60
+
+export function validMs({ policy }: Rollout): number {
+  return Math.min(policy.checkSeconds, OLDEST_READING_SECONDS) * 1000
+}
+
+/** A gate whose failure a person has accepted counts again after its first good reading. */
+export function endWaivers({ control }: Rollout, readings: readonly GateReading[]): void {
+  const { waivedGates } = control.steering
+  const names = readings.flatMap(({ name, verdict }) => (verdict === 'pass' && waivedGates.includes(name) ? name : []))
+  if (names.length === 0) return
+  control.changeLog.add({ kind: 'gatesPassed', names })
+  control.steering = { ...control.steering, waivedGates: waivedGates.filter((name) => !names.includes(name)) }
+}
