@@ -18,10 +18,10 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
 
   it('CKS-31 lets a failed change end, and the result and the report record it', { timeout: 600_000 }, async () => {
     await bed.startCluster({ workers: 1 })
-    await runWorkload(bed.kube.api, 'DaemonSet', 'ingress', { on: {}, replicas: 1 })
+    await runWorkload(bed.kube.api, 'Deployment', 'ingress', { on: {}, replicas: 1 })
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['ingress'] })
     bed.breaksOnPurpose('ingress', 'a person accepts its failure')
-    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, verify: { timeout: '2s', settle: 0 } })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, workloads: { timeout: '2s' } })
     const run = ['run', '--file', await commands.file('spec.json', spec), '--yes']
 
     const failed = await commands.run(run)
@@ -29,7 +29,7 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
 
     const [command = '', id = ''] = /noderoll accept prod (\w+) --reason TEXT/.exec(status.stdout) ?? []
     expect(failed.code, failed.stderr).toBe(1)
-    expect(status.stdout).toContain(`failure ${id} (VerifyFailed)`)
+    expect(status.stdout).toContain(`failure ${id} (WorkloadsUnhealthy)`)
     expect(`${failed.stdout}${failed.stderr}`.split(command)).toHaveLength(2)
 
     const accepted = await commands.run(['accept', 'prod', id, '--reason', 'not in use', '--local'])

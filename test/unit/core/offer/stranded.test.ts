@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest'
+import type { Difference } from '../../../../src/core/model/difference.js'
+import type { Member } from '../../../../src/core/model/member.js'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { cordonForNotice } from '../../../../src/core/notices/notice-mark.js'
+import { whyNotFitAgain } from '../../../../src/core/notices/notice-return.js'
+import { strandedPods } from '../../../../src/core/offer/stranded.js'
+import { nodeRecord } from '../../../../src/providers/kubernetes/nodes/node-record.js'
+import { podNeeds } from '../../../../src/providers/kubernetes/pods/pod-needs.js'
+import { aMember, aPod, DRAIN_POLICY, inGroup } from '../../../support/builders.js'
+import { GPU } from '../../../support/offers.js'
+
+const [HOST, ZONE, SIZE] = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone', 'node.kubernetes.io/instance-type']
+const IMAGE: Difference = { kind: 'imageVersion', has: '1', wants: '2' }
+const ROLE = { role: 'db' }
+const OWN = { ...ROLE, pool: 'a', [HOST]: 'w-1', [ZONE]: '1', [SIZE]: 'small' }
+
+function instance(name: string, node: Partial<NodeRecord>, behind: Difference[] = []): Member {
+  return aMember('worker', name, { node, machine: { group: inGroup({ behind }) } })
+}
+
+const selecting = (nodeSelector: Record<string, string>) => podNeeds({ nodeSelector })
+const NEEDS_GPU = podNeeds({ containers: [{ resources: { requests: { [GPU]: '1' } } }] })
+const old = (labels: Record<string, string>) => instance('w-2', { labels }, [IMAGE])
+const fresh = (node: Partial<NodeRecord>) => instance('w-3', node)
+const TAINTED = { labels: ROLE, taints: ['example.com/other:NoSchedule'] }
+
+describe('a pod on a machine to delete', () => {
+  it.each<[string, ReturnType<typeof podNeeds>, Member, boolean, Difference?]>([
+    ['a label of all old nodes', selecting({ pool: 'a' }), old({ pool: 'a' }), false],
+    ['a label of its node only', selecting(ROLE), old({}), true],
+    ['a label of all old nodes that the new node lacks', selecting({ pool: 'a' }), fresh({}), true],
+    ['a label of the new node', selecting(ROLE), fresh({ labels: ROLE }), false],
+    ['a label of a node whose taint it does not tolerate', selecting(ROLE), fresh(TAINTED), true],
+    ['its zone, while the spare is in another', selecting({ [ZONE]: '1' }), fresh({ labels: { [ZONE]: '2' } }), false],
+    ['its size, which stays', selecting({ [SIZE]: 'small' }), old({}), false],
+    [
+      'its size, which changes',
+      selecting({ [SIZE]: 'small' }),
+      old({}),
+      true,
+      { kind: 'offerings', has: 'small', wants: ['large'] },
+    ],
+    ['the name of its node', selecting({ [HOST]: 'w-1' }), old({}), true],
+    ['a GPU that the new node has', NEEDS_GPU, fresh({ resources: { [GPU]: 1 } }), false],
+    ['a GPU that the new node lacks', NEEDS_GPU, fresh({}), true],
+  ])('B53 that needs %s', (_, needs, other, isStranded, difference = IMAGE) => {
+    const leaving = instance('w-1', { labels: OWN }, [difference])
+
+    const find = strandedPods({ members: [leaving, other], outsiders: [] }, { drain: DRAIN_POLICY })
+
+    expect(find(leaving, [aPod(needs)])).toHaveLength(Number(isStranded))
+  })
+
+  it.each([
+    ['is deleted, too', {}, 1],
+    ['is not selected', { isUnselected: true }, 0],
+  ] as const)('B53 if the only other node with its label %s', (_, selection, count) => {
+    const leaving = instance('w-1', { labels: OWN }, [IMAGE])
+    const members = [leaving, { ...old(ROLE), ...selection }, fresh({})]
+
+    const find = strandedPods({ members, outsiders: [] }, { drain: DRAIN_POLICY })
+
+    expect(find(leaving, [aPod(selecting(ROLE))])).toHaveLength(count)
+  })
+})
+
+it('B52 keeps a node cordoned after a notice until its GPU is back', () => {
+  const nodeWith = (gpus: string, annotations = {}) =>
+    nodeRecord({
+      metadata: { name: 'w-1', annotations },
+      status: { conditions: [{ type: 'Ready', status: 'True' }], allocatable: { [GPU]: gpus } },
+    })
+  const notice = { id: 'a', type: 'Reboot', phase: 'due', notBefore: null, isShared: false } as const
+  const { annotations } = cordonForNotice(nodeWith('1'), notice, 0) ?? {}
+
+  expect(whyNotFitAgain(nodeWith('0', annotations), [])).toEqual([expect.stringContaining(GPU)])
+  expect(whyNotFitAgain(nodeWith('1', annotations), [])).toEqual([])
+})
