@@ -53,14 +53,15 @@ function objectsIn(schema: Schema, path: string): Section[] {
 }
 
 /**
- * Returns the heading for an object: its path, and its required fields that have a fixed value. Example: `machines`
- * with `provider: azure-vm`.
+ * Returns the heading for an object: its path, its required fields that have a fixed value, and its title. Example:
+ * `machines` with `provider: azure-vm`.
  */
 function headingOf(path: string, schema: Schema): string {
   const told = fieldsOf(schema).filter(
     ([name, field]) => typeof field.const === 'string' && schema.required?.includes(name),
   )
-  return [code(path), ...told.map(([name, field]) => code(`${name}: ${field.const}`))].join(' with ')
+  const heading = [code(path), ...told.map(([name, field]) => code(`${name}: ${field.const}`))].join(' with ')
+  return schema.title === undefined ? heading : `${heading}: ${schema.title}`
 }
 
 /** Describes the allowed values in words: `duration`, `integer, 1 to 200`, `list of text`. */

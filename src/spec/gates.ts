@@ -34,7 +34,10 @@ const ofObjects = objectGate(name)
 type ReadableAsMetricGate = Partial<Record<'endpoint' | 'query', z.input<z.ZodAny>> & Record<'min' | 'max', never>>
 type WrittenGate = z.input<typeof metricGate> | (z.input<typeof ofObjects> & ReadableAsMetricGate)
 
-const gate: z.ZodType<Gate, WrittenGate> = z.union([metricGate, ofObjects])
+const gate: z.ZodType<Gate, WrittenGate> = z.union([
+  metricGate.meta({ title: 'query' }),
+  ofObjects.meta({ title: 'gate on objects' }),
+])
 
 export const gates = z
   .array(gate)
