@@ -72,6 +72,7 @@ export function createActivities(world: World): RolloutActivities {
     findUnfitNodes: findUnfitNodes(world),
     drainNode: drainNode(world),
     drainNodeGently: drainNode(world),
+    drainNodeWithoutOutage: drainNode(world),
     reattachPods: reattachPods(world),
     stopMachine: stopMachine(world),
     resizeMachine: resizeMachine(world),

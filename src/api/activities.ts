@@ -275,6 +275,8 @@ export interface RolloutActivities
    * ignore these fields and evict the pods at once.
    */
   drainNodeGently: RolloutActivities['drainNode']
+  /** `drainNode` for a policy with `startFirst: auto`, which older workers do not know. */
+  drainNodeWithoutOutage: RolloutActivities['drainNode']
   /** Returns the pods that an unfinished drain has detached to their ReplicaSets (`drain.startFirst`). */
   reattachPods(input: NodeJob): Promise<{ readonly warnings: readonly string[] }>
   stopMachine(input: ChangeJob): Promise<Stopped>

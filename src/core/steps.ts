@@ -50,6 +50,7 @@ export const ACTIVITIES = {
   callHook: { name: 'hook', colour: 'check', needsSlot: false },
   drainNode: { name: 'drain', colour: 'drain', needsSlot: true },
   drainNodeGently: { name: 'drain', colour: 'drain', needsSlot: true },
+  drainNodeWithoutOutage: { name: 'drain', colour: 'drain', needsSlot: true },
   stopMachine: { name: 'stop', colour: 'stop', needsSlot: false },
   removeMachine: { name: 'delete machine', colour: 'stop', needsSlot: false },
   resizeMachine: { name: 'resize', colour: 'change', needsSlot: false },

@@ -35,15 +35,23 @@ async function evictPods(node: RollingNode, input: DrainJob): Promise<{ output: 
   const { job, rollout } = node
   const { policy, limitSeconds } = input
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
-  const activity = policy.startFirst || policy.doNotDisrupt ? 'drainNodeGently' : 'drainNode'
   const round = await rollout
-    .whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
+    .whileAdmitted('takeDown', () => node.run('drain', timedStep(activityFor(policy), options, input)))
     .catch(async (error: unknown) => {
       if (policy.startFirst) await reattachPods(node)
       throw error
     })
   rollout.control.warn(round.output.warnings ?? [])
   return round
+}
+
+/** An older worker fails an activity that it does not know. So it cannot ignore a newer field of the policy. */
+function activityFor({
+  startFirst,
+  doNotDisrupt,
+}: DrainJob['policy']): 'drainNode' | 'drainNodeGently' | 'drainNodeWithoutOutage' {
+  if (startFirst === 'auto') return 'drainNodeWithoutOutage'
+  return startFirst || doNotDisrupt ? 'drainNodeGently' : 'drainNode'
 }
 
 /** Undoes `drain.startFirst`. If this fails, the final cleanup tries again and reports the pods that are left. */

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { Client } from '@temporalio/client'
 import { afterAll, expect } from 'vitest'
+import type { PlanReport } from '../../../src/api/activities.js'
 import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { startWorkerOf } from '../upgrade-bed.js'
 
@@ -56,12 +57,19 @@ export class RecordedAnswers {
       return
     }
     if (CHANGED_ON_PURPOSE.some((pattern) => pattern.test(question))) return
-    expect.soft(withFields(found, this.#fields, ''), question).toEqual(this.#answers[question])
+    expect.soft(withFields(found, this.#fields, ''), question).toEqual(withoutPreventedOutage(this.#answers[question]))
   }
 }
 
 function withoutNewWarning(key: string, value: unknown): unknown {
   return key === 'warnings' && Array.isArray(value) ? value.filter((one) => !one.startsWith(NEW_WARNING)) : value
+}
+
+/** The release announced an outage of `db`, even if its budget allowed no eviction. */
+function withoutPreventedOutage(answer: unknown): unknown {
+  const { warnings, impact } = (answer ?? {}) as Partial<PlanReport>
+  if (!impact || !warnings?.some((one) => one.includes('budget default/db never allows an eviction'))) return answer
+  return { ...(answer as object), impact: impact.filter((one) => !one.includes('default/db will be down')) }
 }
 
 /** Replaces the values that differ from run to run. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { stepsOf } from '../../support/rollout/batch-history.js'
 import { addBudget, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { onlyW1OutOfDate } from '../../support/rollout/drain-story.js'
@@ -29,9 +30,29 @@ describeRollout('drain.startFirst: auto', {}, (bed) => {
 
     expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { count: 1 }, warnings: [] } })
     await untilPods('single', 1)
+    // Older workers know the other names of the drain, but not the mode.
+    expect((await stepsOf(handle)).map(({ name }) => name)).toContain('drainNodeWithoutOutage')
     await bed.kube.audit.settled()
     const writes = await bed.kube.audit.since(audit, { user: 'noderoll', verb: 'patch', resource: 'pods' })
     expect([...new Set(writes.map(({ name }) => name))]).toEqual(old)
+  })
+
+  it('leaves two replicas on one node to the pace of the drain', async () => {
+    await start()
+    const { api } = bed.kube
+    await runSlowDeployment(api, 'pair', { ...ON_W1, replicas: 2 })
+
+    expect((await plan()).impact).toEqual([])
+    const handle = await bed.start(spec('2m'))
+    await waitUntil(async () => (await serving(api, 'pair')).length === 1, { for: 'the first eviction' })
+    await untilPods('pair', 2)
+    await setReady(api, 'pair', true)
+    await untilLeft('pair')
+    await untilPods('pair', 2)
+    expect(await serving(api, 'pair')).toHaveLength(1)
+    await setReady(api, 'pair', true)
+
+    expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { warnings: [] } })
   })
 
   it('moves all replicas of a node if the drain would evict them at once', async () => {

@@ -149,6 +149,7 @@ export class StubWorker {
         return { evicted: 0 }
       },
       drainNodeGently: async () => ({ evicted: 0 }),
+      drainNodeWithoutOutage: async () => ({ evicted: 0 }),
       reattachPods: async () => ({ warnings: [] }),
       stopMachine: async () => ({ kind: 'stopped' }),
       resizeMachine: nothing,
