@@ -18,7 +18,7 @@ export const workloads = z
       .prefault(`${DEFAULT_POLICY.maxUnavailable.percent}%`)
       .describe(
         'how many pods of a workload without a disruption budget noderoll may disturb at the same time: a number, or ' +
-          'a percentage, rounded down. A whole workload can always spare the pods of one node',
+          'a percentage, rounded down to at least one pod. It limits the choice of nodes and the evictions of each drain',
       ),
     skip: z.array(podSelector).default([]).describe('pods whose workloads noderoll does not check'),
   })
