@@ -33,7 +33,7 @@ export const awaitTurn = defineStep<'awaitTurn'>(
       const beganAt = performance.now()
       const turn = await look(job, step, baselines)
       if (turn.granted.length === 0) {
-        if (turn.workloads?.awaited.length || attempt.sinceScheduledMs() >= limitMs) return turn
+        if (attempt.sinceScheduledMs() >= limitMs) return turn
       } else if (laggingChecks++ === MOST_LAGGING_CHECKS || !(await statusLags(job, step, turn))) return turn
       await pause(Math.max(limitMs / CHECKS_PER_STEP, REST_PER_CHECK * (performance.now() - beganAt)), attempt.signal)
     }

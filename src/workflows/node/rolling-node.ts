@@ -23,6 +23,8 @@ export class RollingNode {
   readonly cohort: Cohort
   readonly rollout: Rollout
   readonly chosenAtMs = Date.now()
+  /** When its choice, or its turn to drain, last read the workloads of the node. */
+  workloadsReadAtMs = this.chosenAtMs
   job: NodeJob
   drainPolicy: DrainPolicy
   reached: Reached = 'nothing'

@@ -20,6 +20,7 @@ export async function takeTurnAfter(node: RollingNode, prepare: () => Promise<vo
   try {
     await prepare()
     await rollout.whileAdmitted('begin', () => untilTurn(node))
+    node.workloadsReadAtMs = Date.now()
   } finally {
     leaveQueue(rollout, machineId)
   }

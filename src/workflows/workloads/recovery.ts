@@ -22,7 +22,7 @@ export async function noteWorkloads(node: RollingNode, { isKnown } = { isKnown: 
   if (job.node.surge) workloads.changed(job, chosenAtMs)
   if (!workloads.isOn || !takesDown(job.node) || !node.hasNode) return
   const read = () => asStepOf(name, 'drain', step('readWorkloads', { summary: name }, { spec, nodeName: name }))
-  const isFresh = isKnown && Date.now() - chosenAtMs < FRESH_MS
+  const isFresh = isKnown && Date.now() - node.workloadsReadAtMs < FRESH_MS
   node.areWorkloadsChecked = isFresh && !job.node.surge
   if (!isFresh) workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
   if (rollout.control.changeLog.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
