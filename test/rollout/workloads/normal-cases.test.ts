@@ -5,6 +5,7 @@ import { answer } from '../../support/proxy.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { readyAfter } from '../../support/rollout/placed-pods.js'
 import {
   beforeNth,
   DEPLOYMENTS,
@@ -150,6 +151,8 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
     let drains = 0
     bed.beforeStep = async (name) => {
       if (name === 'drainNode' && ++drains === 2) seen.push((await bed.nodes()).filter(isCordoned).length)
+      // The last node has most of the pods, so its drain waits for their successors.
+      if (name === 'drainNode' && drains === 4) readyAfter(bed, 'web', 0)
       if (name === 'awaitWorkloads' && drains > 1) await setReady(api, 'web', true)
     }
     const resize = { offering: 'large', maxUnavailable: 2 }
