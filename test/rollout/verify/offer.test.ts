@@ -6,7 +6,7 @@ import { isCordoned, labelNodes } from '../../support/rollout/batch-nodes.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
-import { beforeNth, serving, setReady } from '../../support/rollout/workloads.js'
+import { beforeNth, NEVER_READY, serving, setReady } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
 
 const REBOOT = { pools: { worker: {} }, reboot: true }
@@ -120,7 +120,7 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     beforeNth(bed, 'stopMachine', 1, async () => {
       await api.ok('DELETE', `${DAEMON_SETS}/deleted`)
       await change('moved', { spec: { nodeSelector: { elsewhere: 'yes' } } })
-      await change('updated', { metadata: { annotations: { version: '2' } } })
+      await change('updated', { metadata: { annotations: { [NEVER_READY]: 'true' } } })
       await api.ok('PATCH', '/api/v1/nodes/w-1', { metadata: { labels: { agent: null } } })
       for (const app of ['updated', 'skipped']) await setReady(api, app, false)
     })
