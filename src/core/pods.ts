@@ -39,6 +39,8 @@ export interface PodRecord {
   readonly runsToEnd?: true
   readonly hostNetwork: boolean
   readonly requests: Resources
+  /** The names of the extended resources that the pod requests, such as GPUs. Missing if there are none. */
+  readonly extendedResources?: readonly string[]
   readonly tolerations: readonly Toleration[]
   /**
    * The node selector and the required node affinity. A node must match one of these terms, unless the list is empty.

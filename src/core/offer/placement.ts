@@ -4,9 +4,6 @@ import { type LabelSelector, type PodRecord, selectsLabels, tolerates } from '..
 /** The rules by which a pod or a pod template chooses its nodes. */
 export type Placement = Pick<PodRecord, 'nodeTerms' | 'tolerations'>
 
-/** A pod with the names of the extended resources that it requests, such as GPUs. */
-export type PodWithDevices = PodRecord & { readonly extendedResources?: readonly string[] }
-
 type Labels = NodeRecord['labels']
 
 const NODE_NAME = 'metadata.name'

@@ -8,15 +8,7 @@ import { isToDelete } from '../strategies/rules.js'
 import { belongsToNode } from '../workloads/room.js'
 import { workloadPolicy } from '../workloads/workload.js'
 import { isWatched } from './offer-of-node.js'
-import {
-  isOfTheMachine,
-  labelsOf,
-  namesTheNode,
-  neededKeys,
-  type PodWithDevices,
-  selectsNode,
-  untolerated,
-} from './placement.js'
+import { isOfTheMachine, labelsOf, namesTheNode, neededKeys, selectsNode, untolerated } from './placement.js'
 
 /** A pod that could run on no node after the deletion of its machine. */
 export interface Stranded {
@@ -36,7 +28,7 @@ type Spec = Pick<RolloutSpec, 'only' | 'drain' | 'workloads'>
 const SIZE_LABEL = /kubernetes\.io\/instance-type$/
 
 /** True if the pod must find another node after a drain, and not every node will do. */
-export function isChoosy(pod: PodWithDevices, spec: Spec): boolean {
+export function isChoosy(pod: PodRecord, spec: Spec): boolean {
   const moves = pod.controller !== null && !belongsToNode(pod) && !pod.terminating
   const isSkipped = spec.drain.skip.some((selector) => selectsPod(selector, pod))
   const hasNeeds = pod.nodeTerms.length > 0 || pod.extendedResources !== undefined
@@ -104,13 +96,13 @@ function inPlaceOf({ need }: Member, node: NodeRecord, place: Place): Place {
   return { ...place, labels: { ...place.labels, ...Object.fromEntries(own) } }
 }
 
-function mayRun(pod: PodWithDevices, { labels, taints, offers }: Place): boolean {
+function mayRun(pod: PodRecord, { labels, taints, offers }: Place): boolean {
   return (
     selectsNode(pod, labels) && untolerated(pod, taints).length === 0 && (pod.extendedResources ?? []).every(offers)
   )
 }
 
-function strandedOn(node: NodeRecord, pod: PodWithDevices): Stranded[] {
+function strandedOn(node: NodeRecord, pod: PodRecord): Stranded[] {
   const labels = labelsOf(node)
   const keys = neededKeys(pod, labels)
   const needs = [...keys.map((key) => `the label ${key}=${labels[key]}`), ...(pod.extendedResources ?? [])]

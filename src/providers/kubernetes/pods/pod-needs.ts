@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { PodWithDevices } from '../../../core/offer/placement.js'
+import type { PodRecord } from '../../../core/pods.js'
 import { EXPRESSIONS, labelSelector, SELECTOR } from '../client/label-selector.js'
 import { extendedResourcesIn, quantity } from '../nodes/node-record.js'
 
@@ -31,7 +31,7 @@ export const NEEDS = z.object({
 
 type Needs = z.infer<typeof NEEDS>
 type PodNeeds = Pick<
-  PodWithDevices,
+  PodRecord,
   'requests' | 'extendedResources' | 'tolerations' | 'nodeTerms' | 'avoids' | 'avoidsNearby' | 'hostPorts'
 >
 
