@@ -10,7 +10,7 @@ const LAYERS = {
   api: { layers: ['core'], packages: ['@temporalio/workflow', '@temporalio/common'] },
   workflows: { layers: ['core', 'api'], packages: ['@temporalio/workflow', '@temporalio/common'] },
   ports: { layers: ['core'], packages: [] },
-  spec: { layers: ['core'], packages: ['@marcbachmann/cel-js', 'leven', 'ms', 'zod'] },
+  spec: { layers: ['core'], packages: ['@marcbachmann/cel-js', 'leven', 'ms', 're2js', 'zod'] },
   files: { layers: ['core', 'spec'], packages: null },
   activities: {
     layers: ['core', 'api', 'ports', 'spec'],

@@ -1,6 +1,9 @@
 import { type ASTNode, Environment, ParseError, type ParseResult } from '@marcbachmann/cel-js'
+import { RE2JS, RE2JSException } from 're2js'
 
 const LONGEST_EXPRESSION = 1_000
+/** The length of a pattern, multiplied by each count such as `{3}`. */
+const LARGEST_PATTERN = 1_000
 
 const LANGUAGE = new Environment({
   enableOptionalTypes: true,
@@ -21,12 +24,15 @@ export function whyNotExpression(text: string): string | null {
   if (text.length > LONGEST_EXPRESSION) return `must have at most ${LONGEST_EXPRESSION} characters; use several gates`
   try {
     const { ast, check } = parseExpression(text)
-    const [unbounded] = partsOf(ast).flatMap((part) => whyUnbounded(part) ?? [])
-    if (unbounded !== undefined) return unbounded
+    for (const part of partsOf(ast)) {
+      const why = whyUnbounded(part) ?? whyNotPattern(part)
+      if (why !== null) return why
+    }
     const { type = '', error } = check()
     if (error !== undefined) return sayMistake(error)
     return ['bool', 'dyn'].includes(type) ? null : `must return true or false, but returns a value of type ${type}`
   } catch (error) {
+    if (error instanceof RE2JSException) return `has a pattern that is not valid RE2: ${error.message}`
     if (!(error instanceof ParseError)) throw error
     return sayMistake(error)
   }
@@ -36,6 +42,25 @@ export function whyNotExpression(text: string): string | null {
 export function partsOf(node: ASTNode): ASTNode[] {
   const operands: unknown[] = node.op === 'value' ? [] : [node.args].flat(3)
   return [node, ...operands.flatMap((operand) => (typeof operand === 'string' ? [] : partsOf(operand as ASTNode)))]
+}
+
+/** Returns the pattern if the node is a call of `matches` with a constant. */
+export function patternOf(node: ASTNode): string | null {
+  const argument = node.op === 'rcall' && node.args[0] === 'matches' ? node.args[2][0] : undefined
+  return argument?.op === 'value' && typeof argument.args === 'string' ? argument.args : null
+}
+
+/** Repetitions and ranges of Unicode are short to write, but take up to half a second to compile. */
+function whyNotPattern(node: ASTNode): string | null {
+  if (node.op !== 'rcall' || node.args[0] !== 'matches') return null
+  const pattern = patternOf(node)
+  if (pattern === null) return 'must call matches with a pattern in quotes'
+  if (/[^ -~]|\\[pP]|\\x\{/.test(pattern)) return 'has a pattern with Unicode characters or classes; use only ASCII'
+  let size = pattern.length
+  for (const [, least, most] of pattern.matchAll(/\{(\d+),?(\d*)\}/g)) size *= Math.max(1, Number(least), Number(most))
+  if (size > LARGEST_PATTERN) return 'has a pattern with too many counted repetitions; use + or *'
+  RE2JS.compile(pattern)
+  return null
 }
 
 /** These two can use all memory in a single step, before the limit of the cost stops them. */

@@ -168,7 +168,7 @@ describeRollout('gates on objects, with the permissions of the chart', { keepsWo
 
   it('refuses an unknown resource, a missing permission and a costly expression before any change', async () => {
     await start()
-    await write(POSTGRES, 'db', postgres(3, `${'a'.repeat(100)}!`))
+    await write(POSTGRES, 'db', postgres(3))
     const of = (apiVersion: string, resource: string) => ({
       name: resource,
       objects: { apiVersion, resource },
@@ -178,13 +178,13 @@ describeRollout('gates on objects, with the permissions of the chart', { keepsWo
       of('example.com/v1', 'widgets'),
       of('longhorn.io/v9', 'volumes'),
       of('batch/v1', 'jobs'),
-      { ...POSTGRES, expect: 'status.phase.matches("^(a+)+$")' },
+      { ...POSTGRES, expect: `[status.phase]${'.map(a,a+a)'.repeat(25)} == []` },
     ]
 
     const end = await bed.roll({ pools, gates })
 
     expect(sayEnd(end)).toMatch(
-      /^SettingsRefused.*no resource widgets in.*no resource volumes in longhorn.io\/v9.*may not list jobs.batch.*500 ms/,
+      /^SettingsRefused.*no resource widgets in.*no resource volumes in longhorn.io\/v9.*may not list jobs.batch.*needs more than/,
     )
     expect([bed.acts(), await bed.record()]).toEqual([[], {}])
   })

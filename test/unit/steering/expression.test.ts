@@ -23,6 +23,10 @@ it.each<[string, RegExp]>([
   [`${'('.repeat(400)}true${')'.repeat(400)}`, /maxDepth/],
   [`${'1+'.repeat(400)}1 > 0`, /maxAstNodes/],
   ['status.a.split("").join(status.a) == ""', /must not use join/],
+  ['status.a.matches(status.b)', /pattern in quotes/],
+  ['status.a.matches("(?=a)")', /not valid RE2/],
+  [`status.a.matches("${'a{999}'.repeat(33)}")`, /too many counted repetitions/],
+  ['status.a.matches(r"(?i)[a-\\x{1e900}]")', /only ASCII/],
   [`[1]${'.map(a,{a:a})'.repeat(25)} == []`, /not a constant/],
 ])('refuses the expression %#', (expression, why) => {
   expect(whyNotExpression(expression)).toMatch(why)
@@ -36,6 +40,9 @@ it.each<[string, string, unknown, RegExp]>([
   ['an old time', 'now - timestamp(status.at) < duration("3m")', { at: '2027-03-01T12:56:00+01:00' }, /^false/],
   ['an optional field', 'status.?details.orValue({}).all(key, key == "a")', { constructor: 1 }, /^true/],
   ['a pattern', 'status.phase.matches("^(Ready|Idle)$")', { phase: 'Idle' }, /^true/],
+  ['a flag of RE2', 'status.phase.matches("(?i)idle")', { phase: 'is Idle' }, /^true/],
+  ['a pattern that would backtrack', 'status.a.matches("^(a+)+$")', { a: `${'a'.repeat(100)}!` }, /^false/],
+  ['a pattern for a number', 'status.a.matches("1")', { a: 1 }, /does not fit/],
   ['a missing field', 'status.ceph.health != "bad"', { phase: 'new' }, /^has no field for status.ceph$/],
   ['no boolean', 'status.health', { health: 'true' }, /neither true nor false/],
   ['no status', 'true', undefined, /has no status/],
@@ -70,7 +77,6 @@ it.each<[string, string, unknown, RegExp]>([
 it.each([
   'status[status.word] == 1',
   'duration(status.word) > duration("1s")',
-  '"a".matches("(" + status.word)',
   'bool(status.word)',
   'now.getHours(status.word) > 1',
 ])('the error of %s does not show the value', (expression) => {
@@ -80,15 +86,24 @@ it.each([
   expect(why).not.toContain('swordfish')
 })
 
-it.each<[string, string, RegExp]>([
-  ['nested loops', `${'status.list.all(a, '.repeat(8)}true${')'.repeat(8)}`, /100000 steps/],
-  ['a loop whose error is ignored', `${'status.list.all(a, '.repeat(8)}true${')'.repeat(8)} || true`, /100000 steps/],
-  ['a text that doubles', `[status.text]${'.map(a,a+a)'.repeat(25)}[0].split("") == []`, /100000 steps/],
-  ['a list that doubles', `[status.list]${'.map(a,a+a)'.repeat(25)} == []`, /100000 steps/],
-  ['a pattern that backtracks', 'status.text.matches("^(a+)+$") || true', /500 ms/],
-])('stops %s, and evaluates the next expression', (_, expression, why) => {
+it.each([
+  ['nested loops', `${'status.list.all(a, '.repeat(8)}true${')'.repeat(8)}`],
+  ['a loop whose error is ignored', `${'status.list.all(a, '.repeat(8)}true${')'.repeat(8)} || true`],
+  ['a text that doubles', `[status.text]${'.map(a,a+a)'.repeat(25)}[0].split("") == []`],
+  ['a list that doubles', `[status.list]${'.map(a,a+a)'.repeat(25)} == []`],
+  ['a list that contains itself twice', `[1]${'.map(a,[a,a])'.repeat(25)}.all(a, a == a)`],
+  ['the same inside optional values', `[1]${'.map(a,optional.of([a,a]))'.repeat(20)} == []`],
+  ['a search in a long text', `[status.text]${'.map(a,a+a)'.repeat(12)}.all(a, a.lastIndexOf(a) > 0)`],
+])('stops %s, and evaluates the next expression', (_, expression) => {
   const status = { list: Array.from({ length: 100 }, (_, index) => index), text: `${'a'.repeat(100)}!` }
 
-  expect(() => resultOf(expression, status)).toThrow(why)
+  expect(() => resultOf(expression, status)).toThrow(/needs more than/)
   expect(resultOf('status.list.all(a, status.list.exists(b, a == b))', status)).toBe('true')
+})
+
+it('stops an expression that is cheap enough for one object, but too slow for a page', () => {
+  const objects = Array(500).fill({ status: { list: Array(100).fill(1) } })
+  const expression = 'status.list.all(a, status.list.all(b, now.getHours("Europe/Berlin") > 0))'
+
+  expect(() => testObjects(expression, objects, NOW)).toThrow(/500 ms/)
 })

@@ -1,28 +1,31 @@
-import { createContext, Script } from 'node:vm'
 import type { ASTNode, Context } from '@marcbachmann/cel-js'
+import { RE2JS } from 're2js'
 import { PortError } from '../../../ports/errors.js'
-import { parseExpression, partsOf } from '../../../spec/expression.js'
+import { parseExpression, partsOf, patternOf } from '../../../spec/expression.js'
 
-/** For one object. A step is an operation, an item of a list, or 16 characters of a text. */
+/** For one object. Steps also bound the memory, and the time of each single operation. */
 const MOST_STEPS = 100_000
-/** For one page of objects. It ends what steps do not count, such as a regular expression that backtracks. */
+/** For one page of objects. */
 const LONGEST_MS = 500
 
-const FIX = 'use fewer nested loops and simpler patterns, or select fewer objects'
+/** These operations return a part of an existing value, and build nothing. */
+const READS: readonly string[] = ['id', '.', '.?', '[]', '[?]']
 
-type Evaluate = (...args: unknown[]) => unknown
+type Count = (steps: number) => void
+type Evaluate = (evaluator: { run(node: ASTNode, scope: unknown): unknown }, node: ASTNode, scope: unknown) => unknown
 
-/** Returns a function that evaluates the expression. It throws a `PortError` if that takes too many steps. */
-export function withStepLimit(expression: string): (variables: Context) => unknown {
+/** Returns a function that evaluates the expression for the objects of one page. It throws a `PortError` at a limit. */
+export function withLimitedCost(expression: string): (variables: Context) => unknown {
   const evaluate = parseExpression(expression)
-  const tooCostly = new PortError(
-    'refused',
-    `its expression needs more than ${MOST_STEPS} steps for one object; ${FIX}`,
-  )
+  const tooManySteps = tooCostly(`${MOST_STEPS} steps for one object`)
+  const tooSlow = tooCostly(`${LONGEST_MS} ms for one page of objects`)
   let steps = 0
-  const count = (more: number): void => {
+  let endMs: number | undefined
+  const count: Count = (more) => {
     steps += more
-    if (steps > MOST_STEPS) throw tooCostly
+    endMs ??= performance.now() + LONGEST_MS
+    if (steps > MOST_STEPS) throw tooManySteps
+    if (performance.now() > endMs) throw tooSlow
   }
   for (const part of partsOf(evaluate.ast)) countSteps(part, count)
   return (variables) => {
@@ -36,14 +39,17 @@ export function withStepLimit(expression: string): (variables: Context) => unkno
   }
 }
 
+function tooCostly(limit: string): PortError {
+  return new PortError('refused', `its expression needs more than ${limit}; use fewer nested loops and shorter values`)
+}
+
 /** The library has no limit for the cost. It calls `evaluate` on each node, and replaces this method at the first call. */
-function countSteps(node: ASTNode, count: (steps: number) => void): void {
-  let { evaluate } = node as ASTNode & { readonly evaluate: Evaluate }
+function countSteps(node: ASTNode, count: Count): void {
+  let evaluate = linearMatch(node, count) ?? (node as ASTNode & { readonly evaluate: Evaluate }).evaluate
   const counting: Evaluate = (...args) => {
-    count(1)
+    count(0)
     const value = evaluate.apply(node, args)
-    if (Array.isArray(value)) count(value.length)
-    else if (typeof value === 'string' || value instanceof Uint8Array) count(value.length / 16)
+    countValue(value, count, !READS.includes(node.op))
     return value
   }
   Object.defineProperty(node, 'evaluate', {
@@ -54,18 +60,30 @@ function countSteps(node: ASTNode, count: (steps: number) => void): void {
   })
 }
 
-const CALL = new Script('work()')
-const SCOPE = createContext()
+/** A new value counts with all its parts, because a list can contain another list twice, and so on. */
+function countValue(value: unknown, count: Count, isNew: boolean): void {
+  // The time to search for one text in another is the product of their lengths.
+  if (typeof value === 'string' || value instanceof Uint8Array) count(1 + (value.length / 100) ** 2)
+  else count(1)
+  if (isNew) for (const part of partsOfValue(value)) countValue(part, count, true)
+}
 
-/** Interrupts synchronous work after the time limit, and then throws a `PortError`. */
-export function withTimeLimit<T>(work: () => T): T {
-  SCOPE.work = work
-  try {
-    return CALL.runInContext(SCOPE, { timeout: LONGEST_MS })
-  } catch (error) {
-    if (Object(error).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
-    throw new PortError('refused', `its expression needs more than ${LONGEST_MS} ms for one page of objects; ${FIX}`)
-  } finally {
-    SCOPE.work = null
+function partsOfValue(value: unknown): Iterable<unknown> {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return []
+  if (value instanceof Map || Array.isArray(value)) return value.values()
+  // An optional value hides its content.
+  return 'orValue' in value && typeof value.orValue === 'function' ? [value.orValue(null)] : Object.values(value)
+}
+
+/** The library uses the regular expressions of JavaScript. They can backtrack for years, and no limit interrupts them. */
+function linearMatch(node: ASTNode, count: Count): Evaluate | null {
+  const written = patternOf(node)
+  if (written === null || node.op !== 'rcall') return null
+  const pattern = RE2JS.compile(written)
+  return (evaluator, _, scope) => {
+    const text = evaluator.run(node.args[1], scope)
+    if (typeof text !== 'string') throw new TypeError('matches needs a text')
+    count((text.length * pattern.programSize()) / 100)
+    return pattern.matcher(text).find()
   }
 }

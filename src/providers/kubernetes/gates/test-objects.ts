@@ -3,7 +3,7 @@ import { currentStatus } from '../../../core/steering/current-status.js'
 import type { ObjectResult } from '../../../core/steering/object-reading.js'
 import { PortError } from '../../../ports/errors.js'
 import { oneLine } from '../client/errors.js'
-import { withStepLimit, withTimeLimit } from './limited-cost.js'
+import { withLimitedCost } from './limited-cost.js'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -12,8 +12,9 @@ const WHY_NO_STATUS = { missing: 'has no status', stale: `has a status that ${BE
 
 /** Evaluates a valid expression for one page of objects. Throws a `PortError` if it costs too much. */
 export function testObjects(expression: string, objects: readonly Fields[], nowMs: number): ObjectResult[] {
-  const evaluate = withStepLimit(expression)
+  const evaluate = withLimitedCost(expression)
   const now = new Date(nowMs)
+  // The conversion of the objects must not count against the time limit of the expression.
   const tests = objects.map((written): (() => ObjectResult) => {
     const current = currentStatus(written)
     if (current.kind !== 'current') return () => ({ kind: 'unknown', why: WHY_NO_STATUS[current.kind] })
@@ -30,7 +31,7 @@ export function testObjects(expression: string, objects: readonly Fields[], nowM
       }
     }
   })
-  return withTimeLimit(() => tests.map((test) => test()))
+  return tests.map((test) => test())
 }
 
 /** The messages of the library can contain values of the object. So this quotes only the expression. */
