@@ -122,7 +122,11 @@ describe('the time limit of a step', () => {
     const whileRunning = 'host w-1 still has its old boot id'
     const act = { act: 'reboot', does: 'reboot w-1', whileRunning, done: () => false, ready: () => false }
 
-    const reboot = ensureMachine(stepOf(machines, ATTEMPT), job.node, { ...act, send: async () => null, withinSeconds: 1 })
+    const reboot = ensureMachine(stepOf(machines, ATTEMPT), job.node, {
+      ...act,
+      send: async () => null,
+      withinSeconds: 1,
+    })
 
     await expect(reboot).rejects.toThrow(whileRunning)
   })
