@@ -18,6 +18,8 @@ export async function drainDonor(rollout: Rollout, donor: BatchNode): Promise<vo
   const node = new RollingNode(donor, new Cohort(batch, rollout), rollout)
   // Nothing needs this node to be empty, so no pod is forced out.
   node.drainPolicy = { ...spec.drain, onBlocked: 'stop' }
+  // No choice has read its workloads.
+  node.workloadsReadAtMs = 0
   control.endHold()
   control.steering = { ...control.steering, rollingPool: donor.pool }
   control.nodes.begin(batch)
@@ -38,7 +40,7 @@ async function movePods(node: RollingNode): Promise<boolean> {
     await preflight(node)
     await cordon(node)
     await hookBeforeDrain(node)
-    await noteWorkloads(node, { isKnown: false })
+    await noteWorkloads(node)
     await drain(node)
   } catch (error) {
     if (error instanceof Withdrawn) return rollout.admits('cordon')

@@ -7,7 +7,7 @@ import type { GateReading, Soak } from '../../core/steering/state.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
-import { noteUnfitNodes } from '../workloads/recovery.js'
+import { noteUnfitNodes } from '../workloads/note-unfit-nodes.js'
 import { readGates } from './gates.js'
 
 /** Checks the changed nodes, their workloads and the gates once. Ends the soak if it has passed. */

@@ -10,19 +10,20 @@ import { asStepOf, failureOf, StepFailed } from '../node/step-failed.js'
 import type { FailedStep } from '../outcome.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
+import { noteUnfitNodes } from './note-unfit-nodes.js'
 
 /** For this time, the choice of a node knows its pods well enough. */
 const FRESH_MS = 30_000
 
 /** Stores the baselines of a cordoned node. Reads them again if the node has waited since its choice, as for a spare. */
-export async function noteWorkloads(node: RollingNode, { isKnown } = { isKnown: true }): Promise<void> {
+export async function noteWorkloads(node: RollingNode): Promise<void> {
   const { name, job, rollout, chosenAtMs } = node
   const { spec, workloads } = rollout
   // A spare is a changed node, and gets pods before the first old machine is deleted.
   if (job.node.surge) workloads.changed(job, chosenAtMs)
   if (!workloads.isOn || !takesDown(job.node) || !node.hasNode) return
   const read = () => asStepOf(name, 'drain', step('readWorkloads', { summary: name }, { spec, nodeName: name }))
-  const isFresh = isKnown && Date.now() - node.workloadsReadAtMs < FRESH_MS
+  const isFresh = Date.now() - node.workloadsReadAtMs < FRESH_MS
   node.areWorkloadsChecked = isFresh && !job.node.surge
   if (!isFresh) workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
   if (rollout.control.changeLog.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
@@ -63,24 +64,6 @@ export async function explainBlockedDrain(
   const evicted = workloads.evictedFrom(name)
   if (failed.type !== 'DrainBlocked' || evicted.length === 0 || control.ledger.pools[pool] !== 'changed') return failed
   return (await noteUnfitNodes(rollout, name, pool, evicted)) ? { ...failed, type: 'WorkloadsUnhealthy' } : failed
-}
-
-/** Returns true if the pods of these workloads cannot start on some changed nodes. The rollout takes those back. */
-export async function noteUnfitNodes(
-  { control, workloads }: Rollout,
-  subject: string,
-  pool: string,
-  disturbed: readonly Disturbed[],
-): Promise<boolean> {
-  const input = workloads.recoveryJob({ kind: 'beforeChange', pool }, disturbed)
-  const unfit = await asStepOf(subject, 'recovery', step('findUnfitNodes', { summary: subject }, input)).catch(
-    (error: unknown) => {
-      control.warn([failureOf(error).message])
-      return []
-    },
-  )
-  workloads.foundUnfit(unfit)
-  return unfit.length > 0
 }
 
 /** Waits for the workloads that keep the next node from starting. No node may be in progress. */

@@ -1,0 +1,22 @@
+import type { Disturbed } from '../../core/workloads/ledger.js'
+import { asStepOf, failureOf } from '../node/step-failed.js'
+import type { Rollout } from '../rollout.js'
+import { step } from '../steps.js'
+
+/** Returns true if the pods of these workloads cannot start on some changed nodes. The rollout takes those back. */
+export async function noteUnfitNodes(
+  { control, workloads }: Rollout,
+  subject: string,
+  pool: string,
+  disturbed: readonly Disturbed[],
+): Promise<boolean> {
+  const input = workloads.recoveryJob({ kind: 'beforeChange', pool }, disturbed)
+  const unfit = await asStepOf(subject, 'recovery', step('findUnfitNodes', { summary: subject }, input)).catch(
+    (error: unknown) => {
+      control.warn([failureOf(error).message])
+      return []
+    },
+  )
+  workloads.foundUnfit(unfit)
+  return unfit.length > 0
+}
