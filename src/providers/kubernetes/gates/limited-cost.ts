@@ -20,12 +20,12 @@ export function withLimitedCost(expression: string): (variables: Context) => unk
   const tooManySteps = tooCostly(`${MOST_STEPS} steps for one object`)
   const tooSlow = tooCostly(`${LONGEST_MS} ms for one page of objects`)
   let steps = 0
-  let endMs: number | undefined
+  let isOver: (() => boolean) | undefined
   const count: Count = (more) => {
     steps += more
-    endMs ??= performance.now() + LONGEST_MS
+    isOver ??= startClock()
     if (steps > MOST_STEPS) throw tooManySteps
-    if (performance.now() > endMs) throw tooSlow
+    if (isOver()) throw tooSlow
   }
   for (const part of partsOf(evaluate.ast)) countSteps(part, count)
   return (variables) => {
@@ -36,6 +36,16 @@ export function withLimitedCost(expression: string): (variables: Context) => unk
       // CEL ignores an error in `a || b` if `b` is true.
       count(0)
     }
+  }
+}
+
+/** A throttled worker must not refuse a cheap expression, so only CPU time counts. The other clock is faster to read. */
+function startClock(): () => boolean {
+  const [endMs, before] = [performance.now() + LONGEST_MS, process.cpuUsage()]
+  return () => {
+    if (performance.now() < endMs) return false
+    const { user, system } = process.cpuUsage(before)
+    return (user + system) / 1000 > LONGEST_MS
   }
 }
 
