@@ -1,6 +1,9 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import type { KubeObject } from '../simulation/kube-api.js'
+import { isReady, type PodObject } from '../simulation/kubelets/pod-object.js'
+import { watchLoop } from '../simulation/kubelets/watch-loop.js'
+import type { RolloutRequest } from '../src/spec/schema.js'
 import { waitUntil } from '../test/support/wait.js'
 import { BenchBed } from './bed.js'
 import { DEPLOYMENTS, deploy } from './deployment.js'
@@ -10,10 +13,13 @@ import { sized } from './size.js'
 
 // Compares `kubectl drain` with the drain activity of a rollout. Each of them drains the same node with the same number
 // of pods. The time of the activity includes Temporal's overhead. `floor_seconds` is the shortest possible drain time,
-// measured with all evictions in parallel.
+// measured with all evictions in parallel. For equal work, noderoll also evicts all pods at once. The last drain has
+// the default pace, and pods that move to another node.
 const PODS = sized({ full: 136, tiny: 2 })
 const GRACE_SECONDS = 1
 const NODE = 'w-1'
+const POD_PATH = '/api/v1/namespaces/default/pods'
+const AT_ONCE = { workloads: { maxUnavailable: '100%' } }
 
 interface Drain {
   readonly seconds: number
@@ -27,8 +33,12 @@ const kubectl = await drained(kubectlDrain)
 // Each drain makes the control plane slower. For a fair comparison with noderoll, measure `directDrain` before and
 // after noderoll's drains, and use the average.
 const floors = [await drained(directDrain)]
-const drains = [await drained(() => noderollDrain('medium')), await drained(() => noderollDrain('large'))]
+const drains = [
+  await drained(() => noderollDrain('medium', AT_ONCE)),
+  await drained(() => noderollDrain('large', AT_ONCE)),
+]
 floors.push(await drained(directDrain))
+const paced = await pacedDrain()
 const floorSeconds = mean(floors)
 const seconds = mean(drains.map((drain) => drain.seconds))
 
@@ -39,6 +49,9 @@ figure('drain', 'floor_seconds', floorSeconds, 's')
 figure('drain', 'over_floor', seconds / floorSeconds, 'ratio')
 figure('drain', 'kubectl_requests_per_pod', kubectl.requests / PODS, 'requests')
 figure('drain', 'requests_per_pod', mean(drains.map(({ requests }) => requests)) / PODS, 'requests')
+figure('drain', 'paced_seconds', paced.seconds, 's')
+figure('drain', 'paced_requests_per_pod', paced.requests / PODS, 'requests')
+figure('drain', 'paced_least_ready_share', paced.fewestReady / PODS, 'ratio')
 
 await cluster.close()
 await bed.close()
@@ -56,7 +69,7 @@ async function drained<T>(drain: () => Promise<T>): Promise<T> {
 }
 
 async function pods(): Promise<KubeObject[]> {
-  return bed.kube.api.list('/api/v1/namespaces/default/pods')
+  return bed.kube.api.list(POD_PATH)
 }
 
 /**
@@ -71,6 +84,27 @@ async function emptyNode(): Promise<void> {
   await bed.kube.api.ok('PATCH', `/api/v1/nodes/${NODE}`, { spec: { unschedulable: null } })
   await bed.kube.api.ok('DELETE', `${DEPLOYMENTS}/bench`)
   await waitUntil(async () => (await pods()).length === 0, { for: 'no pods', timeoutMs: 120_000 })
+}
+
+/** Drains pods that can start on `w-2`. Also returns the lowest number of Ready pods during the rollout. */
+async function pacedDrain(): Promise<Drain & { readonly fewestReady: number }> {
+  const { api } = bed.kube
+  await api.ok('PATCH', '/api/v1/nodes/w-2', { spec: { unschedulable: true } })
+  await deploy(api, 'bench', PODS, { terminationGracePeriodSeconds: GRACE_SECONDS })
+  await api.ok('PATCH', '/api/v1/nodes/w-2', { spec: { unschedulable: null } })
+  const ready = new Set((await pods()).map(({ metadata }) => metadata.uid))
+  let fewestReady = ready.size
+  const onChange = (kind: string, pod: PodObject): void => {
+    if (kind !== 'DELETED' && !pod.metadata.deletionTimestamp && isReady(pod)) ready.add(pod.metadata.uid)
+    else ready.delete(pod.metadata.uid)
+    fewestReady = Math.min(fewestReady, ready.size)
+  }
+  const ended = new AbortController()
+  const watching = watchLoop(api, POD_PATH, {}, { onList: () => undefined, onChange }, ended.signal)
+  const drain = await noderollDrain('small', {})
+  ended.abort()
+  await watching
+  return { ...drain, fewestReady }
 }
 
 async function directDrain(): Promise<number> {
@@ -96,11 +130,11 @@ async function kubectlDrain(): Promise<Drain> {
   return { seconds, requests: asked.length }
 }
 
-async function noderollDrain(offering: string): Promise<Drain> {
+async function noderollDrain(offering: string, changes: Partial<RolloutRequest>): Promise<Drain> {
   // Give `w-2` the new offering (VM size) before the rollout, so that the rollout drains only `w-1`.
   cluster.cloud.machine('w-2').offering = offering
   const from = await bed.kube.audit.mark()
-  const spec = await bed.spec(cluster, { pools: { worker: { offering } } })
+  const spec = await bed.spec(cluster, { pools: { worker: { offering } }, ...changes })
   const { result } = await bed.roll(spec, `drain-${offering}`)
   if (result.done.names.join() !== NODE) throw new Error(`rolled ${result.done.names.join()}`)
   const { began, ended } = await drainStep(`drain-${offering}`)

@@ -158,9 +158,19 @@ describeRollout('the pace of a drain', { keepsWorker: true, proxy: true }, (bed)
   it('does not block for pods that can start nowhere else', async () => {
     const { api } = bed.kube
     await start()
-    await api.ok('POST', '/api/v1/namespaces/default/persistentvolumeclaims', {
+    const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Gi' }]
+    await api.ok('POST', '/api/v1/persistentvolumes', {
       metadata: { name: 'files' },
-      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+      spec: {
+        accessModes,
+        capacity: size,
+        claimRef: { namespace: 'default', name: 'files' },
+        nfs: { server: 'files.example', path: '/' },
+      },
+    })
+    await api.ok('POST', '/api/v1/namespaces/default/persistentvolumeclaims', {
+      metadata: { name: 'files', annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+      spec: { accessModes, volumeName: 'files', resources: { requests: size } },
     })
     const volumes = [{ name: 'files', persistentVolumeClaim: { claimName: 'files' } }]
     await place(bed, 'pinned', { on: onFirstNode(5), startMs: 0, spec: PINNED })
