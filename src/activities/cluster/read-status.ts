@@ -1,5 +1,6 @@
 import { showChanges } from '../../core/change/view.js'
 import { compareNames } from '../../core/choice/order.js'
+import { byName } from '../../core/choice/order.js'
 import { whyMarked } from '../../core/marks/marked-nodes.js'
 import { isOutOfDate, nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
@@ -21,7 +22,7 @@ export const readStatus = defineStep<'readStatus'>(
     const working = holder === null || (await isGone(step, holder)) ? null : holder
     const { lastError, capacity } = facts.record.value
     const pools = reportPools(facts).map((pool) => ({ ...pool, outOfDateNodes: outOfDateNodes(facts, pool.pool) }))
-    const marked = releaseDecisions(facts.nodes, facts.machines)
+    const marked = releaseDecisions(facts.nodes.toSorted(byName), facts.machines)
     const end = (page + 1) * MOST_NAMES
     const onPage = <T>(list: readonly T[]) => list.slice(page * MOST_NAMES, end)
     return {

@@ -3,6 +3,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { Client } from '@temporalio/client'
 import { afterAll, expect } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
+import { byName } from '../../../src/core/choice/order.js'
 import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { startWorkerOf } from '../upgrade-bed.js'
 
@@ -17,8 +18,8 @@ const CHANGED_ON_PURPOSE = [
   /^azure-vmss.*, half rebooted: replace some$/,
   /^azure-vmss, half rebooted: (?!status|reboot)/,
 ]
-/** The release did not warn of a trial on empty nodes. */
-const NEW_WARNING = 'noderoll has not seen a new pod start'
+/** The release lacks these warnings, notes and lines of the impact. */
+const NEW_LINE = /^noderoll has not seen a new pod start|drains the next node onto them|could run nowhere after/
 
 /**
  * Compares answers with those of a release. With NODEROLL_RECORD_ANSWERS=1, asks a worker of the release instead, and
@@ -51,18 +52,21 @@ export class RecordedAnswers {
 
   /** Ignores the fields that the release has in none of its answers, because later versions may add fields. */
   expectSame(question: string, answer: object): void {
-    const found = JSON.parse(withoutChance(JSON.stringify(answer, withoutNewWarning)))
+    const found = JSON.parse(withoutChance(JSON.stringify(answer, comparable)))
     if (this.#isRecording) {
       this.#answers[question] = found
       return
     }
     if (CHANGED_ON_PURPOSE.some((pattern) => pattern.test(question))) return
-    expect.soft(withFields(found, this.#fields, ''), question).toEqual(withoutPreventedOutage(this.#answers[question]))
+    const recorded = JSON.parse(JSON.stringify(this.#answers[question] ?? null, comparable))
+    expect.soft(withFields(found, this.#fields, ''), question).toEqual(withoutPreventedOutage(recorded))
   }
 }
 
-function withoutNewWarning(key: string, value: unknown): unknown {
-  return key === 'warnings' && Array.isArray(value) ? value.filter((one) => !one.startsWith(NEW_WARNING)) : value
+function comparable(key: string, value: unknown): unknown {
+  if (!Array.isArray(value)) return value
+  // The release lists these nodes in the order of its cache.
+  return key === 'marked' ? value.toSorted(byName) : value.filter((one) => !NEW_LINE.test(String(one)))
 }
 
 /** The release announced an outage of `db`, even if its budget allowed no eviction. */
