@@ -5,6 +5,7 @@ import type { NodeChange, NodeRecord } from '../core/model/node.js'
 import type { BudgetRecord, PodRecord } from '../core/pods.js'
 import type { Deadline } from './deadline.js'
 import type { PodMoves } from './pod-moves.js'
+import type { Kept, Watching } from './watching.js'
 import type { Workloads } from './workloads.js'
 
 export type EvictionAnswer =
@@ -36,20 +37,6 @@ export interface ControlPlanePod {
 export interface Readyz {
   readonly status: number
   readonly text: string
-}
-
-export interface Watching {
-  /** After this call, the watch no longer calls its callback. */
-  close(): void
-}
-
-/** A list of objects that a watch keeps up to date. The watch calls `onChange` after every change. */
-export interface Kept<T> extends Watching {
-  /**
-   * Returns the latest list. At the start, waits until the first list has arrived. Throws a `PortError` if the API
-   * server does not return the list.
-   */
-  current(signal: Deadline): Promise<readonly T[]>
 }
 
 /** Maximum age of the nodes that `recentNodes` returns, in seconds. */

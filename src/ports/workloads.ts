@@ -1,7 +1,7 @@
 import type { LabelSelector, PodRecord } from '../core/pods.js'
 import type { Workload, WorkloadId } from '../core/workloads/workload.js'
-import type { Kept } from './cluster.js'
 import type { Deadline } from './deadline.js'
+import type { Kept } from './watching.js'
 
 export interface PodSearch {
   /** Null means all namespaces. */

@@ -14,7 +14,7 @@ import type { BudgetRecord, PodRecord } from '../../core/pods.js'
 import { podsAtOnce } from '../../core/workloads/allowance.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { APPS_KINDS, partsOf, type Workload, type WorkloadId } from '../../core/workloads/workload.js'
-import type { Kept } from '../../ports/cluster.js'
+import type { Kept } from '../../ports/watching.js'
 import type { Step } from '../run/define-step.js'
 import type { WorkloadReader } from '../workloads/workload-reader.js'
 

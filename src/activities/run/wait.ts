@@ -1,8 +1,8 @@
 import { type FailureType, failure } from '../../api/failures.js'
 import { sayReasons } from '../../core/progress.js'
 import { pauseBeforeCheck } from '../../core/time/pauses.js'
-import type { Watching } from '../../ports/cluster.js'
 import { isTemporary } from '../../ports/errors.js'
+import type { Watching } from '../../ports/watching.js'
 import type { Attempt } from './attempt.js'
 
 /**

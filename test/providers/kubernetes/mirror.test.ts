@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { PodRecord } from '../../../src/core/pods.js'
-import type { Kept } from '../../../src/ports/cluster.js'
+import type { Kept } from '../../../src/ports/watching.js'
 import { addNode, addPod, Bed, PODS, patient, portError } from '../../support/kubernetes/bed.js'
 import { answer, blackHole } from '../../support/proxy.js'
 import { waitUntil } from '../../support/wait.js'

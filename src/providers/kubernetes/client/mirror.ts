@@ -1,6 +1,6 @@
-import type { Kept } from '../../../ports/cluster.js'
 import { unlessAborted } from '../../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../../ports/errors.js'
+import type { Kept } from '../../../ports/watching.js'
 import type { KubernetesApi } from './api.js'
 import { list, METADATA } from './objects.js'
 import { Watch, type WatchEvent, type Watched } from './watch.js'

@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { z } from 'zod'
-import type { Watching } from '../../../ports/cluster.js'
+import type { Watching } from '../../../ports/watching.js'
 import type { KubernetesApi } from './api.js'
 import { answerError } from './errors.js'
 import { METADATA } from './objects.js'

@@ -1,6 +1,7 @@
 import type { NodeChange, NodeRecord } from '../../../core/model/node.js'
-import { RECENT_SECONDS, type Watching } from '../../../ports/cluster.js'
+import { RECENT_SECONDS } from '../../../ports/cluster.js'
 import { unlessAborted } from '../../../ports/deadline.js'
+import type { Watching } from '../../../ports/watching.js'
 import type { KubernetesApi } from '../client/api.js'
 import { find, list } from '../client/objects.js'
 import { Watch, type WatchEvent } from '../client/watch.js'
