@@ -1,6 +1,5 @@
 import { showChanges } from '../../core/change/view.js'
-import { compareNames } from '../../core/choice/order.js'
-import { byName } from '../../core/choice/order.js'
+import { byName, compareNames } from '../../core/choice/order.js'
 import { whyMarked } from '../../core/marks/marked-nodes.js'
 import { isOutOfDate, nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
