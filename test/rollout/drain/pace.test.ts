@@ -164,12 +164,11 @@ describeRollout('the pace of a drain', { keepsWorker: true, proxy: true }, (bed)
       spec: {
         accessModes,
         capacity: size,
-        claimRef: { namespace: 'default', name: 'files' },
         nfs: { server: 'files.example', path: '/' },
       },
     })
     await api.ok('POST', '/api/v1/namespaces/default/persistentvolumeclaims', {
-      metadata: { name: 'files', annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+      metadata: { name: 'files' },
       spec: { accessModes, volumeName: 'files', resources: { requests: size } },
     })
     const volumes = [{ name: 'files', persistentVolumeClaim: { claimName: 'files' } }]
