@@ -57,8 +57,9 @@ export async function budgetsInPlan(
   names: readonly string[],
   policy: DrainPolicy,
   moved: ReadonlySet<string>,
+  readBudgets: ReadBudgets,
 ): Promise<{ readonly warnings: readonly string[]; readonly notes: readonly string[] }> {
-  const budgets = names.length === 0 ? [] : await step.connections.cluster.budgets(null, step.attempt.signal)
+  const budgets = names.length === 0 ? [] : await readBudgets()
   if (budgets.length === 0) return { warnings: [], notes: [] }
   const pods = await podsOf(step, names.slice(0, MOST_NODES))
   const isEvictedFirst = (pod: PodRecord): boolean => !startsFirst(pod, policy) && !moved.has(pod.uid)

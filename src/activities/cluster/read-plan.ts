@@ -9,7 +9,7 @@ import { goalOf } from '../../core/goals/table.js'
 import { nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
-import { budgetsInPlan } from '../batch/budgets.js'
+import { budgetReader, budgetsInPlan } from '../batch/budgets.js'
 import { strandedInPlan } from '../batch/stranded-pods.js'
 import { withinOwnPools } from '../change/own-pools.js'
 import { checkData } from '../data/data-loss.js'
@@ -46,8 +46,9 @@ export const readPlan = defineStep<'readPlan'>(
     )
     const data = await checkData(step, spec, facts, works)
     const notStartedFirst = await startFirstWarnings(step, spec, drained)
-    const workloads = await readImpact(step, spec, facts, works)
-    const budgets = await budgetsInPlan(step, drained, spec.drain, workloads.moved)
+    const readBudgets = budgetReader(step)
+    const workloads = await readImpact(step, spec, facts, works, readBudgets)
+    const budgets = await budgetsInPlan(step, drained, spec.drain, workloads.moved, readBudgets)
     const { nodeSeconds } = facts.record.value
     const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
     const order = named(plan.groups)

@@ -14,6 +14,7 @@ import { BALANCERS_UNCHECKED, mayCutOffBalancers, settleAdvice } from '../../cor
 import { APPS_KINDS, byWorkload, partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
+import type { ReadBudgets } from '../batch/budgets.js'
 import { moveObstacles } from '../drain/move-obstacles.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
@@ -37,6 +38,7 @@ export async function readImpact(
   spec: RolloutSpec,
   facts: Pick<RolloutFacts, 'pools'> & { readonly nodes: readonly NodeRecord[] },
   works: readonly Work[],
+  readBudgets: ReadBudgets,
 ): Promise<Impact> {
   const members = works.filter(takesDown).map(({ member }) => member)
   if (members.length === 0) return { impact: [], warnings: [], notes: [], moved: new Set() }
@@ -49,7 +51,7 @@ export async function readImpact(
     missingPermissions(step, spec, disturbed),
   ])
   const exposed = exposedWorkloads({ pods, drains })
-  const budgets = exposed.length > 0 ? await step.connections.cluster.budgets(null, step.attempt.signal) : []
+  const budgets = exposed.length > 0 ? await readBudgets() : []
   const { nodes } = facts
   const policies = { policy: spec.drain, workloads: workloadPolicy(spec) }
   const read = { nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }

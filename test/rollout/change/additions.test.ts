@@ -125,11 +125,10 @@ describeRollout('labels, annotations and events on a node that is being rolled',
 
     expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['w-1'] } } })
     const writes = await nodeWrites(bed, position, 'w-1')
-    const again = writes.find(
-      ({ requestBody }) =>
-        requestBody.metadata?.annotations?.[MARK_KEYS.attempt]?.includes(`"uid":"`) &&
-        !requestBody.metadata.annotations[MARK_KEYS.attempt].includes(metadata.uid),
-    )
+    const again = writes.find(({ requestBody }) => {
+      const { uid = metadata.uid } = JSON.parse(requestBody.metadata?.annotations?.[MARK_KEYS.attempt] ?? '{}')
+      return uid !== metadata.uid
+    })
     expect(again?.requestBody).toMatchObject({
       metadata: { labels: { [EXCLUDE]: '' }, annotations: { [DISRUPT]: 'true', [SCALE_DOWN]: 'true' } },
       spec: { unschedulable: true },
