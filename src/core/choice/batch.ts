@@ -28,6 +28,8 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly strategy?: StrategyName
   /** Id of the machine's group. */
   readonly group?: string
+  /** True if an earlier rollout has only cordoned the node, so that it returns without the change. */
+  readonly isUnchanged?: true
   /** True if noderoll cordons the node, but does not drain it. */
   readonly keepsPods?: true
   /** True if noderoll adds a machine before it drains this node. Missing if the strategy never adds machines. */

@@ -136,7 +136,14 @@ function toBatchNode(facts: RolloutFacts, work: Work): BatchNode {
     ...(zoneOf(member) === '' ? {} : { zone: zoneOf(member) }),
     ...(surge === undefined ? {} : { surge }),
     ...(need.drains ? {} : { keepsPods: true as const }),
+    ...(how === 'return' && wasOnlyCordoned(member) && { isUnchanged: true }),
   }
+}
+
+function wasOnlyCordoned({ reach, node, machine }: Member): boolean {
+  return (
+    reach === undefined && node?.marks.acting === null && node.marks.failure === null && !machine.host?.isUnconfirmed
+  )
 }
 
 function wantsOf(facts: RolloutFacts, { member, how }: Work): PoolSettings {

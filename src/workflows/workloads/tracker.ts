@@ -92,7 +92,7 @@ export class WorkloadTracker {
 
   /** Records that the node, or its replacement, runs with the new settings. */
   changed({ node, token }: BatchJob, sinceMs: number): void {
-    if (node.node === null) return
+    if (node.node === null || node.isUnchanged) return
     const change = { pool: node.pool, name: isToDelete(node) ? null : node.node, token, sinceMs }
     this.control.ledger = withChange(this.control.ledger, change)
   }
