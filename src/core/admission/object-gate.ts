@@ -1,6 +1,7 @@
 import { sayReasons } from '../progress.js'
 import type { ObjectGate } from '../steering/gate.js'
 import { readingOf, settledAtMs, watchOf } from '../steering/object-watch.js'
+import { sayStage } from '../steering/stages.js'
 import type { GateReading, SteeringState } from '../steering/state.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { heldByGates } from './gate.js'
@@ -28,17 +29,20 @@ export const untilObjectsPass: AdmissionRule<SteeringFacts> = (facts, intent) =>
 export const untilSoakMayCount: AdmissionRule<SteeringFacts> = (facts) => {
   const { state, objectGates = [] } = facts
   if (state.soak === null || state.soak.failure !== null) return YES
-  return untilPassed(
-    facts,
-    objectGates.filter((gate) => !readingOf(state, gate)?.hasRecovered),
-  )
+  const open = objectGates.filter((gate) => !readingOf(state, gate)?.hasRecovered)
+  const admission = untilPassed(facts, open)
+  // If the gate is only unknown, nothing speaks against the change.
+  const isFalse = open.some((gate) => readingOf(state, gate)?.verdict === 'fail')
+  if (admission.kind !== 'stop' || !isFalse) return admission
+  return { ...admission, by: 'soak', why: `${sayStage(state, state.soak.pool)} failed in its soak: ${admission.why}` }
 }
 
 /** A gate is false after each node. So until it has recovered, it only keeps the time of a soak from counting. */
 export function readingsForSoak(gates: readonly ObjectGate[], state: SteeringState): GateReading[] {
   return gates.map((gate) => {
     const { verdict = 'unknown', why = '', hasRecovered = false } = readingOf(state, gate) ?? {}
-    return { name: gate.name, ...(hasRecovered ? { verdict, why } : { verdict: 'unknown', why: sayOpen(gate, state) }) }
+    if (!hasRecovered) return { name: gate.name, verdict: 'unknown', why: sayOpen(gate, state) }
+    return { name: gate.name, verdict, why, ...(gate.onFail === 'hold' && { mayRecover: true }) }
   })
 }
 

@@ -60,15 +60,17 @@ export const whileSoaking: AdmissionRule<SteeringFacts> = (facts, intent) => {
 
 /** Only the time between two checks with a clear result counts. So a soak never passes unobserved. */
 export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limits: SoakLimits): Soak {
+  const recovering = gates.filter(({ verdict, mayRecover }) => verdict === 'fail' && mayRecover)
   const gatesWith = (verdict: GateReading['verdict']): string[] =>
-    gates.filter((gate) => gate.verdict === verdict).map(({ why }) => why)
+    gates.filter((gate) => gate.verdict === verdict && !recovering.includes(gate)).map(({ why }) => why)
   const seen = 'unknown' in report ? null : report
   const unknown = [...('unknown' in report ? [report.unknown] : []), ...gatesWith('unknown')]
   const sinceCheckMs = nowMs - (soak.checkedAtMs ?? nowMs)
   const isObserved = unknown.length + soak.unknown.length === 0 && sinceCheckMs <= limits.checkSeconds * 1000 + LATE_MS
   const earlier = new Map(soak.harmed.map(({ id, sinceMs }) => [id, sinceMs]))
   // In a busy cluster, some workload always lacks a pod. So after the end of the time, no further workload counts.
-  const harmed = (seen?.harmed ?? soak.harmed)
+  const ofGates = recovering.map(({ name, why }) => ({ id: `gate ${name}`, why }))
+  const harmed = (seen === null ? soak.harmed : [...seen.harmed, ...ofGates])
     .filter(({ id }) => soak.leftMs > 0 || earlier.has(id))
     .map((one) => ({ ...one, sinceMs: earlier.get(one.id) ?? nowMs }))
   const overdue = harmed

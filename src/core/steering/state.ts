@@ -73,6 +73,8 @@ export interface GateReading {
   readonly name: string
   readonly verdict: 'pass' | 'fail' | 'unknown'
   readonly why: string
+  /** Set if a soak gives the gate as much time as a workload, because it can be false in normal operation. */
+  readonly mayRecover?: true
 }
 
 export interface WatchedGate extends GateReading {

@@ -81,6 +81,16 @@ describeRollout('gates on objects', { keepsWorker: true }, (bed) => {
     expect(offerings(bed)).toEqual(['small', 'small'])
   })
 
+  it('undoes a canary that keeps the gate false', async () => {
+    const storage = await start()
+    storage.isBroken = () => offerings(bed).includes('large')
+
+    const end = await roll({ stages: [{ nodes: 1, soak: '1h' }], onSoakFailure: 'undo', checkInterval: '8h' })
+
+    expect(sayEnd(end)).toMatch(/^SoakFailed.*gate storage is false.*for 24 h/)
+    expect(offerings(bed)).toEqual(['small', 'small'])
+  })
+
   it('an undo waits between its nodes if the gate was true', async () => {
     const storage = await start()
     await roll({ gates: [] })

@@ -8,6 +8,7 @@ const FINE = { brokenNodes: [], harmed: [], hasPods: true }
 const CHECKS: Readonly<Record<string, Partial<SoakCheck>>> = {
   '?': { gates: [{ name: 'errors', verdict: 'unknown', why: 'no series' }] },
   G: { gates: [{ name: 'errors', verdict: 'fail', why: 'too high' }] },
+  O: { gates: [{ name: 'volumes', verdict: 'fail', why: 'degraded', mayRecover: true }] },
   N: { report: { ...FINE, brokenNodes: ['w-1 is not ready'] } },
   a: { report: { ...FINE, harmed: [{ id: 'a', why: 'a lacks a pod' }] } },
   b: { report: { ...FINE, harmed: [{ id: 'b', why: 'b lacks a pod' }] } },
@@ -23,6 +24,8 @@ it.each([
   ['does not count the time without the cluster', '.uuuu.', 'open'],
   ['does not count a worker outage', '.      ..', 'open'],
   ['fails with a gate', '.G', 'failed'],
+  ['lets a gate on objects recover', '.OO.', 'passed'],
+  ['fails with a gate on objects that stays false', '.OOO', 'failed'],
   ['fails with a node at its last check', '...N', 'failed'],
   ['lets a workload recover', '.aa.', 'passed'],
   ['waits for a workload at its end', '...aa', 'open'],
