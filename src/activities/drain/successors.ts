@@ -109,7 +109,7 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     }
     const successor = successorOf(current, deployment, pods)
     if (successor.kind === 'available') return null
-    const why = waitOrGiveUp(current, successor, beganMs)
+    const why = waitOrGiveUp(current, successor, beganMs, !deployment.mayEndFirst)
     // A budget allows no eviction while none of its pods has a controller.
     if (why === null && successor.kind === 'missing') await patch(current, reattachChange(current))
     return why
@@ -119,8 +119,9 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     pod: PodRecord,
     { kind, why }: Extract<Successor, { why: string }>,
     beganMs: number,
+    startsBeside = false,
   ): string | null {
-    const wait = { pod, leftSeconds: limitSeconds - beganMs / 1000, lacksNode: kind !== 'starting' }
+    const wait = { pod, leftSeconds: limitSeconds - beganMs / 1000, lacksNode: kind !== 'starting', startsBeside }
     const waited = (attempt.sinceScheduledMs() - beganMs) / 1000
     if (waited < patienceSeconds(wait, policy)) return `${WAITS}: ${why}`
     const stopped = `drain.startFirst stopped waiting for the successor of pod ${podName(pod)} after ${Math.round(waited)} s`

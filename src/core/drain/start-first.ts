@@ -13,6 +13,8 @@ export interface DeploymentRecord {
   readonly availableReplicas: number
   /** False for the strategy `Recreate` and for `maxSurge: 0`. */
   readonly allowsExtraPod: boolean
+  /** Set if its own updates may end all pods before a new one is Ready. The new pod may need that, as for a lock. */
+  readonly mayEndFirst?: true
   /** Set if the pod template has a `nodeName`. */
   readonly isPinned?: true
 }

@@ -11,6 +11,8 @@ export interface SuccessorWait {
   readonly leftSeconds: number
   /** True if no successor has a node: it is Pending, or the ReplicaSet could not create it. */
   readonly lacksNode: boolean
+  /** True if a new pod becomes Ready beside the old one in each update. An eviction would then only add an outage. */
+  readonly startsBeside?: boolean
 }
 
 /**
@@ -18,10 +20,11 @@ export interface SuccessorWait {
  * A pod that a selector names keeps running, unless it is itself the reason why its successor gets no node.
  */
 export function patienceSeconds(
-  { pod, leftSeconds, lacksNode }: SuccessorWait,
+  { pod, leftSeconds, lacksNode, startsBeside = false }: SuccessorWait,
   { startFirst, gracePeriodSeconds }: Pick<DrainPolicy, 'startFirst' | 'gracePeriodSeconds'>,
 ): number {
   if (startFirst !== 'auto' && !(lacksNode && repelsSuccessor(pod))) return Number.POSITIVE_INFINITY
+  if (startsBeside && !lacksNode) return Number.POSITIVE_INFINITY
   // Leave enough time for the eviction. If the grace period does not fit into the drain, the pod must end earlier anyway.
   const grace = gracePeriodSeconds ?? pod.graceSeconds ?? 0
   const half = (leftSeconds - (grace < leftSeconds ? grace : 0)) / 2

@@ -94,6 +94,8 @@ describeRollout('drain.startFirst: auto', {}, (bed) => {
   it('evicts a pod whose successor becomes Ready only after the pod has ended', async () => {
     await start()
     await runSlowDeployment(bed.kube.api, 'locked', ON_W1)
+    const strategy = { rollingUpdate: { maxUnavailable: 1 } }
+    await bed.kube.api.ok('PATCH', `${DEPLOYMENTS}/locked`, { spec: { strategy } })
 
     const handle = await bed.start(spec('10s'))
     await untilLeft('locked')

@@ -11,7 +11,8 @@ import { readQuotaRoom } from './quota-room.js'
 
 const OBJECT = z.object({ metadata: METADATA.extend({ deletionTimestamp: z.string().nullish() }) })
 const CLAIM = z.object({ spec: z.object({ accessModes: z.array(z.string()).nullish() }) })
-const ROLLING_UPDATE = z.object({ maxSurge: z.union([z.number(), z.string()]).nullish() })
+const LIMIT = z.union([z.number(), z.string()]).nullish()
+const ROLLING_UPDATE = z.object({ maxSurge: LIMIT, maxUnavailable: LIMIT })
 const DEPLOYMENT = OBJECT.extend({
   spec: z.object({
     replicas: z.number().nullish(),
@@ -80,12 +81,16 @@ const NAME = /^([a-z0-9][a-z0-9.-]*)-[a-z0-9]+$/
 
 function deploymentRecord({ metadata, spec, status }: z.infer<typeof DEPLOYMENT>): DeploymentRecord {
   const maxSurge = spec.strategy?.rollingUpdate?.maxSurge
+  const replicas = spec.replicas ?? 1
+  const limit = spec.strategy?.rollingUpdate?.maxUnavailable ?? 0
+  const unavailable = typeof limit === 'number' ? limit : (Number.parseFloat(limit) * replicas) / 100
   return {
     name: metadata.name,
     selector: labelSelector(spec.selector),
-    replicas: spec.replicas ?? 1,
+    replicas,
     availableReplicas: status?.availableReplicas ?? 0,
     allowsExtraPod: spec.strategy?.type !== 'Recreate' && maxSurge !== 0 && maxSurge !== '0%',
+    ...(unavailable >= replicas && { mayEndFirst: true }),
     ...(spec.template?.spec?.nodeName ? { isPinned: true } : {}),
   }
 }
