@@ -1,9 +1,10 @@
 import type { SoakReport } from '../../core/admission/soak.js'
+import { replicaSetOf } from '../../core/drain/detached.js'
 import { nameOf } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/pods.js'
 import { bounded } from '../../core/progress.js'
-import { isCarried } from '../../core/steering/donor.js'
+import { hasArrived, isCarried } from '../../core/steering/donor.js'
 import type { Observed } from '../../core/steering/state.js'
 import { withFirstBaselines } from '../../core/workloads/baselines.js'
 import { brokenNodes, isStaying, sinceByName } from '../../core/workloads/changed-nodes.js'
@@ -47,13 +48,15 @@ export const checkSoak = defineStep<'checkSoak'>(
     const pods = (await inParallel(names, READS_AT_ONCE, reader.podsOn)).flat()
     const observed = observedOn(ofPool.map(nameOf), pods)
     const broken = bounded(whyBroken(facts, pool))
-    const needsDonor = donorSearch !== undefined && broken.length === 0 && !pods.some(isCarried)
     const roomOf = (node: NodeRecord): Room =>
       roomOn(
         node,
         pods.filter((pod) => pod.nodeName === node.name && !isFinished(pod)),
       )
     const rooms = latest.flatMap(({ node }) => (node === null ? [] : roomOf(node)))
+    const afterDonor = (donorSearch?.tried.length ?? 0) > 0
+    const isFilled = rooms.some((room) => room.pods.some((pod) => hasArrived(pod, room.node, afterDonor)))
+    const needsDonor = donorSearch !== undefined && broken.length === 0 && !isFilled
     const donor = needsDonor ? await findDonor(step, spec, pool, donorSearch, rooms) : undefined
     const ofNodes = { brokenNodes: broken, hasPods: observed.pods > 0, observed, donor }
     const disturbed = withFirstBaselines(facts.baselines, workloads)
@@ -114,7 +117,8 @@ async function harmOnNode(
   const failing = pods.find(isFailing)
   const workload = await reader.workload(id)
   if (failing === undefined || workload === null || isDaemonSet(id)) return []
-  const templateOf = (pod: PodRecord): string => `${pod.controller?.name} ${pod.labels['controller-revision-hash']}`
+  const templateOf = (pod: PodRecord): string =>
+    `${replicaSetOf(pod) ?? pod.controller?.name} ${pod.labels['controller-revision-hash']}`
   let runsElsewhere = false
   const see = (pod: PodRecord): void => {
     runsElsewhere ||= isServing(pod) && !changed.has(pod.nodeName ?? '') && templateOf(pod) === templateOf(failing)

@@ -3,10 +3,12 @@ import { isUnavailable } from '../choice/budget.js'
 import { toBatch } from '../choice/next-batch.js'
 import type { RolloutFacts, Work } from '../choice/work.js'
 import type { PodsLeft } from '../drain/filters.js'
+import type { NodeRecord } from '../model/node.js'
+import { labelsOf, namesTheNode, neededKeys } from '../offer/placement.js'
 import type { PodRecord } from '../pods.js'
 import { rulesOf } from '../strategies/rules.js'
 import { belongsToNode, mayFit, type Room } from '../workloads/room.js'
-import { isFinished, isServing, workloadOf } from '../workloads/workload.js'
+import { APPS_KINDS, isFinished, isServing, partsOf, workloadOf } from '../workloads/workload.js'
 
 /** The scheduler decides where a pod goes, so one drain may leave the canary empty. */
 export const MOST_DONORS = 3
@@ -30,6 +32,14 @@ export function asDonor(work: Work, facts: RolloutFacts, position: Position): Ba
 /** True for a pod that the scheduler has placed, and that still needs its node. */
 export function isCarried(pod: PodRecord): boolean {
   return !belongsToNode(pod) && !pod.terminating && !isFinished(pod)
+}
+
+/** False for a pod that has only returned to its node, as those of storage systems do. It says little about the others. */
+export function hasArrived(pod: PodRecord, node: NodeRecord, afterDonor: boolean): boolean {
+  const isPinned = neededKeys(pod, labelsOf(node)).some((key) => namesTheNode(key, node))
+  // An operator or a local volume can also tie a pod to its node.
+  const mayBeTied = pod.claims.length > 0 || !APPS_KINDS.includes(partsOf(workloadOf(pod) ?? '').kind)
+  return isCarried(pod) && !isPinned && (afterDonor || !mayBeTied)
 }
 
 /** A donor must drain without help, and have a pod that may run on a changed node. */

@@ -11,16 +11,26 @@ type DrainJob = Parameters<RolloutActivities['drainNode']>[0]
 
 /** Evicts the pods of a node (CKS-16). Does nothing if there is no Node, or if its pods can stay during the change. */
 export async function drain(node: RollingNode, isRepeated = false): Promise<void> {
+  try {
+    await evictPods(node, isRepeated)
+  } catch (error) {
+    await reattachPods(node)
+    throw error
+  }
+}
+
+/** After a failure, the caller must call `reattachPods`. */
+export async function evictPods(node: RollingNode, isRepeated = false): Promise<void> {
   const { job, drainPolicy: policy } = node
   if (!isDrained(job.node)) return
   const limitSeconds = Math.max(0, Math.min(policy.timeoutSeconds, node.secondsLeft))
   const pace = paceOf(node, node.areWorkloadsChecked && !isRepeated ? 'checked' : 'unchecked')
   const input: DrainJob = { ...job, policy, limitSeconds, ...(pace && { pace }), ...(isRepeated && { isRepeated }) }
-  let round = await evictPods(node, input)
+  let round = await evictRound(node, input)
   // A slow pace is no fault. The time limits start again for as long as successors become available.
   while (round.output.isUnfinished && pace !== undefined) {
     const settled = { ...policy, loadBalancerSettleSeconds: 0 }
-    round = await evictPods(node, { ...input, policy: settled, pace: { ...pace, start: 'continued' } })
+    round = await evictRound(node, { ...input, policy: settled, pace: { ...pace, start: 'continued' } })
   }
   node.secondsLeft -= round.workedSeconds
   node.enter('drained')
@@ -31,16 +41,12 @@ function paceOf({ name, rollout: { spec, workloads } }: RollingNode, start: Pace
   return { policy: workloadPolicy(spec), baselines: workloads.evictedFrom(name), sinceMs: Date.now(), start }
 }
 
-async function evictPods(node: RollingNode, input: DrainJob): Promise<{ output: Drained; workedSeconds: number }> {
+async function evictRound(node: RollingNode, input: DrainJob): Promise<{ output: Drained; workedSeconds: number }> {
   const { job, rollout } = node
   const { policy, limitSeconds } = input
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
-  const round = await rollout
-    .whileAdmitted('takeDown', () => node.run('drain', timedStep(activityFor(policy), options, input)))
-    .catch(async (error: unknown) => {
-      if (policy.startFirst) await reattachPods(node)
-      throw error
-    })
+  const activity = activityFor(policy)
+  const round = await rollout.whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
   rollout.control.warn(round.output.warnings ?? [])
   return round
 }
@@ -55,7 +61,8 @@ function activityFor({
 }
 
 /** Undoes `drain.startFirst`. If this fails, the final cleanup tries again and reports the pods that are left. */
-async function reattachPods({ name, job, rollout }: RollingNode): Promise<void> {
+export async function reattachPods({ name, job, rollout, drainPolicy }: RollingNode): Promise<void> {
+  if (!drainPolicy.startFirst) return
   try {
     const { warnings } = await CancellationScope.nonCancellable(() => step('reattachPods', { summary: name }, job))
     rollout.control.warn(warnings)

@@ -3,13 +3,14 @@ import type { BatchNode } from '../../core/choice/batch.js'
 import { withNodeReturned } from '../../core/steering/object-watch.js'
 import { Cohort } from '../node/cohort.js'
 import { cordon, preflight } from '../node/cordon.js'
-import { drain } from '../node/drain.js'
+import { evictPods, reattachPods } from '../node/drain.js'
 import { hookAfter, hookBeforeDrain } from '../node/hooks.js'
 import { undo } from '../node/restore.js'
 import { RollingNode } from '../node/rolling-node.js'
-import { failureOf } from '../node/step-failed.js'
+import { failureOf, StepFailed } from '../node/step-failed.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
 import { noteWorkloads } from '../workloads/recovery.js'
+import { checkSoak } from './soak.js'
 
 /** Gives an empty canary pods: drains an unchanged node, and returns it to service. No node may be in progress. */
 export async function drainDonor(rollout: Rollout, donor: BatchNode): Promise<void> {
@@ -41,7 +42,7 @@ async function movePods(node: RollingNode): Promise<boolean> {
     await cordon(node)
     await hookBeforeDrain(node)
     await noteWorkloads(node)
-    await drain(node)
+    await drainOntoCanary(node)
   } catch (error) {
     if (error instanceof Withdrawn) return rollout.admits('cordon')
     const failed = failureOf(error)
@@ -49,4 +50,21 @@ async function movePods(node: RollingNode): Promise<boolean> {
     else rollout.control.warn([`noderoll could not move all pods of ${name} to the canary: ${failed.message}`])
   }
   return true
+}
+
+async function drainOntoCanary(node: RollingNode): Promise<void> {
+  const { name, rollout } = node
+  const sinceMs = Date.now()
+  try {
+    await evictPods(node)
+  } catch (error) {
+    const { soak } = rollout.control.steering
+    // Check now, because the return of a detached pod removes its failing successor from the canary.
+    if (soak !== null && error instanceof StepFailed && error.failed.type === 'DrainBlocked') {
+      const harmed = rollout.workloads.evictedFrom(name).map(({ id }) => ({ id, why: `${id} has moved`, sinceMs }))
+      await checkSoak(rollout, { ...soak, harmed })
+    }
+    await reattachPods(node)
+    throw error
+  }
 }

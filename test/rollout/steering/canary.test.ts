@@ -9,7 +9,9 @@ import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
-import { serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { fewestAvailable } from '../../support/rollout/placed-pods.js'
+import { allowStartFirst } from '../../support/rollout/start-first-role.js'
+import { beforeNth, serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 import { startOldPool } from '../../support/strategies/strategy-bed.js'
 
@@ -178,6 +180,45 @@ describeRollout('a canary', { keepsWorker: true }, (bed) => {
     repair()
 
     expect(sayEnd(await bed.roll({ pools, stages: [CANARY], checkInterval: '1s' }))).toBe('done')
+  })
+
+  it('gets pods although a pinned pod has returned to it', async () => {
+    await startWithWeb()
+    await runWorkload(bed.kube.api, 'Deployment', 'storage', { on: 'w-1' })
+    const handle = await bed.start(bed.spec(ASKS))
+    await untilHold(handle, 'approval')
+
+    expect(await nodesOf('web')).toContain('w-1')
+    await handle.signal('cancel')
+    await bed.endOf(handle)
+  })
+
+  it('does not take a node for changed that a terminated rollout has cordoned for it', async () => {
+    await startWithWeb()
+    // Only the drain for the canary has this step.
+    beforeNth(bed, 'readWorkloads', 1, () => first.terminate())
+    const first = await bed.start(bed.spec(ASKS))
+    await bed.endOf(first)
+    const retry = await bed.start(bed.spec(ASKS))
+    await untilHold(retry, 'approval')
+
+    expect([await waitOf(retry), await cordoned()]).toEqual([expect.stringContaining('observed w-1 for 1s'), []])
+    await retry.signal('cancel')
+    await bed.endOf(retry)
+  })
+
+  it('fails its soak without an outage if the successor of a single replica fails on it', async () => {
+    await bed.startCluster({ workers: 2 })
+    await bed.startWorker()
+    await allowStartFirst(bed)
+    await runOn('w-2', 'single')
+    const fewest = await fewestAvailable(bed, 'single')
+    makeChangeBad(bed, hasOffering('large'), { failingApps: ['single'] })
+
+    const end = await bed.roll({ ...ASKS, workloads: { timeout: 4 }, drain: { timeout: 8, startFirst: 'auto' } })
+
+    expect(sayEnd(end)).toMatch(/^SoakFailed: .*Deployment default\/single .* on w-1 is not Ready/)
+    expect([fewest(), await nodesOf('single'), stopped(bed), await cordoned()]).toEqual([1, ['w-2'], ['w-1'], []])
   })
 
   it('is cordoned after its soak if no pod starts on it', async () => {
