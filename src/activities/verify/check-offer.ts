@@ -1,7 +1,7 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Offer } from '../../core/model/offer.js'
-import { isDemanded, lossesOf, type NodeNow } from '../../core/offer/losses.js'
+import { isDemanded, lossesOf, type NodeNow, resizeWarnings } from '../../core/offer/losses.js'
 import { criticalPodsNotReady } from '../../core/pods.js'
 import type { Step } from '../run/define-step.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -29,7 +29,7 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
   const why = job.limits.waitsForCriticalPods ? criticalPodsNotReady(pods) : []
   // Right after a boot, most pods are still starting. Do not read all their DaemonSets at each check.
   if (why.length > 0 && !hasWaited) return { why, warnings: [] }
-  const warnings: string[] = []
+  const warnings = resizeWarnings(offer, now, job.limits.mayLose)
   for (const loss of await realLosses(reader, demanded, offer, now)) {
     const excuse = hasWaited ? await excuseOf(step, reader, loss, { offer, node }) : null
     if (excuse === null) why.push(`${loss.why}. If the node may lose it, add ${loss.name} to verify.mayLose`)

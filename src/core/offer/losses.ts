@@ -95,6 +95,17 @@ export function lostResources({ resources = {} }: Pick<Offer, 'resources'>, node
   })
 }
 
+/** A resize may remove devices on purpose. Returns a warning for each resource of which nothing is left. */
+export function resizeWarnings(before: Offer, { node, machine }: NodeNow, mayLose: readonly string[] = []): string[] {
+  if (machine === null || forSize(before, machine) === before) return []
+  return lostResources(before, node)
+    .filter(({ name }) => !node.resources?.[name] && !mayLose.includes(name))
+    .map(
+      ({ name }) =>
+        `a node offered no ${name} after its resize from ${before.offering} to ${machine.offering}. If the new size has this resource, check the driver and the device plugin. Otherwise, add ${name} to verify.mayLose`,
+    )
+}
+
 /** Devices belong to the size of a machine, and so do the labels that describe them. */
 function forSize(offer: Offer, machine: Machine | null): Offer {
   const hasDevices = Object.keys(offer.resources ?? {}).length > 0

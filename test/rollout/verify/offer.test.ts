@@ -74,14 +74,17 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
   })
 
   it.each([
-    ['the size changes', { pools: { worker: { offering: 'large' } } }],
-    ['verify.mayLose names them', { ...REBOOT, verify: { settle: 0, mayLose: [GPU] } }],
-  ])('CKS-18 need not include the GPUs if %s', async (_, spec) => {
+    ['the size changes', { pools: { worker: { offering: 'large' } } }, true],
+    ['verify.mayLose names them', { ...REBOOT, verify: { settle: 0, mayLose: [GPU] } }, false],
+  ])('CKS-18 need not include the GPUs if %s', async (_, spec, warns) => {
     await startWithGpus()
     afterBoot(NONE)
     if ('verify' in spec) bed.breaksOnPurpose(GPU, 'the spec gives it up')
 
-    expect(sayEnd(await bed.roll(spec))).toMatch(/^done/)
+    const end = sayEnd(await bed.roll(spec))
+
+    expect(end).toMatch(/^done/)
+    expect(end.includes(`no ${GPU} after its resize from small to large`)).toBe(warns)
   })
 
   it('CKS-18, CKS-21 includes its static pods, also after a terminate and a release', async () => {
