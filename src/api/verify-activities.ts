@@ -35,9 +35,13 @@ export interface Uncordoned {
   readonly kind: 'done' | 'changed'
 }
 
-export interface Spare extends Pick<BatchNode, 'node' | 'machineId' | 'machineName' | 'providerId'> {
+export interface NewNode {
   readonly uid: string
+  /** The losses that a person has accepted for this node. */
+  readonly mayLose?: readonly string[] | undefined
 }
+
+export interface Spare extends NewNode, Pick<BatchNode, 'node' | 'machineId' | 'machineName' | 'providerId'> {}
 
 type InGroup = NodeJob & { readonly spec: RolloutSpec }
 
@@ -54,5 +58,5 @@ export interface VerifyActivities {
   findUnverified(input: {
     readonly spec: RolloutSpec
     readonly known: readonly string[]
-  }): Promise<readonly { readonly node: BatchNode; readonly uid: string }[]>
+  }): Promise<readonly (NewNode & { readonly node: BatchNode })[]>
 }

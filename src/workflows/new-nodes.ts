@@ -1,6 +1,6 @@
 import { uuid4 } from '@temporalio/workflow'
 import type { NodeJob } from '../api/activities.js'
-import type { VerifyJob } from '../api/verify-activities.js'
+import type { NewNode, VerifyJob } from '../api/verify-activities.js'
 import { type BatchNode, batchNodeName, NO_BASELINE } from '../core/choice/batch.js'
 import { baselineOfNewNode } from '../core/groups/new-node.js'
 import type { Offer } from '../core/model/offer.js'
@@ -17,11 +17,17 @@ export function readPeers({ spec, spares }: Rollout, job: NodeJob): Promise<Offe
   return spares.peersOf(group, () => asStepOf(batchNodeName(job.node), 'preflight', read()))
 }
 
-export async function checkOfNewNode(rollout: Rollout, job: NodeJob, uid: string): Promise<VerifyJob> {
+export async function checkOfNewNode(
+  rollout: Rollout,
+  job: NodeJob,
+  { uid, mayLose = [] }: NewNode,
+): Promise<VerifyJob> {
   const peers = await readPeers(rollout, job)
   // If the model has changed again since, noderoll replaces the new machine later. It still serves as a spare.
   const settings = { ...NO_SETTINGS, anyModel: true } as const
-  return { ...job, limits: rollout.spec.limits, settings, baseline: baselineOfNewNode(uid, peers), peers }
+  const asked = rollout.spec.limits
+  const limits = mayLose.length === 0 ? asked : { ...asked, mayLose: [...(asked.mayLose ?? []), ...mayLose] }
+  return { ...job, limits, settings, baseline: baselineOfNewNode(uid, peers), peers }
 }
 
 /** Waits for the new nodes that no replacement has verified, such as those of a terminated rollout, and verifies them. */
@@ -34,14 +40,14 @@ export async function completeGroups(rollout: Rollout): Promise<void> {
     const finding = step('findUnverified', { summary: control.cluster }, { spec, known: verifiedMachines(control) })
     const found = await asStepOf(control.cluster, 'verify', finding)
     if (found.length === 0) return
-    const ends = await Promise.allSettled(found.map(({ node, uid }) => verifyOne(rollout, node, uid)))
+    const ends = await Promise.allSettled(found.map((one) => verifyOne(rollout, one.node, one)))
     for (const end of ends) if (end.status === 'rejected') throw end.reason
   }
 }
 
-async function verifyOne(rollout: Rollout, node: BatchNode, uid: string): Promise<void> {
+async function verifyOne(rollout: Rollout, node: BatchNode, found: NewNode): Promise<void> {
   const job = { target: rollout.spec.target, rollout: rollout.id, token: uuid4(), node, baseline: NO_BASELINE }
-  await verifyNewNode(rollout, await checkOfNewNode(rollout, job, uid), `${batchNodeName(node)}, a new node`)
+  await verifyNewNode(rollout, await checkOfNewNode(rollout, job, found), `${batchNodeName(node)}, a new node`)
   // The group already needs this node, so no old node may count on it.
   rollout.spares.take(node.group ?? '')
 }

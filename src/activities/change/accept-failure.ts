@@ -1,5 +1,5 @@
 import { failure } from '../../api/failures.js'
-import { machinesToAccept, withAcceptance } from '../../core/change/acceptance.js'
+import { machinesToAccept, withAcceptance, withAcceptedLosses } from '../../core/change/acceptance.js'
 import { type Acceptance, type Change, isInSight, union } from '../../core/change/change.js'
 import { withStoredChanges } from '../../core/change/migration.js'
 import { sayKind } from '../../core/change/other-specs.js'
@@ -45,7 +45,9 @@ export const acceptFailure = defineStep<'acceptFailure'>(
     )
     const diminished = await diminishedNodes(step, union(failed.flatMap((change) => machinesToAccept(change, members))))
     const others = members.filter((member) => !diminished.some(({ node }) => node === member.node))
-    const changes = stored.map((one) => (failed.includes(one) ? withAcceptance(one, accepted, others, harmed) : one))
+    const changes = stored.map((one) =>
+      failed.includes(one) ? withAcceptedLosses(withAcceptance(one, accepted, others, harmed), diminished) : one,
+    )
     attempt.mayStillAct()
     // The version makes sure that no rollout has begun since the checks.
     await connections.records.write(withStoredChanges(record.value, changes, machines), record.version, attempt.signal)

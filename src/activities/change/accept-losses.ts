@@ -12,19 +12,21 @@ import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 
 /** A node that is healthy, but offers less than before. */
 export interface Diminished {
+  readonly member: Member
   readonly node: NodeRecord
   readonly losses: readonly Loss[]
 }
 
 /** Finds the failed nodes that can return to service once a person has accepted their losses. */
 export async function diminishedNodes(step: Step, failed: readonly Member[]): Promise<Diminished[]> {
-  const found = await inParallel(failed, READS_AT_ONCE, async ({ node, machine }) => {
+  const found = await inParallel(failed, READS_AT_ONCE, async (member) => {
+    const { node, machine } = member
     if (node?.ready !== 'ready' || node.marks.failure?.step !== 'verify') return []
     if (whyUnfitForPods(node, machine, node.marks.attempt?.before).length > 0) return []
     if (criticalPodsNotReady(await step.connections.cluster.podsOn(node.name, step.attempt.signal)).length > 0)
       return []
     const losses = await lossesSinceMark(step, node, machine)
-    return losses.length === 0 ? [] : [{ node, losses }]
+    return losses.length === 0 ? [] : [{ member, node, losses }]
   })
   return found.flat()
 }

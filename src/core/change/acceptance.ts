@@ -1,11 +1,12 @@
 import { isMarked } from '../model/marks.js'
 import { type Member, nameOf } from '../model/member.js'
+import type { Loss } from '../offer/losses.js'
 import { MOST_NAMES } from '../progress.js'
 import { whyNotReady } from '../safety/health.js'
 import type { WorkloadId } from '../workloads/workload.js'
 import { type Acceptance, type Change, union } from './change.js'
 import { keyOf } from './machine-key.js'
-import { isLeft, reachedBy } from './reach.js'
+import { isLeft, reachedBy, reachOf } from './reach.js'
 
 /** An acceptance is part of the ConfigMap, so a change keeps only its latest ones. */
 const MOST_ACCEPTANCES = MOST_NAMES / 10
@@ -20,6 +21,27 @@ export function machinesToAccept(change: Change, members: readonly Member[]): Me
 /** True if a person has accepted the failure of this machine, and nothing has repaired it since. */
 export function isStillAccepted({ accepted }: Change, member: Member): boolean {
   return isOutOfService(member) && accepted.machines.includes(keyOf(member.machine.id))
+}
+
+/** Keeps accepted losses in the change, because the marks of a node end with its uncordon. */
+export function withAcceptedLosses(
+  change: Change,
+  found: readonly { readonly member: Member; readonly losses: readonly Loss[] }[],
+): Change {
+  const losses = new Map(Object.entries(change.accepted.losses ?? {}))
+  const reach = reachOf(change)
+  for (const { member, losses: own } of found.filter(({ member }) => reach(member.machine) !== undefined))
+    for (const { name } of own) losses.set(name, union(losses.get(name) ?? [], [keyOf(member.machine.id)]))
+  return losses.size === 0
+    ? change
+    : { ...change, accepted: { ...change.accepted, losses: Object.fromEntries(losses) } }
+}
+
+/** Returns the names of the things that this machine need not offer. */
+export function acceptedLosses(changes: readonly Change[], machineId: string): string[] {
+  return changes
+    .flatMap(({ accepted }) => Object.entries(accepted.losses ?? {}))
+    .flatMap(([name, machines]) => (machines.includes(keyOf(machineId)) ? name : []))
 }
 
 function isOutOfService(member: Member): boolean {
@@ -49,6 +71,7 @@ export function withAcceptance(
       ? { ...stage, soaked: stage.machines.length }
       : { ...stage, machines: stage.machines.filter((key) => !machines.includes(key)) },
     accepted: {
+      ...accepted,
       failures: [...accepted.failures, acceptance].slice(-MOST_ACCEPTANCES),
       machines: union(accepted.machines, machines),
       gates: union(accepted.gates, failure?.gates.map(({ name }) => name) ?? []),

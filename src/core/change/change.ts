@@ -108,6 +108,8 @@ export interface Accepted {
   readonly machines: readonly MachineKey[]
   /** These gates do not count until they have passed once. */
   readonly gates: readonly string[]
+  /** The machines that need not offer something, by its name for `verify.mayLose`. */
+  readonly losses?: Readonly<Record<string, readonly MachineKey[]>> | undefined
 }
 
 export const FIRST_STAGE: StoredStage = { index: 0, poolSize: null, isApproved: false, machines: [], soaked: 0 }

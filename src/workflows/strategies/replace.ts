@@ -102,8 +102,8 @@ async function findSpares(node: RollingNode, counted: readonly string[]): Promis
   const options = { summary: `replacement for ${node.name}` }
   const spares = await node.run('verify', step('findSpares', options, { ...job, spec: rollout.spec, known, counted }))
   return Promise.all(
-    spares.map(({ uid, ...spare }) =>
-      checkOfNewNode(rollout, { ...job, node: { ...job.node, ...spare, how: 'return' } }, uid),
+    spares.map(({ uid, mayLose, ...spare }) =>
+      checkOfNewNode(rollout, { ...job, node: { ...job.node, ...spare, how: 'return' } }, { uid, mayLose }),
     ),
   )
 }

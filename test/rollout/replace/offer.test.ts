@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { GPU } from '../../support/offers.js'
-import { sayEnd } from '../../support/open-change/ends.js'
-import { labelNodes } from '../../support/rollout/batch-nodes.js'
+import { leftOpenBy, sayEnd } from '../../support/open-change/ends.js'
+import { isCordoned, labelNodes } from '../../support/rollout/batch-nodes.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf } from '../../support/rollout/jobs.js'
@@ -65,12 +65,30 @@ describeRollout('what a replacement offers', { keepsWorker: true }, (bed) => {
     expect(deleted()).toEqual([])
   })
 
-  it.each([1, 0])('B52 includes the GPUs of the old nodes, with maxSurge %i', async (count) => {
+  async function startWithGpus(): Promise<void> {
     await start()
     for (const name of azure.nodeNames()) bed.cluster.kubelets.script(name, { devices: { [GPU]: 1 } })
     await waitUntil(async () => (await bed.nodes()).filter(({ status }) => status.capacity[GPU]).length === 2, {
       for: 'the GPUs',
     })
+  }
+
+  it('CKS-31 is less after a person has accepted the loss, but only on this spare', async () => {
+    await startWithGpus()
+    const spec = { ...surge(1), ...SHORT }
+    const id = leftOpenBy(await azure.roll(spec))[0]?.failure?.id
+    const { cluster, kubernetes, machines } = azure.spec(spec)
+
+    const request = { spec: { cluster, kubernetes, machines }, id, by: 'ops', reason: 'it needs no GPU' }
+    await bed.endOf(await bed.startType('acceptFailure', request))
+
+    expect(sayEnd(await azure.roll(spec))).toMatch(/^VerifyFailed.*workers000003.*0 of nvidia.com\/gpu/)
+    expect((await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)).toEqual(['workers000003'])
+    expect(deleted()).toHaveLength(1)
+  })
+
+  it.each([1, 0])('B52 includes the GPUs of the old nodes, with maxSurge %i', async (count) => {
+    await startWithGpus()
 
     expect(sayEnd(await azure.roll({ ...surge(count), ...SHORT }))).toMatch(/^VerifyFailed.*0 of nvidia.com\/gpu/)
     expect(deleted()).toHaveLength(1 - count)

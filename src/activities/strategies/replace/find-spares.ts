@@ -1,4 +1,5 @@
 import { failure } from '../../../api/failures.js'
+import { acceptedLosses } from '../../../core/change/acceptance.js'
 import { comparedWith } from '../../../core/goals/need.js'
 import { modelChange } from '../../../core/groups/group-model.js'
 import { sayDifferences } from '../../../core/model/difference.js'
@@ -14,7 +15,7 @@ import { defineStep } from '../../run/define-step.js'
 export const findSpares = defineStep<'findSpares'>(
   { does: 'find the new node for', refusedAs: 'VerifyFailed' },
   async ({ spec, node: { group = '', pool }, known, counted }, step) => {
-    const { members, machines, record, pools } = await readFacts(step, spec.pools, 'now')
+    const { members, machines, record, pools, changes } = await readFacts(step, spec.pools, 'now')
     const added = addedMachines(record.value.groups, machines)
     const unverified = members.filter(
       ({ machine }) => machine.group?.id === group && added.has(machine.id) && !known.includes(machine.id),
@@ -32,7 +33,9 @@ export const findSpares = defineStep<'findSpares'>(
         )
     }
     return spares.map(({ machine: { id, name, providerId }, node }) => {
-      if (node !== null) return { node: node.name, uid: node.uid, machineId: id, machineName: name, providerId }
+      const mayLose = acceptedLosses(changes, id)
+      if (node !== null)
+        return { node: node.name, uid: node.uid, machineId: id, machineName: name, providerId, mayLose }
       throw failure(
         'NodeChanged',
         `another client deleted the Node of the new machine ${name}. Check this machine, then start the rollout again`,

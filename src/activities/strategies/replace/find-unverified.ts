@@ -1,3 +1,4 @@
+import { acceptedLosses } from '../../../core/change/acceptance.js'
 import { LARGEST_BATCH } from '../../../core/choice/budget.js'
 import { toBatch } from '../../../core/choice/next-batch.js'
 import { isRolled } from '../../../core/spec.js'
@@ -20,7 +21,8 @@ export const findUnverified = defineStep<'findUnverified'>(
       .slice(0, LARGEST_BATCH)
       .flatMap((member) => {
         const node = toBatch(cluster, [{ member, how: 'return', why: 'not verified yet' }], true)?.nodes[0]
-        return node && member.node ? [{ node, uid: member.node.uid }] : []
+        const mayLose = acceptedLosses(facts.changes, member.machine.id)
+        return node && member.node ? [{ node, uid: member.node.uid, mayLose }] : []
       })
   },
 )

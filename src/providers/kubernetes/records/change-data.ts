@@ -131,5 +131,10 @@ export const CHANGE: z.ZodType<Change> = z.object({
   provenAt: z.string().nullable(),
   lacksOnlySkipped: z.boolean(),
   failure: FAILURE.nullable(),
-  accepted: z.object({ failures: z.array(ACCEPTANCE), machines: TEXTS, gates: TEXTS }),
+  accepted: z.object({
+    failures: z.array(ACCEPTANCE),
+    machines: TEXTS,
+    gates: TEXTS,
+    losses: z.record(z.string(), TEXTS).optional(),
+  }),
 })
