@@ -2,6 +2,7 @@ import type { BatchNode } from '../core/choice/batch.js'
 import type { NodeRecord } from '../core/model/node.js'
 import type { Offer } from '../core/model/offer.js'
 import type { PoolSettings } from '../core/model/pool.js'
+import type { VerifiedOffer } from '../core/offer/verified-offers.js'
 import type { Limits, RolloutSpec } from '../core/spec.js'
 import type { NodeJob } from './jobs.js'
 
@@ -23,6 +24,8 @@ export interface Healthy {
   readonly warnings: readonly string[]
   /** Null for a machine without a Node. */
   readonly node: VerifiedNode | null
+  /** Missing if the node has no extended resources and no static pods. */
+  readonly offer?: VerifiedOffer
 }
 
 export interface UncordonJob extends NodeJob {

@@ -1,7 +1,8 @@
-import type { VerifyJob } from '../api/verify-activities.js'
+import type { Healthy, VerifyJob } from '../api/verify-activities.js'
 import type { BatchNode } from '../core/choice/batch.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
 import type { Offer } from '../core/model/offer.js'
+import { noteOffer } from './change/note-offer.js'
 import type { Control } from './control.js'
 import { SharedSteps } from './shared-steps.js'
 
@@ -38,12 +39,13 @@ export class Spares {
     return this.control.groups[group]?.verified ?? []
   }
 
-  async verifyOnce(spare: VerifyJob, verify: () => Promise<unknown>): Promise<void> {
+  async verifyOnce(spare: VerifyJob, verify: () => Promise<Healthy>): Promise<void> {
     const { machineId, pool, group = '' } = spare.node
     if (this.verifiedIn(group).includes(machineId)) return
-    const record = (): void => {
+    const record = (healthy: Healthy): void => {
       this.control.groups[group]?.verified.push(machineId)
       this.control.changeLog.add({ kind: 'touched', pool, machineId })
+      noteOffer(this.control, spare, healthy)
       this.free = [...this.free, spare]
     }
     await this.verifications.run(machineId, () => verify().then(record))

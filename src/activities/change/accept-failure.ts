@@ -13,6 +13,7 @@ import { readFacts } from '../cluster/facts.js'
 import { isGone } from '../cluster/take-lease.js'
 import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { defineStep, type Step } from '../run/define-step.js'
+import { lossesSinceVerification } from '../verify/read-losses.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import { diminishedNodes, forgetLosses } from './accept-losses.js'
 
@@ -44,17 +45,16 @@ export const acceptFailure = defineStep<'acceptFailure'>(
       failed.flatMap(({ workloads }) => workloads),
     )
     const diminished = await diminishedNodes(step, union(failed.flatMap((change) => machinesToAccept(change, members))))
+    const lost = [...diminished, ...(await lossesSinceVerification(new WorkloadReader(step), failed, members))]
     const others = members.filter((member) => !diminished.some(({ node }) => node === member.node))
     const changes = stored.map((one) =>
-      failed.includes(one) ? withAcceptedLosses(withAcceptance(one, accepted, others, harmed), diminished) : one,
+      failed.includes(one) ? withAcceptedLosses(withAcceptance(one, accepted, others, harmed), lost) : one,
     )
     attempt.mayStillAct()
     // The version makes sure that no rollout has begun since the checks.
     await connections.records.write(withStoredChanges(record.value, changes, machines), record.version, attempt.signal)
     await inParallel(diminished, READS_AT_ONCE, (one) => forgetLosses(step, one))
-    const losses = diminished.flatMap((one) =>
-      one.losses.map(({ kind, name }) => `${kind} ${name} on ${one.node.name}`),
-    )
+    const losses = lost.flatMap((one) => one.losses.map(({ kind, name }) => `${kind} ${name} on ${one.node.name}`))
     return {
       cluster: target.cluster,
       accepted,

@@ -1,21 +1,13 @@
 import { attemptAnnotation, MARK_KEYS } from '../../core/marks/marks.js'
 import type { Member } from '../../core/model/member.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { type Loss, withoutLosses } from '../../core/offer/losses.js'
+import { withoutLosses } from '../../core/offer/losses.js'
 import { criticalPodsNotReady } from '../../core/pods.js'
 import { whyUnfitForPods } from '../../core/safety/fit-for-pods.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { changeNode } from '../node/change-node.js'
 import type { Step } from '../run/define-step.js'
-import { lossesSinceMark } from '../verify/read-losses.js'
+import { type Diminished, lossesSinceMark } from '../verify/read-losses.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
-
-/** A node that is healthy, but offers less than before. */
-export interface Diminished {
-  readonly member: Member
-  readonly node: NodeRecord
-  readonly losses: readonly Loss[]
-}
 
 /** Finds the failed nodes that can return to service once a person has accepted their losses. */
 export async function diminishedNodes(step: Step, failed: readonly Member[]): Promise<Diminished[]> {

@@ -22,7 +22,7 @@ import {
 } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
-import { type ChangedFacts, readChanged } from '../workloads/changed-facts.js'
+import { type ChangedFacts, lostOffers, readChanged } from '../workloads/changed-facts.js'
 import { READS_AT_ONCE, type WorkloadOnNode, WorkloadReader } from '../workloads/workload-reader.js'
 import { findDonor } from './find-donor.js'
 
@@ -60,13 +60,15 @@ export const checkSoak = defineStep<'checkSoak'>(
     const donor = needsDonor ? await findDonor(step, spec, pool, donorSearch, rooms) : undefined
     const ofNodes = { brokenNodes: broken, hasPods: observed.pods > 0, observed, donor }
     const disturbed = withFirstBaselines(facts.baselines, workloads)
-    if (workloadPolicy(spec).recovery === 'ignore' && disturbed.length === 0) return { ...ofNodes, harmed: [] }
+    const lost = bounded(await lostOffers(reader, spec, facts))
+    if (workloadPolicy(spec).recovery === 'ignore' && disturbed.length === 0) return { ...ofNodes, harmed: lost }
 
     const inProgress = new Set(spec.settles ? waiting.map(nameOf) : [])
     const around: Circumstances = { nowMs: reader.nowMs, changed: sinceByName(changed), inProgress, unchanged }
     const suspects = names.filter((name) => pods.some((pod) => pod.nodeName === name && isFailing(pod)))
     const present = (await inParallel(suspects, 1, (name) => reader.workloadsOn(name))).flat()
     const harmed = [
+      ...lost,
       ...(await inParallel(present, READS_AT_ONCE, (one) => harmOnNode(one, reader, step, around))),
       ...(await inParallel(disturbed, READS_AT_ONCE, (one) => harmOfDisturbed(one, reader, around))),
     ].flat()

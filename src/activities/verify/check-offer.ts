@@ -1,7 +1,9 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Offer } from '../../core/model/offer.js'
+import { verifiedOffer } from '../../core/offer/later-losses.js'
 import { isDemanded, lossesOf, type NodeNow, resizeWarnings } from '../../core/offer/losses.js'
+import type { VerifiedOffer } from '../../core/offer/verified-offers.js'
 import { criticalPodsNotReady } from '../../core/pods.js'
 import type { Step } from '../run/define-step.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -10,6 +12,7 @@ import { excuseOf, realLosses } from './read-losses.js'
 export interface OfferCheck {
   readonly why: readonly string[]
   readonly warnings: readonly string[]
+  readonly verified?: VerifiedOffer | undefined
 }
 
 /** Returns what the node must offer. Releases stored a part of it in the baseline, and a part for the group. */
@@ -35,5 +38,5 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
     if (excuse === null) why.push(`${loss.why}. If the node may lose it, add ${loss.name} to verify.mayLose`)
     else warnings.push(excuse)
   }
-  return { why, warnings: [...warnings, ...reader.warnings] }
+  return { why, warnings: [...warnings, ...reader.warnings], verified: verifiedOffer(offer, now) }
 }

@@ -1,6 +1,9 @@
+import type { Change } from '../../core/change/change.js'
 import type { Machine } from '../../core/model/machine.js'
+import type { Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Offer } from '../../core/model/offer.js'
+import { laterLosses, watchedNodes } from '../../core/offer/later-losses.js'
 import { isLostOnPurpose, type Loss, lossesOf, type NodeNow, workloadOfLoss } from '../../core/offer/losses.js'
 import { otherCause } from '../../core/offer/other-causes.js'
 import { inParallel } from '../../ports/in-parallel.js'
@@ -9,6 +12,27 @@ import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 
 /** A search for the pods on this node finds those that have no node. */
 const NO_NODE = ''
+
+/** A node that is healthy, but offers less than before. */
+export interface Diminished {
+  readonly member: Member
+  readonly node: NodeRecord
+  readonly losses: readonly Loss[]
+}
+
+/** Finds the nodes that have lost extended resources or static pods since their verification. */
+export async function lossesSinceVerification(
+  reader: WorkloadReader,
+  changes: readonly Change[],
+  members: readonly Member[],
+): Promise<Diminished[]> {
+  const found = await inParallel(watchedNodes(changes, members), READS_AT_ONCE, async (watched) => {
+    const { member, node, offer } = watched
+    const losses = laterLosses(changes, watched, offer.staticPods?.length ? await reader.podsOn(node.name) : [])
+    return losses.length === 0 ? [] : [{ member, node, losses }]
+  })
+  return found.flat()
+}
 
 /** Returns the losses that nobody has caused on purpose. */
 export async function realLosses(

@@ -5,6 +5,7 @@ import { refuseAnotherMachine } from '../../core/marks/transition.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { patienceSeconds } from '../../core/offer/other-causes.js'
+import type { VerifiedOffer } from '../../core/offer/verified-offers.js'
 import type { PodRecord } from '../../core/pods.js'
 import { renamedNode, rootFsNotGrown } from '../../core/safety/verify.js'
 import { isUpToDate } from '../../core/strategies/rules.js'
@@ -37,6 +38,7 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   let healthySince: number | null = null
   let readySince: number | null = null
   let excuses: readonly string[] = []
+  let offer: VerifiedOffer | undefined
   let pods: Kept<PodRecord> | null = null
   let wake: () => void = () => undefined
 
@@ -58,7 +60,7 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   const { name, bootId } = node
   const verified = `The node is Ready, and its machine has the configured settings (boot id ${bootId ?? 'unknown'})`
   step.tell(node, normal('NoderollVerified', verified))
-  return { warnings: [...warnings, ...excuses], node: { name, bootId } }
+  return { warnings: [...warnings, ...excuses], node: { name, bootId }, ...(offer && { offer }) }
 
   async function look(): Promise<Seen<NodeRecord | null>> {
     // Providers limit the reads of one machine. So read a machine that was right again only for the final verdict.
@@ -104,8 +106,9 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     readySince ??= performance.now()
     const hasWaited = isLate() || performance.now() - readySince >= patienceSeconds(limits.verifySeconds) * 1000
     const now = { node, machine, pods: await (pods?.current(signal) ?? cluster.podsOn(node.name, signal)) }
-    const { why, warnings: found } = await checkOffer(step, input, now, hasWaited)
+    const { why, warnings: found, verified } = await checkOffer(step, input, now, hasWaited)
     excuses = found
+    offer = verified
     // Start a watch only if something is missing. Usually, all pods are ready at the first check.
     if (why.length > 0) pods ??= cluster.keepPodsOn(node.name, () => wake())
     return why

@@ -17,7 +17,7 @@ import {
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
-import { type ChangedFacts, readChanged } from './changed-facts.js'
+import { type ChangedFacts, lostOffers, readChanged } from './changed-facts.js'
 import { unfitNodes } from './unfit-nodes.js'
 import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
 
@@ -77,11 +77,12 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
   for (const warning of reader.warnings) wait.warnings.add(warning)
   const lagging = [...harmed, ...foreign.filter(({ one }) => isAwaited(one))]
   wait.left = lagging.map(({ one }) => one)
+  const lost = isEnd ? await lostOffers(reader, spec, wait.facts) : []
   const why = [
     ...(isEnd
       ? brokenNodes([...changed.map(({ member }) => member), ...waiting.filter(({ reach }) => reach === 'touched')])
       : []),
-    ...lagging.map((found) => found.why),
+    ...[...lost, ...lagging].map((found) => found.why),
   ]
   if (why.length === 0)
     return isEnd && !isCurrent

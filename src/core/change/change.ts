@@ -1,4 +1,5 @@
 import type { SettingsChange } from '../model/pool.js'
+import type { SharedOffer } from '../offer/verified-offers.js'
 import type { Gate } from '../steering/gate.js'
 import type { SteeringPolicy } from '../steering/policy.js'
 import type { Approval, PassedSoak } from '../steering/state.js'
@@ -39,6 +40,8 @@ export interface Change {
   readonly before: readonly MachineKey[]
   /** The state of each disturbed workload before the damage. */
   readonly workloads: readonly Disturbed[]
+  /** What the verified machines must still offer. Missing if none has extended resources or static pods. */
+  readonly offers?: readonly SharedOffer[] | undefined
   /** True once a new pod has started on a changed node. */
   readonly hasRunPod: boolean
   readonly hooks: readonly OwedHook[]

@@ -1,4 +1,5 @@
 import { isSameRollout } from '../holder.js'
+import { type VerifiedOffer, withOffer, withoutMachine } from '../offer/verified-offers.js'
 import { bounded, MOST_NAMES } from '../progress.js'
 import type { Approval, PoolPosition } from '../steering/state.js'
 import { withBaselines } from '../workloads/baselines.js'
@@ -12,6 +13,7 @@ export type ChangeEvent = { readonly pool?: string } & (
   | { readonly kind: 'touched'; readonly machineId: string; readonly stage?: number }
   /** The machine has stayed as it was, or is gone without a replacement. */
   | { readonly kind: 'untouched'; readonly machineId: string }
+  | { readonly kind: 'verified'; readonly machineId: string; readonly offer: VerifiedOffer }
   | { readonly kind: 'disturbed'; readonly workloads: readonly Disturbed[] }
   /** These workloads have lost pods, but not because of the change. */
   | { readonly kind: 'excused'; readonly ids: readonly WorkloadId[] }
@@ -50,7 +52,8 @@ function withEvent(change: Change, event: ChangeEvent): Change {
       const key = keyOf(event.machineId)
       const withKey = (keys: readonly string[]): readonly string[] => (keys.includes(key) ? keys : [...keys, key])
       const machines = event.stage === stage.index ? withKey(stage.machines) : stage.machines
-      return { ...change, touched: withKey(touched), stage: { ...stage, machines }, provenAt: null }
+      const offers = change.offers && { offers: withoutMachine(change.offers, key) }
+      return { ...change, ...offers, touched: withKey(touched), stage: { ...stage, machines }, provenAt: null }
     }
     case 'untouched': {
       const isOther = (key: string): boolean => key !== keyOf(event.machineId)
@@ -59,6 +62,10 @@ function withEvent(change: Change, event: ChangeEvent): Change {
         touched: touched.filter(isOther),
         stage: { ...stage, machines: stage.machines.filter(isOther) },
       }
+    }
+    case 'verified': {
+      const key = keyOf(event.machineId)
+      return touched.includes(key) ? { ...change, offers: withOffer(change.offers ?? [], key, event.offer) } : change
     }
     case 'disturbed':
       return { ...change, workloads: withBaselines(change.workloads, event.workloads) }

@@ -206,12 +206,25 @@ function merged(first: Change, second: Change): Change {
 }
 
 function withTraces(own: Change, other: Change): Change {
+  const [touched, offers] = [new Set(own.touched), [...(own.offers ?? [])]]
+  for (const { offer, machines: all } of other.offers ?? []) {
+    const machines = all.filter((key) => !touched.has(key))
+    if (machines.length > 0) offers.push({ offer, machines })
+  }
+  const losses = { ...own.accepted.losses }
+  for (const [name, machines] of Object.entries(other.accepted.losses ?? {}))
+    losses[name] = union(losses[name] ?? [], machines)
   return {
     ...own,
+    ...(offers.length > 0 && { offers }),
     touched: union(own.touched, other.touched),
     workloads: withFirstBaselines(other.workloads, own.workloads),
     hooks: [...other.hooks, ...own.hooks],
     failure: other.failure ? withEarlierDemands(other.failure, own.failure) : own.failure,
-    accepted: { ...own.accepted, machines: union(own.accepted.machines, other.accepted.machines) },
+    accepted: {
+      ...own.accepted,
+      machines: union(own.accepted.machines, other.accepted.machines),
+      ...(other.accepted.losses && { losses }),
+    },
   }
 }

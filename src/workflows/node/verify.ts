@@ -1,6 +1,7 @@
 import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
 import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
 import { batchNodeName } from '../../core/choice/batch.js'
+import { noteOffer } from '../change/note-offer.js'
 import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { markFailed } from './mark-failed.js'
@@ -36,6 +37,7 @@ export async function uncordon(node: RollingNode): Promise<void> {
 
 async function verifyOwn(node: RollingNode, check: VerifyJob): Promise<void> {
   const healthy = await verifyHealth(node.rollout, check, node.name)
+  noteOffer(node.rollout.control, check, healthy)
   node.passed = healthy.node && { check, node: healthy.node }
 }
 

@@ -73,6 +73,58 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     expect([outcomeOf(await bed.roll({ ...REBOOT, ...SHORT })), await cordoned()]).toEqual(['VerifyFailed', ['w-2']])
   })
 
+  async function loseGpu(): Promise<void> {
+    bed.cluster.kubelets.script('w-1', NONE)
+    await waitUntil(async () => (await usableGpus()) === 1, { for: 'the loss of the GPU' })
+  }
+
+  it('CKS-30, CKS-31 must last through the soak and each retry, until a person accepts the loss', async () => {
+    await startWithGpus()
+    bed.breaksOnPurpose(GPU, 'a person accepts the loss')
+    beforeNth(bed, 'checkSoak', 1, loseGpu)
+    const spec = { ...REBOOT, stages: [{ nodes: 1, soak: '3s' }], checkInterval: '1s', workloads: { timeout: 2 } }
+
+    const ends = [await bed.roll(spec), await bed.roll(spec)] as const
+
+    for (const end of ends) expect(sayEnd(end)).toMatch(/^SoakFailed.*w-1 has lost nvidia.com\/gpu/)
+    expect(stopped(bed)).toEqual(['w-1'])
+
+    const request = { spec: bed.target(), id: leftOpenBy(ends[1])[0]?.failure?.id, by: 'ops', reason: 'no card' }
+    const accepted = await bed.endOf(await bed.startType('acceptFailure', request))
+
+    expect(accepted).toMatchObject({ result: { nodes: [], losses: [`resource ${GPU} on w-1`] } })
+    expect(outcomeOf(await bed.roll(spec))).toBe('done')
+  })
+
+  it('CKS-18 must last until the end, but a device plugin may restart', async () => {
+    await startWithGpus()
+    beforeNth(bed, 'readChanges', 1, async () => {
+      await loseGpu()
+      setTimeout(() => bed.cluster.kubelets.script('w-1', ONE), 2_000)
+    })
+
+    expect([outcomeOf(await bed.roll(REBOOT)), await usableGpus()]).toEqual(['done', 2])
+  })
+
+  it('CKS-30 must last until the end with its static pods, unless verify.mayLose names them', async () => {
+    await bed.startCluster({ control: 3, workers: 0 })
+    await bed.startWorker()
+    const manager = 'kube-controller-manager'
+    bed.breaksOnPurpose([manager, `kube-system/${manager}`], 'the spec gives it up')
+    const managers = `/api/v1/pods?labelSelector=component%3D${manager}`
+    beforeNth(bed, 'readChanges', 1, async () => {
+      const [pod] = await bed.kube.api.list(`${managers}&fieldSelector=spec.nodeName%3Dc-2`)
+      bed.cluster.kubelets.script('c-2', { lostStaticPods: [manager] })
+      await bed.kube.api.ok('DELETE', `/api/v1/namespaces/kube-system/pods/${pod?.metadata.name}?gracePeriodSeconds=0`)
+    })
+    const spec = { pools: { control: {} }, reboot: true, workloads: { timeout: 2 } }
+
+    for (const _attempt of [1, 2])
+      expect(sayEnd(await bed.roll(spec))).toMatch(/^VerifyFailed.*c-2 has lost kube-system\/kube-controller-manager/)
+    const verify = { settle: 0, mayLose: [`kube-system/${manager}`] }
+    expect(outcomeOf(await bed.roll({ ...spec, verify }))).toBe('done')
+  })
+
   it.each([
     ['the size changes', { pools: { worker: { offering: 'large' } } }, true],
     ['verify.mayLose names them', { ...REBOOT, verify: { settle: 0, mayLose: [GPU] } }, false],

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Change } from '../../../core/change/change.js'
+import { OFFER } from '../nodes/offer-data.js'
 
 const TEXTS = z.array(z.string())
 const TEXT_BY_NAME = z.record(z.string(), z.string())
@@ -81,6 +82,10 @@ const BASELINE = z.object({
   revision: z.string(),
   atMs: z.number(),
 })
+const SHARED_OFFER = z.object({
+  offer: OFFER.pick({ offering: true, resources: true, staticPods: true }),
+  machines: TEXTS,
+})
 const HOOK = z.object({
   id: z.string(),
   endpoint: z.string(),
@@ -116,6 +121,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   groups: TEXTS,
   before: TEXTS,
   workloads: z.array(BASELINE),
+  offers: z.array(SHARED_OFFER).optional(),
   hasRunPod: z.boolean(),
   hooks: z.array(HOOK),
   rules: RULES.nullable(),

@@ -1,0 +1,34 @@
+import type { MachineKey } from '../change/machine-key.js'
+import type { Offer } from '../model/offer.js'
+
+/** The extended resources and static pods with which a node has passed its verification. */
+export type VerifiedOffer = Pick<Offer, 'offering' | 'resources' | 'staticPods'>
+
+/** An open change stores each distinct offer once. The latest machine is last. */
+export interface SharedOffer {
+  readonly offer: VerifiedOffer
+  readonly machines: readonly MachineKey[]
+}
+
+/** The characters for the distinct offers of one change, so that the ConfigMap stays small. */
+const LONGEST_OFFERS = 20_000
+
+export function withoutMachine(offers: readonly SharedOffer[], key: MachineKey): SharedOffer[] {
+  return offers
+    .map(({ offer, machines }) => ({ offer, machines: machines.filter((one) => one !== key) }))
+    .filter(({ machines }) => machines.length > 0)
+}
+
+/** Replaces the offer of a machine. Leaves out a new offer for which there is no room. */
+export function withOffer(offers: readonly SharedOffer[], key: MachineKey, offer: VerifiedOffer): SharedOffer[] {
+  const others = withoutMachine(offers, key)
+  const text = textOf(offer)
+  const same = others.find((one) => textOf(one.offer) === text)
+  if (same !== undefined) return others.map((one) => (one === same ? { offer, machines: [...one.machines, key] } : one))
+  const length = others.reduce((sum, one) => sum + textOf(one.offer).length, text.length)
+  return length > LONGEST_OFFERS ? others : [...others, { offer, machines: [key] }]
+}
+
+function textOf({ offering, resources = {}, staticPods = [] }: VerifiedOffer): string {
+  return JSON.stringify([offering, Object.entries(resources).sort(), staticPods.toSorted()])
+}
