@@ -4,6 +4,13 @@ import { hasStatus, type KubeApi } from '../kube-api.js'
 const NAMESPACE = 'kube-system'
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`
 
+export function staticPodsOf(machine: SimulatedMachine): string[] {
+  return [
+    ...(machine.apiServer === null ? [] : ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']),
+    ...(machine.etcd === null ? [] : ['etcd']),
+  ]
+}
+
 /** Creates the missing mirror pods for the static pods of a control-plane or etcd machine. Deletes the `lost` ones. */
 export async function ensureStaticPods(
   api: KubeApi,
@@ -11,11 +18,7 @@ export async function ensureStaticPods(
   nodeUid: string,
   lost: readonly string[],
 ): Promise<void> {
-  const names = [
-    ...(machine.apiServer === null ? [] : ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']),
-    ...(machine.etcd === null ? [] : ['etcd']),
-  ]
-  for (const name of names) {
+  for (const name of staticPodsOf(machine)) {
     try {
       if (lost.includes(name)) await api.ok('DELETE', `${PODS}/${name}-${machine.name}`, { gracePeriodSeconds: 0 })
       else await api.ok('POST', PODS, mirrorPod(name, machine.name, nodeUid))

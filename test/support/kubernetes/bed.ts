@@ -222,7 +222,7 @@ export async function addBudget(api: KubeApi, name: string, app: string, minAvai
   )
 }
 
-function isReadyPod({ metadata, status }: KubeObject): boolean {
+export function isReadyPod({ metadata, status }: KubeObject): boolean {
   const conditions: { type: string; status: string }[] = status?.conditions ?? []
   const isReady = conditions.some((condition) => condition.type === 'Ready' && condition.status === 'True')
   return isReady && metadata.deletionTimestamp === undefined

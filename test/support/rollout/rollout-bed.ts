@@ -5,10 +5,11 @@ import {
   type SimulatedClusterOptions,
   startSimulatedCluster,
 } from '../../../simulation/cluster.js'
+import { staticPodsOf } from '../../../simulation/kubelets/static-pods.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { BedJudge } from '../judge/bed-judge.js'
-import { grantNoderoll } from '../kubernetes/bed.js'
+import { grantNoderoll, isReadyPod } from '../kubernetes/bed.js'
 import { FaultProxy } from '../proxy.js'
 import { cleanCluster, type RealControlPlane, realControlPlane, realTemporal } from '../run/parts.js'
 import { TEST_ACCESS } from './access.js'
@@ -20,6 +21,7 @@ import { explainFailure } from '../temporal/explain-failure.js'
 import { StartedWorkflows } from '../temporal/started-workflows.js'
 import type { TemporalServer } from '../temporal/temporal.js'
 import { timeSkippingInterceptor } from '../temporal/time-skipping.js'
+import { waitUntil } from '../wait.js'
 import { WorkerProcess, type WorkerProcessSettings } from './worker-process.js'
 
 export const CLUSTER = 'prod'
@@ -149,7 +151,21 @@ export class RolloutBed {
       machine: { offering: 'small', rootDiskGiB: 50 },
       ...options,
     })
+    await this.#untilStaticPodsAreReady()
     return this.cluster
+  }
+
+  /** A Node is Ready before its static pods. What a test then compares with its start would depend on the timing. */
+  async #untilStaticPodsAreReady(): Promise<void> {
+    const names = this.cluster.machines
+      .filter(({ runsKubelet }) => runsKubelet)
+      .flatMap((machine) => staticPodsOf(machine).map((component) => `${component}-${machine.name}`))
+    if (names.length === 0) return
+    const areReady = async () => {
+      const ready = (await this.kube.api.list('/api/v1/namespaces/kube-system/pods')).filter(isReadyPod)
+      return names.every((name) => ready.some(({ metadata }) => metadata.name === name))
+    }
+    await waitUntil(areReady, { for: 'the static pods' })
   }
 
   /** Ends the workflows and workers of a test, empties the cluster, replays all histories, and asks the judge. */
