@@ -13,12 +13,14 @@ exit 1
 
 /**
  * Asks each tool that the host has, and prints one line for each: `yes`, `no` or `unknown TOOL`. A missing file means
- * `no` only if a kernel hook would create it. needs-restarting also ends with code 1 after an error.
+ * `no` only if a kernel hook would create it. needs-restarting also ends with code 1 after an error. On Debian,
+ * dnf knows no installed package, and would always answer `no`.
  */
 export const REBOOT_SIGNAL = `
 export LC_ALL=C
 has() { command -v "$1" >/dev/null; }
 ask() { code=0; said=$(timeout -k 1 60 "$@" 2>&1 </dev/null) || code=$?; }
+hint() { case $code:$said in 1:*'Reboot is required'*) echo yes;; 0:*) echo no;; *) echo unknown "$@"; esac; }
 if [ -e /var/run/reboot-required ] || [ -e /var/run/reboot-needed ]; then echo yes; exit 0; fi
 if grep -qs reboot-required /etc/kernel/postinst.d/*; then echo no; fi
 if has needrestart; then
@@ -30,7 +32,10 @@ if has zypper; then
   case $code in 102) echo yes;; 0) echo no;; *) echo unknown zypper; esac
 elif has needs-restarting; then
   ask needs-restarting -r
-  case $code:$said in 1:*'Reboot is required'*) echo yes;; 0:*) echo no;; *) echo unknown needs-restarting; esac
+  hint needs-restarting
+elif has dnf && [ ! -s /var/lib/dpkg/status ]; then
+  ask dnf needs-restarting -r
+  case $said in *'No such command'*|*'Unknown argument'*) ;; *) hint dnf needs-restarting; esac
 fi
 `
 
@@ -40,5 +45,6 @@ export function rebootSignalIn(output: string): RebootSignal {
   const tool = /^unknown (.*)/m.exec(output)?.[1]
   if (tool !== undefined) return { kind: 'unknown', why: `${printableLine(tool)} gave no answer; fix this program` }
   if (lines.includes('no')) return { kind: 'no' }
-  return { kind: 'unknown', why: 'no program reports it; install needrestart or needs-restarting' }
+  const packages = 'needrestart (apt), dnf-plugins-core (dnf 4) or dnf5-plugins (dnf 5)'
+  return { kind: 'unknown', why: `no program reports it; install the package ${packages}` }
 }
