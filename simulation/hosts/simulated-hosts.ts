@@ -145,7 +145,7 @@ export class SimulatedHosts {
       throw new Error('the simulated hosts are Linux namespaces, which need root; run this command with sudo on Linux')
     const hosts = new SimulatedHosts(await mkdtemp(join(tmpdir(), 'noderoll-hosts-')), packages, options)
     try {
-      await hosts.script('network', `${hosts.#network}.254`)
+      await hosts.script('network', hosts.ownAddress)
       await writeFile(hosts.knownHostsFile, '')
       await Promise.all(names.map((name) => hosts.add(name)))
     } catch (error) {
@@ -153,6 +153,11 @@ export class SimulatedHosts {
       throw error
     }
     return hosts
+  }
+
+  /** The address of this machine in the network of the hosts. */
+  get ownAddress(): string {
+    return `${this.#network}.254`
   }
 
   get keyFile(): string {

@@ -1,0 +1,1 @@
+export function ensureDnfPackages(options?: { log?: (line: string) => void }): Promise<string | null>

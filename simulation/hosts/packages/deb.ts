@@ -1,0 +1,64 @@
+import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { readdir, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { isConfiguration, type PackageFormat, writeFiles } from './package-format.js'
+
+const run = promisify(execFile)
+
+/** Packages for the apt and dpkg of this machine. */
+export const DEB: PackageFormat = {
+  async build({ name, version, needs = {}, files = {}, before = '', after = '' }, work, repository) {
+    const depends = Object.entries(needs).map(([other, lowest]) => `${other} (>= ${lowest})`)
+    const control = lines([
+      `Package: ${name}`,
+      `Version: ${version}`,
+      'Architecture: all',
+      'Maintainer: noderoll',
+      ...(depends.length === 0 ? [] : [`Depends: ${depends.join(', ')}`]),
+      'Description: an example',
+    ])
+    await writeFiles(work, {
+      ...files,
+      'DEBIAN/control': control,
+      'DEBIAN/conffiles': lines(Object.keys(files).filter(isConfiguration)),
+      'DEBIAN/preinst': `#!/bin/sh -e\n[ "$1" != abort-upgrade ] || exit 0\n${before}\n`,
+      'DEBIAN/postinst': `#!/bin/sh -e\n[ "$1" = configure ] || exit 0\n${after}\n`,
+    })
+    const file = `${name}_${version}_all.deb`
+    await run('dpkg-deb', ['--build', '-Znone', work, join(repository, file)])
+    const content = await readFile(join(repository, file))
+    const place = lines([`Filename: ./${file}`, `Size: ${content.length}`, `SHA256: ${sha256(content)}`])
+    await writeFile(join(repository, `${file}.entry`), `${control}${place}\n`)
+  },
+
+  async index(repository) {
+    const entries = (await readdir(repository)).filter((file) => file.endsWith('.entry'))
+    const index = (await Promise.all(entries.map((file) => readFile(join(repository, file), 'utf8')))).join('')
+    await writeFile(join(repository, 'Packages'), index)
+    const release = [`Date: ${new Date().toUTCString()}`, 'SHA256:', ` ${sha256(index)} ${index.length} Packages`]
+    await writeFile(join(repository, 'Release'), lines(release))
+  },
+
+  // A container image can have settings that a server lacks, such as `force-confold`.
+  async setUp(host, url, names) {
+    await host.run(`set -e
+      rm -rf /etc/apt/*.d/* /etc/apt/apt.conf /etc/apt/preferences /etc/dpkg/dpkg.cfg.d/* /var/lib/apt/lists/*
+      rm -f /var/lib/apt/extended_states /var/lib/dpkg/triggers/* /var/lib/dpkg/updates/* /var/cache/apt/*.bin
+      for file in status diversions statoverride; do : >/var/lib/dpkg/$file; done
+      echo 'deb [trusted=yes] ${url} ./' >/etc/apt/sources.list
+      apt-get -q update
+      apt-get -q -y install ${names.join(' ')}`)
+  },
+
+  list: `dpkg-query -W -f '\${Package}=\${Version}\\n'`,
+}
+
+function lines(texts: readonly string[]): string {
+  return texts.map((text) => `${text}\n`).join('')
+}
+
+function sha256(content: string | Buffer): string {
+  return createHash('sha256').update(content).digest('hex')
+}

@@ -1,0 +1,61 @@
+import { once } from 'node:events'
+import { mkdtemp, readFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import type { SimulatedHost, SimulatedHosts } from '../simulated-hosts.js'
+import type { ExamplePackage, PackageFormat } from './package-format.js'
+
+/** A package repository that this machine serves over HTTP, in the network of the hosts. */
+export class PackageRepository {
+  /** While this is true, each request gets the status 404. */
+  isDown = false
+  readonly #format: PackageFormat
+  readonly #folder: string
+  readonly #files: string
+  readonly #server = createServer(async (request, response) => {
+    const path = join('/', decodeURIComponent(request.url ?? ''))
+    const content = this.isDown ? null : await readFile(join(this.#files, path)).catch(() => null)
+    response.writeHead(content === null ? 404 : 200, { 'content-length': content?.length ?? 0 }).end(content)
+  })
+
+  private constructor(format: PackageFormat, folder: string, files: string) {
+    this.#format = format
+    this.#folder = folder
+    this.#files = files
+  }
+
+  /** Its files are deleted with the hosts. */
+  static async start(hosts: SimulatedHosts, format: PackageFormat): Promise<PackageRepository> {
+    const repository = new PackageRepository(format, hosts.folder, await mkdtemp(join(hosts.folder, 'repository-')))
+    await once(repository.#server.listen(0, hosts.ownAddress), 'listening')
+    return repository
+  }
+
+  get url(): string {
+    const { address, port } = this.#server.address() as AddressInfo
+    return `http://${address}:${port}/`
+  }
+
+  /** Adds packages. Their older versions stay. */
+  async publish(packages: readonly ExamplePackage[]): Promise<void> {
+    for (const one of packages) await this.#format.build(one, await mkdtemp(join(this.#folder, 'build-')), this.#files)
+    await this.#format.index(this.#files)
+  }
+
+  /** Makes this the only repository of a host, and these its only packages, in their newest versions. */
+  async installOn(host: SimulatedHost, names: readonly string[]): Promise<void> {
+    await this.#format.setUp(host, this.url, names)
+    await host.run('rm -f /run/reboot-required')
+  }
+
+  /** Returns the packages of a host, such as `kubelet=1 openssl=2`. */
+  async installedOn(host: SimulatedHost): Promise<string> {
+    return (await host.run(this.#format.list)).split('\n').sort().join(' ')
+  }
+
+  async close(): Promise<void> {
+    this.#server.closeAllConnections()
+    await once(this.#server.close(), 'close')
+  }
+}

@@ -1,0 +1,12 @@
+import { ensureDnfPackages } from '../../../scripts/dnf-packages.mjs'
+import { DEB } from '../../../simulation/hosts/packages/deb.js'
+import { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
+import { rpmFormat } from '../../../simulation/hosts/packages/rpm.js'
+import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+
+export type PackageManager = 'apt' | 'dnf'
+
+/** Starts an empty repository for the hosts. First downloads the programs that are missing on this machine. */
+export async function startRepository(hosts: SimulatedHosts, manager: PackageManager): Promise<PackageRepository> {
+  return PackageRepository.start(hosts, manager === 'apt' ? DEB : rpmFormat(await ensureDnfPackages()))
+}
