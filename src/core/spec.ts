@@ -9,7 +9,7 @@ export interface Target {
   readonly cluster: string
   readonly kubernetes: KubernetesAccess
   readonly machines: MachinesAccess
-  /** Null if the cloud provider manages the control plane. noderoll then refuses control and etcd pools. */
+  /** As the spec has it. `etcdAccessOf` adds the default. */
   readonly etcd: MachinesAccess | null
 }
 
@@ -27,6 +27,15 @@ export type KubernetesAccess = {
 export interface MachinesAccess {
   readonly provider: string
   readonly options: Readonly<Record<string, string | number | boolean | readonly string[]>>
+}
+
+/** Returns how noderoll checks etcd and the API servers. With null, it refuses control and etcd pools. */
+export function etcdAccessOf({ machines, etcd }: Pick<Target, 'machines' | 'etcd'>): MachinesAccess | null {
+  return etcd ?? defaultEtcdAccess(machines.provider)
+}
+
+export function defaultEtcdAccess(machinesProvider: unknown): MachinesAccess | null {
+  return machinesProvider === 'ssh' ? { provider: 'ssh', options: {} } : null
 }
 
 export interface DrainPolicy {

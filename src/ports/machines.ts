@@ -4,6 +4,7 @@ import type { Need } from '../core/model/member.js'
 import type { Deadline } from './deadline.js'
 import { PortError } from './errors.js'
 import type { Services } from './services.js'
+import type { Shell } from './shell.js'
 
 /** Id of an operation that the provider has accepted. Null if the operation was complete when the call returned. */
 export type Operation = string | null
@@ -76,6 +77,8 @@ export interface Machines extends Partial<Capabilities> {
   clusterOperation(signal: Deadline): Promise<string | null>
   /** Returns the client URLs of the external etcd members that the provider has created, by machine name. */
   etcdAddresses?(signal: Deadline): Promise<readonly { readonly name: string; readonly url: string }[]>
+  /** Returns the shells of the hosts that can run etcd or an API server. */
+  controlShells?(signal: Deadline): Promise<readonly Shell[]>
   operation(operation: string, signal: Deadline): Promise<OperationState>
   /**
    * Returns the seconds until the provider's rate limit allows a change. Repeated calls do not extend the wait.

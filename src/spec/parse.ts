@@ -2,7 +2,7 @@ import type { z } from 'zod'
 import type { MachineType } from '../core/model/machine.js'
 import type { MaxUnavailable, PoolSpec } from '../core/model/pool.js'
 import type { Problem } from '../core/model/problem.js'
-import type { RolloutSpec, Target } from '../core/spec.js'
+import { defaultEtcdAccess, type RolloutSpec, type Target } from '../core/spec.js'
 import { withBatchTimeout } from './batch-timeout.js'
 import { drainProblems, toDrainPolicy } from './drain.js'
 import { jobProblems, toJob } from './job.js'
@@ -29,6 +29,7 @@ export function parseRollout(written: unknown): Parsed<RolloutSpec> {
 interface Checked
   extends Pick<CheckedRequest, 'pools' | 'only' | 'rollout' | 'drain' | 'changeReserve' | 'batchTimeout'> {
   readonly etcd?: unknown
+  readonly machines: { readonly provider?: unknown }
 }
 
 type CheckedPool = CheckedRequest['pools'][string]
@@ -46,6 +47,7 @@ function validParts(request: unknown, found: readonly Problem[]): Checked {
   return {
     pools: Object.fromEntries(pools),
     only: given.only === undefined ? undefined : [],
+    machines: Object(given.machines),
     etcd: given.etcd ?? (misspelt('etcd') ? {} : undefined),
     // If the value of `rollout` is invalid, assume true. Otherwise, there would be a second, wrong error about `only`.
     rollout: given.rollout === undefined ? misspelt('rollout') : given.rollout !== false,
@@ -77,7 +79,8 @@ function crossChecks(request: Checked): Problem[] {
   const problems = pools.flatMap(([name, pool]) => poolProblems(name, pool))
   const doubtful = new Set(problems.map(({ where }) => where))
   const certain = pools.filter(([name]) => !doubtful.has(`pools.${name}.type`))
-  problems.push(...withoutRollout(request), ...(request.etcd === undefined ? withoutEtcd(certain) : []))
+  const etcd = request.etcd ?? defaultEtcdAccess(request.machines.provider)
+  problems.push(...withoutRollout(request), ...(etcd === null ? withoutEtcd(certain) : []))
   const workers = pools.filter(([name, pool]) => typeOf(name, pool.type) === 'worker')
   if (workers.length > 1 && workers.some(([name, pool]) => name === 'worker' && pool.select === undefined)) {
     const what = 'is missing, but required because there are other worker pools'

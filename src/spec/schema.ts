@@ -93,7 +93,8 @@ const targetShape = {
   etcd: providerOptions
     .optional()
     .describe(
-      'how noderoll checks etcd and the API servers. Required if the spec or the cluster has a control or etcd pool',
+      'how noderoll checks etcd and the API servers. Default with the provider ssh: through SSH. With other providers, ' +
+        'required if the spec or the cluster has a control or etcd pool',
     ),
 }
 

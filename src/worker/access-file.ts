@@ -21,6 +21,7 @@ export const accessFile = z.strictObject({
   kubeconfigs: paths,
   endpoints: z.array(apiServer).optional(),
   etcd: addresses,
+  sshHosts: z.array(z.string().refine((host) => isAddress(`https://${host}`), 'must be address:port')).optional(),
   files: paths,
   azureSubscriptions: z.array(z.guid('must be the id of an Azure subscription')).optional(),
   urls: addresses,

@@ -1,6 +1,6 @@
 import { type Access, accessProblems, isListed, referencesIn } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
-import type { KubernetesAccess, MachinesAccess, Target } from '../core/spec.js'
+import { etcdAccessOf, type KubernetesAccess, type MachinesAccess, type Target } from '../core/spec.js'
 import type { Connections, World } from '../ports/connections.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
@@ -82,10 +82,11 @@ async function connect(target: Target, access: Access, kubernetes: Map<string, K
   const clients = kubernetes.get(key) ?? connectKubernetes(target.kubernetes)
   kubernetes.set(key, clients)
   const machines = await open(target.machines, providers, clients.cluster)
+  const etcd = etcdAccessOf(target)
   return {
     ...clients,
     machines,
-    controlPlane: target.etcd === null ? null : await open(target.etcd, CONTROL_PLANES, clients.cluster, machines),
+    controlPlane: etcd === null ? null : await open(etcd, CONTROL_PLANES, clients.cluster, machines),
   }
 }
 

@@ -93,7 +93,8 @@ describe('noderoll init', () => {
 
       expect(stderr).toContain('the spec uses the provider ssh')
       const parsed = parseRollout(parse(stdout))
-      const { nodes } = sshOptions.parse(parsed.ok && parsed.value.target.machines.options)
+      const { masters, nodes } = sshOptions.parse(parsed.ok && parsed.value.target.machines.options)
+      expect(masters).toEqual([expect.stringMatching(/^c-1=[\d.]+$/)])
       expect(nodes).toEqual([expect.stringMatching(/^w-1=[\d.]+$/)])
       expect(await commands.run(['init'])).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') })
     } finally {

@@ -1,7 +1,7 @@
 import { failure } from '../../api/failures.js'
 import type { Problem } from '../../core/model/problem.js'
 import { saidOnce } from '../../core/said-once.js'
-import type { Target } from '../../core/spec.js'
+import { etcdAccessOf, type Target } from '../../core/spec.js'
 import type { ClusterFacts } from './facts.js'
 
 /** Maximum number of problems in the message of a failure. The details of the failure contain all problems. */
@@ -48,9 +48,9 @@ export function anotherCluster(target: Target, facts: Pick<ClusterFacts, 'record
   return problems
 }
 
-/** Returns a problem for each control-plane or etcd pool if the spec has no section `etcd`. */
+/** Returns a problem for each control-plane or etcd pool if noderoll has no way to check etcd. */
 export function withoutEtcd(target: Target, { pools }: Pick<ClusterFacts, 'pools'>): string[] {
-  if (target.etcd !== null) return []
+  if (etcdAccessOf(target) !== null) return []
   return pools
     .filter(({ type }) => type !== 'worker')
     .map(

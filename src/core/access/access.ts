@@ -10,6 +10,8 @@ export interface Access {
   readonly kubeconfigs?: readonly string[] | undefined
   readonly endpoints?: readonly string[] | undefined
   readonly etcd?: readonly string[] | undefined
+  /** Hosts from which noderoll may ask etcd and the API servers, as `address:port` or `address:*`. */
+  readonly sshHosts?: readonly string[] | undefined
   /** Certificate and key files, or folders that contain them. */
   readonly files?: readonly string[] | undefined
   readonly azureSubscriptions?: readonly string[] | undefined
@@ -54,9 +56,15 @@ function inOptions(where: string, options: Readonly<Record<string, unknown>>, na
       where: `${where}.${option}`,
       part,
       // Remove the name from `name=https://address:port`, because the access file contains only the address.
-      value: String(value).replace(/^[^=/]+=(?=https?:)/, ''),
+      value: part === 'sshHosts' ? sshAddress(String(value)) : String(value).replace(/^[^=/]+=(?=https?:)/, ''),
     })),
   )
+}
+
+/** Returns `address:port` for `name=address` or `user@address`, with or without a port. */
+function sshAddress(text: string): string {
+  const address = text.replace(/^.*[=@]/, '')
+  return /:(?:\d+|\*)$/.test(address) ? address : `${address}:22`
 }
 
 /** True if the access file allows the value. The caller must resolve symbolic links in `value` and `access` first. */
@@ -64,6 +72,8 @@ export function isListed({ part, value }: Reference, access: Access): boolean {
   const listed = access[part]
   if (part === 'azureSubscriptions') return listed?.some((id) => id.toLowerCase() === value.toLowerCase()) ?? true
   if (part === 'gateResources') return listed?.includes(value) ?? false
+  if (part === 'sshHosts')
+    return listed?.some((host) => isSameAddress(`https://${value}`, `https://${sshAddress(host)}`)) ?? false
   if (part === 'kubeconfigs' || part === 'files')
     return listed?.some((path) => value === path || value.startsWith(`${path}/`)) ?? false
   return listed?.some((address) => isSameAddress(value, address)) ?? false

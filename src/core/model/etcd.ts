@@ -5,6 +5,8 @@ export interface EtcdMember {
   readonly name: string
   readonly learner: boolean
   readonly health: 'healthy' | 'unhealthy' | 'unknown'
+  /** Why the health is unknown, if the host of the member can tell. */
+  readonly why?: string
   /** False if the member has not received all recent raft entries. Such a member counts as down (CKS-13). */
   readonly caughtUp: boolean
   /** How many raft entries this member is behind the most advanced member. Null if it did not report its raft index. */

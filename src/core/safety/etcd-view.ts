@@ -2,7 +2,7 @@ import type { EtcdMember, EtcdView } from '../model/etcd.js'
 import { whyDown } from './quorum.js'
 
 /** The state of one etcd member, as reported by this member or by other members. */
-export interface SeenMember extends Pick<EtcdMember, 'id' | 'name' | 'learner' | 'health' | 'alarms'> {
+export interface SeenMember extends Pick<EtcdMember, 'id' | 'name' | 'learner' | 'health' | 'why' | 'alarms'> {
   /** The last raft index that the member has applied, as decimal text. Null if the member did not report it. */
   readonly appliedIndex: string | null
   /** Id of the etcd leader, as reported by this member. Null if the member did not report it. */

@@ -64,6 +64,7 @@ export function whyDown(member: EtcdMember | undefined): string | null {
   // A member that is far behind often also counts as unhealthy. Report the lag, because it explains more.
   if (!member.caughtUp && member.behind !== null)
     return `lags ${member.behind.toLocaleString('en-US')} raft entries behind`
+  if (member.health === 'unknown' && member.why !== undefined) return `is unreachable: ${member.why}`
   if (member.health !== 'healthy') return `is ${member.health === 'unknown' ? 'unreachable' : 'unhealthy'}`
   return member.caughtUp ? null : 'does not report its raft index'
 }

@@ -9,6 +9,7 @@ import type { KubernetesAccess } from '../../core/spec.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
+import { options } from '../../providers/etcd/addresses.js'
 import { loadKubeConfig } from '../../providers/kubernetes/kubeconfig/kubeconfig.js'
 import type { Recognized } from '../../providers/provider.js'
 import { asSshHosts } from '../../providers/ssh/recognize.js'
@@ -73,7 +74,10 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
     const workers = nodes.filter(isWorkerNode)
     const samples = workers.length > 0 ? workers : nodes
     const cloud = ssh ? null : await recognizeCloud(samples, signal)
-    if (cloud === null) return { ...named, machines: asSshHosts(workers), pools: [], warnings: ssh ? [] : [NO_CLOUD] }
+    if (cloud === null) {
+      const { machines, warnings } = asSshHosts(nodes, await etcdServers(cluster, signal))
+      return { ...named, machines, pools: [], warnings: [...(ssh ? [] : [NO_CLOUD]), ...warnings] }
+    }
 
     const { machines, failure } = await listMachines(cloud, cluster, signal)
     const stored = poolsInForce([], record)
@@ -81,6 +85,13 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
     const found = poolsOf([...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : [])], nodes, machines)
     return { ...named, machines: cloud, pools: found.pools, warnings: failure === null ? found.warnings : [failure] }
   })
+}
+
+/** Returns the URLs at which the API servers reach an etcd that does not run in static pods. */
+async function etcdServers(cluster: Cluster, signal: Deadline): Promise<string[]> {
+  const pods = await cluster.controlPlanePods(signal)
+  if (pods.some(({ component }) => component === 'etcd')) return []
+  return pods.flatMap((pod) => options(pod, 'etcd-servers')).flatMap((list) => list.split(','))
 }
 
 async function recognizeCloud(workers: readonly NodeRecord[], signal: Deadline): Promise<Recognized | null> {

@@ -81,7 +81,7 @@ function option(pod: ControlPlanePod, name: string): string {
 }
 
 /** Returns every value of a command-line option, written as `--name=value` or as `--name value`. */
-export function options({ command }: ControlPlanePod, name: string): string[] {
+export function options({ command }: Pick<ControlPlanePod, 'command'>, name: string): string[] {
   const start = `--${name}=`
   return command.flatMap((one, at) => {
     if (one.startsWith(start)) return [one.slice(start.length)]

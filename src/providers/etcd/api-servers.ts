@@ -1,5 +1,5 @@
 import type { Health } from '../../core/model/etcd.js'
-import type { Cluster } from '../../ports/cluster.js'
+import type { Cluster, Readyz } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import type { Addresses } from './addresses.js'
 import { HttpClient } from './ask.js'
@@ -37,7 +37,10 @@ export async function apiServerHealth(
   const address = (await addresses(signal)).find((one) => one.name === name)
   if (address === undefined)
     return { kind: 'unknown', why: `the address of the API server on ${name} is missing in etcd.apiServers` }
-  const { status, text } = await readyz(address.url, signal)
+  return readinessOf(name, await readyz(address.url, signal))
+}
+
+export function readinessOf(name: string, { status, text }: Readyz): Health {
   if (status === 200) return { kind: 'ok' }
   return {
     kind: status === 500 ? 'notOk' : 'unknown',

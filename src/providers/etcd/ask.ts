@@ -1,10 +1,11 @@
 import { readFile, stat } from 'node:fs/promises'
 import { Agent, request } from 'undici'
-import type { z } from 'zod'
 import type { Cluster } from '../../ports/cluster.js'
 import { answerWithin } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import { connector, type Tls } from '../http/connector.js'
+import type { Addresses } from './addresses.js'
+import type { Response, Transport } from './transport.js'
 
 /** Time limit of one request. It is short, so that one member that hangs does not delay the check of all members. */
 const DEADLINE_MS = 2_000
@@ -27,7 +28,7 @@ export class HttpClient {
   }
 
   /** Returns every response, whatever its status is. */
-  async text(url: string, signal: AbortSignal, body?: unknown, deadlineMs = DEADLINE_MS) {
+  async text(url: string, signal: AbortSignal, body?: unknown, deadlineMs = DEADLINE_MS): Promise<Response> {
     try {
       return await answerWithin(deadlineMs, signal, async (within) => {
         const response = await request(url, {
@@ -37,28 +38,34 @@ export class HttpClient {
           body: body === undefined ? null : JSON.stringify(body),
           signal: within,
         })
-        return { status: response.statusCode, text: await response.body.text() }
+        return { url, status: response.statusCode, text: await response.body.text() }
       })
     } catch (error) {
       const { message, code } = error as NodeJS.ErrnoException
       throw new PortError('unreachable', `${url}: ${message || code}`)
     }
   }
+}
 
-  /** Returns the JSON content of a response with status 200. */
-  async json<T>(url: string, answer: z.ZodType<T>, signal: AbortSignal, body: unknown, deadlineMs?: number) {
-    const { status, text } = await this.text(url, signal, body, deadlineMs)
-    if (status === 400 && text.includes('CommonName'))
-      throw new PortError(
-        'unreachable',
-        `${url} refuses a client certificate with a common name, because user authentication is on; set etcd.provider to etcd-metrics`,
-      )
-    if (status !== 200) throw new PortError('unreachable', `${url} returned ${status} instead of 200`)
-    try {
-      return answer.parse(JSON.parse(text))
-    } catch {
-      throw new PortError('unreachable', `${url} returned a response that is not from etcd`)
-    }
+/** In both cases, etcd closes the connection without a reason. */
+const IF_CLOSED =
+  'if this port serves only gRPC, as in k3s and RKE2, set etcd.provider to etcd-metrics; if etcd requires a client certificate, set etcd.certFile'
+
+/** Asks each etcd member from the worker. */
+export function fromWorker(addresses: Addresses, http: HttpClient): Transport {
+  return {
+    asksHosts: false,
+    servers: async (signal) =>
+      (await addresses(signal)).map(({ name, url }) => ({
+        name,
+        url,
+        ask: (requests, within) =>
+          requests.map(({ path, body, deadlineMs }) => http.text(url + path, within, body, deadlineMs)),
+      })),
+    whyNone: (errors) => {
+      const closed = errors.find(({ message }) => /other side closed|ECONNRESET|HTTP\/1\.1 protocol/.test(message))
+      return closed === undefined ? errors.at(-1) : new PortError('unreachable', `${closed.message}; ${IF_CLOSED}`)
+    },
   }
 }
 

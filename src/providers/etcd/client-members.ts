@@ -1,45 +1,69 @@
 import { z } from 'zod'
 import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/safety/etcd-view.js'
-import { PortError } from '../../ports/errors.js'
+import type { Deadline } from '../../ports/deadline.js'
 import type { ControlPlane } from '../../ports/etcd.js'
-import type { Address, Addresses } from './addresses.js'
-import type { HttpClient } from './ask.js'
+import { hostOf } from '../http/proxy-variables.js'
 import { alarmsAnswer, healthAnswer, memberListAnswer, statusAnswer } from './schema.js'
+import { jsonIn, type Request, type Response, type Server, type Transport } from './transport.js'
 
 /** Time limit for the transfer of the etcd leadership. An election takes about a second. */
 const HAND_OVER_MS = 10_000
 
-/** In both cases, etcd closes the connection without a reason. */
-const IF_CLOSED =
-  'if this port serves only gRPC, as in k3s and RKE2, set etcd.provider to etcd-metrics; if etcd requires a client certificate, set etcd.certFile'
+/** The requests that need no quorum come first, because a host sends them in this order. */
+const REQUESTS: readonly Request[] = [
+  { path: '/v3/maintenance/status', body: {} },
+  { path: '/health' },
+  { path: '/v3/cluster/member/list', body: { linearizable: true } },
+  { path: '/v3/maintenance/alarm', body: { action: 'GET' } },
+]
+
+type Responses = readonly [Promise<Response>, Promise<Response>, Promise<Response>, Promise<Response>]
+type ListedMember = z.output<typeof memberListAnswer>['members'][number]
 
 /** The state of an etcd member, as reported by the member itself. */
 interface Report {
-  readonly address: Address
+  readonly server: Server
   readonly status: z.output<typeof statusAnswer> | null
   readonly health: SeenMember['health']
+  /** Why there is no status. */
+  readonly why?: string
 }
 
 /** Reads etcd members at their client URLs, through etcd's HTTP gateway (`/v3/…`, available since etcd 3.4). */
-export function clientMembers(addresses: Addresses, http: HttpClient): Pick<ControlPlane, 'members' | 'handOverFrom'> {
-  const members: ControlPlane['members'] = async (signal) => {
-    const found = await addresses(signal)
+export function clientMembers(transport: Transport): Pick<ControlPlane, 'members' | 'handOverFrom'> {
+  /** Returns the first valid response. Each member can answer for the whole cluster. */
+  const first = <T>(answer: z.ZodType<T>, responses: readonly Promise<Response>[]): Promise<T> =>
+    Promise.any(responses.map(async (one) => jsonIn(answer, await one))).catch(({ errors }: AggregateError) => {
+      throw transport.whyNone(errors)
+    })
+
+  const membersAt = async (servers: readonly Server[], signal: Deadline): ReturnType<ControlPlane['members']> => {
+    const asked = servers.map((server) => {
+      const [status, health, list, alarms] = server.ask(REQUESTS, signal) as Responses
+      return { report: reportOf(server, status, health), list, alarms }
+    })
     const [reports, list, { alarms }] = await Promise.all([
-      Promise.all(found.map((address) => readReport(http, address, signal))),
-      firstAnswer(found, (url) =>
-        http.json(`${url}/v3/cluster/member/list`, memberListAnswer, signal, { linearizable: true }),
+      Promise.all(asked.map((one) => one.report)),
+      first(
+        memberListAnswer,
+        asked.map((one) => one.list),
       ),
-      firstAnswer(found, (url) => http.json(`${url}/v3/maintenance/alarm`, alarmsAnswer, signal, { action: 'GET' })),
+      first(
+        alarmsAnswer,
+        asked.map((one) => one.alarms),
+      ),
     ])
-    const seen = list.members.map((member) => {
-      const own = reports.find((report) => isOf(report, member))
+    const seen = list.members.map((member): SeenMember => {
+      const own =
+        reports.find((one) => one.status?.header.member_id === member.ID) ?? reports.find((one) => mayBeOf(one, member))
       return {
         id: member.ID,
         // Prefer the name of the node or machine, because noderoll compares this name with node names. The member's
         // name in etcd can be different.
-        name: own?.address.name ?? member.name,
+        name: own?.server.name ?? member.name,
         learner: member.isLearner,
         health: own?.health ?? 'unknown',
+        ...(transport.asksHosts && !own?.status && { why: own?.why ?? 'the spec does not list its host' }),
         appliedIndex: own?.status?.raftAppliedIndex ?? null,
         leader: own?.status?.leader ?? null,
         alarms: alarms
@@ -47,55 +71,46 @@ export function clientMembers(addresses: Addresses, http: HttpClient): Pick<Cont
           .map(({ alarm }) => alarm),
       }
     })
-    const expected = found.map(({ name }) => name)
-    return viewOf(etcdMembers(seen), expected)
+    return viewOf(etcdMembers(seen), transport.asksHosts ? undefined : servers.map(({ name }) => name))
   }
 
   return {
-    members,
+    members: async (signal) => membersAt(await transport.servers(signal), signal),
     handOverFrom: async (leader, signal) => {
-      const succession = successionOf(await members(signal), leader)
+      const servers = await transport.servers(signal)
+      const succession = successionOf(await membersAt(servers, signal), leader)
       if (succession.kind !== 'heir') return succession
       const { id, name } = succession.heir
-      const address = (await addresses(signal)).find((one) => one.name === leader)
-      if (address === undefined) return { kind: 'cannot', why: `the address of ${leader} is missing in etcd.members` }
-      const url = `${address.url}/v3/maintenance/transfer-leadership`
-      await http.json(url, z.unknown(), signal, { targetID: id }, HAND_OVER_MS)
+      const server = servers.find((one) => one.name === leader)
+      if (server === undefined) return { kind: 'cannot', why: `the address of ${leader} is missing in etcd.members` }
+      const request = { path: '/v3/maintenance/transfer-leadership', body: { targetID: id }, deadlineMs: HAND_OVER_MS }
+      for (const response of server.ask([request], signal)) jsonIn(z.unknown(), await response)
       return { kind: 'handedOver', to: name }
     },
   }
 }
 
-async function readReport(http: HttpClient, address: Address, signal: AbortSignal): Promise<Report> {
-  const [status, health] = await Promise.all([
-    http.json(`${address.url}/v3/maintenance/status`, statusAnswer, signal, {}).catch(() => null),
-    readHealth(http, address.url, signal),
-  ])
-  return { address, status, health }
+async function reportOf(server: Server, status: Promise<Response>, response: Promise<Response>): Promise<Report> {
+  const health = healthIn(response)
+  try {
+    return { server, status: jsonIn(statusAnswer, await status), health: await health }
+  } catch (error) {
+    return { server, status: null, health: await health, why: (error as Error).message }
+  }
 }
 
-/** Sends a request to all members and returns the first response. Each member can answer for the whole cluster. */
-async function firstAnswer<T>(addresses: readonly Address[], ask: (url: string) => Promise<T>): Promise<T> {
-  return await Promise.any(addresses.map(({ url }) => ask(url))).catch(({ errors }: AggregateError) => {
-    const closed = errors.find(({ message }: Error) => /other side closed|ECONNRESET|HTTP\/1\.1 protocol/.test(message))
-    throw closed === undefined ? errors.at(-1) : new PortError('unreachable', `${closed.message}; ${IF_CLOSED}`)
-  })
-}
-
-/** True if the report comes from this member. If the report has no member id, the client URL or name must match. */
-function isOf(
-  { address, status }: Report,
-  { ID, name, clientURLs }: z.output<typeof memberListAnswer>['members'][number],
-): boolean {
-  if (status !== null) return status.header.member_id === ID
-  return clientURLs.some((url) => url.replace(/\/$/, '') === address.url) || name === address.name
+/** A report without a member id belongs to the member with the same client URL, host or name. */
+function mayBeOf({ server, status }: Report, { name, clientURLs }: ListedMember): boolean {
+  const isAt = (url: string): boolean =>
+    url.replace(/\/$/, '') === server.url ||
+    (URL.canParse(url) && server.aliases?.includes(hostOf(new URL(url))) === true)
+  return status === null && (name === server.name || clientURLs.some(isAt))
 }
 
 /** Reads etcd's `/health`. A healthy member has a leader and no alarm, and completes a linearizable read. */
-export async function readHealth(http: HttpClient, url: string, signal: AbortSignal): Promise<SeenMember['health']> {
+export async function healthIn(response: Promise<Response>): Promise<SeenMember['health']> {
   try {
-    const { text } = await http.text(`${url}/health`, signal)
-    return healthAnswer.parse(JSON.parse(text)).health === 'true' ? 'healthy' : 'unhealthy'
+    return healthAnswer.parse(JSON.parse((await response).text)).health === 'true' ? 'healthy' : 'unhealthy'
   } catch {
     // A missing response, or one that is not from etcd, does not show whether the member is healthy.
     return 'unknown'

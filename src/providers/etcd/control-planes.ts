@@ -4,13 +4,16 @@ import type { Cluster } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { Machines } from '../../ports/machines.js'
+import type { OpenShells } from '../../ports/shell.js'
 import { type Addresses, addressesOf, apiServerUrl, clientUrl, metricsUrl } from './addresses.js'
 import { apiServerMembers } from './api-server-members.js'
-import { type ApiServers, apiServerHealth, apiServers } from './api-servers.js'
-import { HttpClient } from './ask.js'
+import { type ApiServers, apiServerHealth, apiServers, readinessOf } from './api-servers.js'
+import { fromWorker, HttpClient } from './ask.js'
 import { clientMembers } from './client-members.js'
 import { metricsMembers } from './metrics-members.js'
-import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions } from './schema.js'
+import { controlHosts } from './on-hosts/control-hosts.js'
+import { readyzOn, throughHosts } from './on-hosts/through-hosts.js'
+import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions } from './schema.js'
 
 type Access = Pick<MachinesAccess, 'options'>
 
@@ -28,7 +31,23 @@ export function openEtcd(
     const external = options.members === undefined ? await machines?.etcdAddresses?.(signal) : []
     return external?.length ? external : await listedOrInPods(signal)
   }
-  return controlPlane(apiServersOf(options, cluster), clientMembers(addresses, new HttpClient(options, cluster)))
+  return controlPlane(
+    checkOf(apiServersOf(options, cluster)),
+    clientMembers(fromWorker(addresses, new HttpClient(options, cluster))),
+  )
+}
+
+/** `provider: ssh` does the same as `provider: etcd`, but sends each request from the host of the server. */
+export function openEtcdOverSsh(
+  openShells: OpenShells,
+  access: Access,
+  cluster: Pick<Cluster, 'recentNodes'>,
+  machines?: Pick<Machines, 'etcdAddresses' | 'controlShells'>,
+): ControlPlane {
+  const hosts = controlHosts(etcdSshOptions.parse(access.options), cluster, machines, openShells)
+  const apiServer: ControlPlane['apiServer'] = async (name, signal) =>
+    readinessOf(name, await readyzOn(hosts, name, signal))
+  return controlPlane(apiServer, clientMembers(throughHosts(hosts)))
 }
 
 /** `provider: etcd-metrics` reads health, role and lag from the etcd metrics URLs. It cannot move the leadership. */
@@ -38,19 +57,23 @@ export function openEtcdMetrics(access: Access, cluster: EtcdCluster): ControlPl
     addressesOf(options.members, cluster, 'etcd', metricsUrl),
     new HttpClient(options, cluster),
   )
-  return controlPlane(apiServersOf(options, cluster), { members })
+  return controlPlane(checkOf(apiServersOf(options, cluster)), { members })
 }
 
 /** `provider: etcd-api-server` reads the health of each etcd member from the API server on the same machine. */
 export function openEtcdApiServer(access: Access, cluster: EtcdCluster): ControlPlane {
   const options = etcdApiServerOptions.parse(access.options)
   const servers = apiServersOf(options, cluster)
-  return controlPlane(servers, { members: apiServerMembers(servers, cluster, options.localMembers === true) })
+  return controlPlane(checkOf(servers), { members: apiServerMembers(servers, cluster, options.localMembers === true) })
 }
 
 function apiServersOf(options: z.output<typeof etcdApiServerOptions>, cluster: EtcdCluster): ApiServers {
   const addresses = addressesOf(options.apiServers, cluster, 'kube-apiserver', apiServerUrl)
   return apiServers(addresses, options.apiServerCaFile, cluster)
+}
+
+function checkOf(servers: ApiServers): ControlPlane['apiServer'] {
+  return (name, signal) => apiServerHealth(servers, name, signal)
 }
 
 const cannotHandOver: ControlPlane['handOverFrom'] = async () => ({
@@ -59,12 +82,12 @@ const cannotHandOver: ControlPlane['handOverFrom'] = async () => ({
 })
 
 function controlPlane(
-  servers: ApiServers,
+  apiServer: ControlPlane['apiServer'],
   { members, handOverFrom = cannotHandOver }: Pick<ControlPlane, 'members'> & Partial<ControlPlane>,
 ): ControlPlane {
   return {
     members: (signal) => orWhy('unknown', signal, members(signal)),
-    apiServer: (name, signal) => orWhy('unknown', signal, apiServerHealth(servers, name, signal)),
+    apiServer: (name, signal) => orWhy('unknown', signal, apiServer(name, signal)),
     handOverFrom: (name, signal) => orWhy('cannot', signal, handOverFrom(name, signal)),
   }
 }

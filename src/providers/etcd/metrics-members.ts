@@ -2,7 +2,7 @@ import { etcdMembers, type SeenMember, viewOf } from '../../core/safety/etcd-vie
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { Address, Addresses } from './addresses.js'
 import type { HttpClient } from './ask.js'
-import { readHealth } from './client-members.js'
+import { healthIn } from './client-members.js'
 
 /**
  * Reads the etcd members from their metrics URLs. A member without an address in `addresses` is missing in the result,
@@ -17,7 +17,7 @@ export function metricsMembers(addresses: Addresses, http: HttpClient): ControlP
 
 async function readMember(http: HttpClient, { name, url }: Address, signal: AbortSignal): Promise<SeenMember> {
   const [health, metrics] = await Promise.all([
-    readHealth(http, url, signal),
+    healthIn(http.text(`${url}/health`, signal)),
     http.text(`${url}/metrics`, signal).catch(() => null),
   ])
   const text = metrics?.status === 200 ? metrics.text : ''

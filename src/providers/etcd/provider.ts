@@ -1,7 +1,8 @@
 import type { NamingOptions } from '../../core/access/access.js'
 import type { ControlPlane } from '../../ports/etcd.js'
+import type { OpenShells } from '../../ports/shell.js'
 import type { Provider } from '../provider.js'
-import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions } from './schema.js'
+import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions } from './schema.js'
 
 const naming: NamingOptions = {
   members: 'etcd',
@@ -28,4 +29,13 @@ export const etcdApiServer: Provider<ControlPlane, typeof etcdApiServerOptions> 
   options: etcdApiServerOptions,
   naming: { apiServers: 'endpoints', apiServerCaFile: 'files' },
   load: async () => (await import('./control-planes.js')).openEtcdApiServer,
+}
+
+/** The table of providers passes the SSH client, because a provider must not import another provider. */
+export function etcdOverSsh(loadShells: () => Promise<OpenShells>): Provider<ControlPlane, typeof etcdSshOptions> {
+  return {
+    options: etcdSshOptions,
+    naming: { hosts: 'sshHosts', jump: 'sshHosts' },
+    load: async () => (await import('./control-planes.js')).openEtcdOverSsh.bind(null, await loadShells()),
+  }
 }

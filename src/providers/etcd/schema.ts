@@ -5,10 +5,11 @@ import { isPlainAddress } from '../../core/access/address.js'
 const addresses = z
   .array(z.string().refine(isNamedAddress, 'must be name=https://address:port without a path'))
   .min(1)
-  .refine(
-    (list) => new Set(list.map((one) => one.split('=')[0])).size === list.length,
-    'must contain each name only once',
-  )
+  .refine(hasEachNameOnce, 'must contain each name only once')
+
+function hasEachNameOnce(list: readonly string[]): boolean {
+  return new Set(list.map((one) => one.split('=')[0])).size === list.length
+}
 
 function isNamedAddress(text: string): boolean {
   const [, address] = /^[^=\s]+=(.+)$/.exec(text) ?? []
@@ -59,6 +60,33 @@ export const etcdApiServerOptions = z.strictObject({
       'confirms that each API server uses only the etcd member on its own machine. Required if no static pods show this',
     ),
 })
+
+const HOST = String.raw`(?:\w[\w.-]*|\[[\da-fA-F:.]+\])(?::\d{1,5})?`
+
+/** `provider: ssh`. noderoll finds the addresses and certificates on the hosts. */
+export const etcdSshOptions = z.strictObject({
+  hosts: z
+    .array(z.string().regex(new RegExp(String.raw`^\w[\w.-]*(?:=${HOST})?$`), 'must be name or name=address:port'))
+    .min(1)
+    .refine(hasEachNameOnce, 'must contain each name only once')
+    .optional()
+    .describe(
+      'SSH address of each control-plane and etcd machine, as name=address:port with the name of its node or machine. ' +
+        'Default: the hosts in machines, or the addresses of the Nodes',
+    ),
+  user: z
+    .string()
+    .regex(/^\w[\w.@-]*$/, 'must be the name of a user')
+    .optional()
+    .describe('user for SSH. A user other than root needs sudo without a password'),
+  jump: z
+    .string()
+    .regex(/^(?:\w[\w.-]*@)?\w[\w.-]*(?::\d{1,5})?$/, 'must be host, user@host or user@host:port')
+    .optional()
+    .describe('jump host, as user@host:port'),
+})
+
+export type EtcdSshOptions = z.output<typeof etcdSshOptions>
 
 /** A 64-bit number. etcd's HTTP gateway returns it as text, and omits fields that are zero, empty or false. */
 const uint64 = z.string().regex(/^\d{1,20}$/)

@@ -12,6 +12,7 @@ import type {
   Together,
 } from '../../ports/machines.js'
 import type { CheckedService, HostService, Services } from '../../ports/services.js'
+import type { Shell } from '../../ports/shell.js'
 import type { SshEnvironment } from './environment.js'
 import type { FoundService } from './found-service.js'
 import { machineOf } from './host-machine.js'
@@ -22,6 +23,7 @@ import { type Host, readHosts } from './inventory.js'
 import type { SshOptions } from './options.js'
 import { REBOOT, REBOOT_SIGNAL, rebootSignalIn } from './reboot-scripts.js'
 import { Release } from './release.js'
+import { shellOf } from './shells.js'
 import { SshClient } from './ssh-client.js'
 import { byUpdateOrder } from './standard-services.js'
 import { ACCEPT, CONFIRM, FINISH_REVERT, REVERT, UPDATE } from './update-scripts.js'
@@ -85,6 +87,11 @@ export class SshMachines implements Machines, Services, OperatingSystem {
 
   async clusterOperation(): Promise<null> {
     return null
+  }
+
+  async controlShells(): Promise<readonly Shell[]> {
+    const hosts = await readHosts(this.#options)
+    return hosts.filter(({ roles }) => roles.some((role) => role !== 'worker')).map((host) => shellOf(this.#ssh, host))
   }
 
   async operation(): Promise<OperationState> {

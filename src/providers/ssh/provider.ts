@@ -1,4 +1,5 @@
 import type { Machines } from '../../ports/machines.js'
+import type { OpenShells } from '../../ports/shell.js'
 import type { Provider } from '../provider.js'
 import { readSshEnvironment, sshEnvironment } from './environment.js'
 import { sshOptions } from './options.js'
@@ -11,4 +12,10 @@ export const ssh: Provider<Machines, typeof sshOptions> = {
     const { SshMachines } = await import('./machines.js')
     return ({ options }) => new SshMachines(sshOptions.parse(options), sshEnvironment(process.env))
   },
+}
+
+/** For the check of a control plane whose machines belong to another provider. */
+export async function loadShells(): Promise<OpenShells> {
+  const { sshShells } = await import('./shells.js')
+  return (login) => sshShells(login, sshEnvironment(process.env))
 }

@@ -12,6 +12,10 @@ const SUBSCRIPTION = '1b0a9c8e-0000-4000-8000-00000000000A'
 
 describe('the access file of a worker', () => {
   it.each<[string, Reference['part'], string, Access, boolean]>([
+    ['an SSH host, without a list', 'sshHosts', '10.0.0.1:22', {}, false],
+    ['an SSH host that is listed without a port', 'sshHosts', '10.0.0.1:22', { sshHosts: ['10.0.0.1'] }, true],
+    ['another port of an SSH host', 'sshHosts', '10.0.0.1:2222', { sshHosts: ['10.0.0.1'] }, false],
+    ['any port of an SSH host', 'sshHosts', '[fd00::1]:2222', { sshHosts: ['[fd00::1]:*'] }, true],
     ['a kubeconfig, without an access file', 'kubeconfigs', '/etc/prod.yaml', {}, false],
     [
       'a kubeconfig that the access file lists',

@@ -1,0 +1,19 @@
+import type { Login, Shell, Shells } from '../../ports/shell.js'
+import type { SshEnvironment } from './environment.js'
+import { type Host, readHosts } from './inventory.js'
+import { sshOptions } from './options.js'
+import { SshClient } from './ssh-client.js'
+
+export function shellOf(ssh: SshClient, host: Host): Shell {
+  return {
+    name: host.name,
+    address: host.address,
+    read: (script, args, signal) => ssh.read(host, script, args, signal),
+  }
+}
+
+/** Reaches machines of other providers. */
+export function sshShells({ user, jump }: Login, environment: SshEnvironment): Shells {
+  const ssh = new SshClient(environment)
+  return async (masters) => (await readHosts(sshOptions.parse({ masters, user, jump }))).map((one) => shellOf(ssh, one))
+}
