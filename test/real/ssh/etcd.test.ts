@@ -82,7 +82,7 @@ async function startApiServer(host: SimulatedHost): Promise<void> {
     'kubelet-client-key': `${PKI}/client.key`,
     'authorization-mode': 'RBAC',
     'service-account-issuer': 'https://kubernetes.default.svc',
-    'service-account-key-file': `${PKI}/api.key`,
+    'service-account-key-file': `${PKI}/api.crt`,
     'service-account-signing-key-file': `${PKI}/api.key`,
   }
   await startService(host, 'api', `Restart=always\nExecStart=/usr/local/bin/kube-apiserver ${flags(options)}`)
@@ -97,7 +97,11 @@ async function open(options: Record<string, string[]> = {}, masters?: string[]):
   return (await PROVIDERS.etcd.ssh.load())({ provider: 'ssh', options }, cluster, machines)
 }
 
-const ofMachines = (names = NAMES): Promise<ControlPlane> => open({}, names.map((name) => entryOf(name)))
+const ofMachines = (names = NAMES): Promise<ControlPlane> =>
+  open(
+    {},
+    names.map((name) => entryOf(name)),
+  )
 
 /** Waits until exactly these members are up, and returns why each member is down. */
 function whenUp(plane: ControlPlane, names: readonly string[]): Promise<Record<string, string | null>> {
@@ -166,7 +170,10 @@ describe('etcd and the API servers, asked through SSH', () => {
     const plane = await ofMachines()
 
     await expect.poll(() => plane.apiServer('cp-1', deadline()), { timeout: 120_000 }).toEqual({ kind: 'ok' })
-    expect(await plane.apiServer('cp-2', deadline())).toEqual({ kind: 'unknown', why: 'no kube-apiserver runs on cp-2' })
+    expect(await plane.apiServer('cp-2', deadline())).toEqual({
+      kind: 'unknown',
+      why: 'no kube-apiserver runs on cp-2',
+    })
   })
 
   it('CKS-13 reports an alarm', async () => {
@@ -177,7 +184,8 @@ describe('etcd and the API servers, asked through SSH', () => {
 
     await post(host, 'maintenance/alarm', { action: 'ACTIVATE', memberID, alarm: 'NOSPACE' })
     try {
-      const alarms = async () => plane.members(deadline()).then((view) => 'members' in view && view.members.flatMap(alarmsOf))
+      const alarms = async () =>
+        plane.members(deadline()).then((view) => 'members' in view && view.members.flatMap(alarmsOf))
       await expect.poll(alarms, { timeout: 120_000 }).toEqual(['cp-3 NOSPACE'])
     } finally {
       await post(host, 'maintenance/alarm', { action: 'DEACTIVATE', memberID, alarm: 'NOSPACE' })
