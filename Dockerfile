@@ -22,12 +22,17 @@ RUN npm run build && mkdir bin && ln -s /app/dist/cli/main.js bin/noderoll && ch
 
 FROM ${BASE}
 WORKDIR /app
+# The provider ssh uses the OpenSSH client, which starts only for a user who is in /etc/passwd.
+RUN command -v ssh || { apt-get update && apt-get install -y --no-install-recommends openssh-client \
+  && rm -rf /var/lib/apt/lists/*; }
+RUN echo 'noderoll:x:65532:65532::/nonexistent:/usr/sbin/nologin' >> /etc/passwd
 # Temporal's SDK uses the CA certificates of the system. The slim image has none.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/bin /usr/local/bin
 COPY --from=build /app/package.json ./
 COPY --from=build /app/dist dist
+COPY --from=build /app/recipes recipes
 ENV NODE_ENV=production NODEROLL_HEALTH_PORT=8080
 USER 65532:65532
 EXPOSE 8080

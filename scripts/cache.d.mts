@@ -16,3 +16,4 @@ export function run(
   options?: { cwd?: string; env?: NodeJS.ProcessEnv },
 ): Promise<string>
 export function pythonPackage(name: string, version: string, log: (line: string) => void): Promise<NodeJS.ProcessEnv>
+export function onPath(programs: readonly string[]): string | undefined

@@ -7,8 +7,8 @@ import { ensureProgram } from './apt.mjs'
 import { cacheFolder, exists, onPath, run } from './cache.mjs'
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url))
-/** The programs that the Dockerfile calls. */
-const PROGRAMS = ['chmod', 'env', 'find', 'ln', 'mkdir', 'rm', 'sh', 'uname']
+/** The programs that the Dockerfile and the worker call. The base has no apt, so it brings its own OpenSSH. */
+const PROGRAMS = ['chmod', 'env', 'find', 'ln', 'mkdir', 'rm', 'sh', 'ssh', 'ssh-keygen', 'uname']
 /** Native modules of npm packages can need these libraries, even if Node.js itself does not. */
 const LIBRARIES = ['libresolv.so.2', 'librt.so.1', 'libutil.so.1']
 const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt'
@@ -35,7 +35,7 @@ export async function buildImage({ log = console.error } = {}) {
 
   // Use the installed Node.js for the image. This script itself may run on a newer version (see `fastNode`).
   const node = onPath(['node']) ?? process.execPath
-  const base = `localhost/noderoll-base:${await run(node, ['--version'])}`
+  const base = `localhost/noderoll-base-with-ssh:${await run(node, ['--version'])}`
   if ((await buildah('images', '--quiet', '--filter', `reference=${base}`)) === '') {
     log('building the image once: a minute or two')
     await makeBase(base, node, buildah)

@@ -19,8 +19,11 @@ export interface Provider<T, Options extends z.ZodType = z.ZodType> {
   /** For `noderoll init`. */
   readonly recognize?: Recognize
   /** Imports the code of the provider. The SDK of a cloud takes seconds to load, and a client does not need it. */
-  load(): Promise<Open<T>>
+  load(rights?: Rights): Promise<Open<T>>
 }
+
+/** `own`: the worker runs inside a user's command, for this user's spec. `shared`, the default: any client can use it. */
+export type Rights = 'own' | 'shared'
 
 /** `cluster` and `machines` have values that the spec lacks, such as addresses. Only etcd providers get `machines`. */
 export type Open<T> = (access: MachinesAccess, cluster: Cluster, machines?: Machines) => T

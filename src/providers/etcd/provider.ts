@@ -1,7 +1,7 @@
 import type { NamingOptions } from '../../core/access/access.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import type { OpenShells } from '../../ports/shell.js'
-import type { Provider } from '../provider.js'
+import type { Provider, Rights } from '../provider.js'
 import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions } from './schema.js'
 
 const naming: NamingOptions = {
@@ -32,10 +32,12 @@ export const etcdApiServer: Provider<ControlPlane, typeof etcdApiServerOptions> 
 }
 
 /** The table of providers passes the SSH client, because a provider must not import another provider. */
-export function etcdOverSsh(loadShells: () => Promise<OpenShells>): Provider<ControlPlane, typeof etcdSshOptions> {
+export function etcdOverSsh(
+  loadShells: (rights?: Rights) => Promise<OpenShells>,
+): Provider<ControlPlane, typeof etcdSshOptions> {
   return {
     options: etcdSshOptions,
     naming: { hosts: 'sshHosts', jump: 'sshHosts' },
-    load: async () => (await import('./control-planes.js')).openEtcdOverSsh.bind(null, await loadShells()),
+    load: async (rights) => (await import('./control-planes.js')).openEtcdOverSsh.bind(null, await loadShells(rights)),
   }
 }

@@ -5,9 +5,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { fetch } from 'undici'
+import { Agent, fetch } from 'undici'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
+import { connector } from '../http/connector.js'
+import { proxyFromVariables } from '../http/proxy-variables.js'
+
+const CONNECT_MS = 10_000
 
 /** The downloaded files of this worker process, by checksum. */
 const downloads = new Map<string, Promise<string>>()
@@ -33,8 +37,10 @@ export async function download(url: string, sha256: string, signal: Deadline): P
 async function fetchFile(url: string, sha256: string, signal: Deadline): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'noderoll-file-'))
   folders.add(folder)
+  const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), CONNECT_MS)
+  const dispatcher = new Agent({ connect })
   try {
-    const { status, body } = await fetch(url, { signal })
+    const { status, body } = await fetch(url, { signal, dispatcher })
     const kind = status >= 500 || status === 429 ? 'unreachable' : 'refused'
     if (status !== 200 || body === null) throw new PortError(kind, `${url} returned ${status} instead of 200`)
     const path = join(folder, sha256)
@@ -46,8 +52,18 @@ async function fetchFile(url: string, sha256: string, signal: Deadline): Promise
     await rm(folder, { recursive: true, force: true })
     signal.throwIfAborted()
     if (error instanceof PortError) throw error
-    throw new PortError('unreachable', `could not download ${url}: ${error instanceof Error ? error.message : error}`)
+    throw new PortError('unreachable', `could not download ${url}: ${causeOf(error)}`)
+  } finally {
+    await dispatcher.destroy()
   }
+}
+
+/** `fetch` itself reports only "fetch failed". */
+function causeOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  return error.cause === undefined
+    ? error.message || String((error as NodeJS.ErrnoException).code)
+    : causeOf(error.cause)
 }
 
 /** Caches checksums, because reading a large file is slow. The key changes when the file changes. */

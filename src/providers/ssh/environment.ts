@@ -1,17 +1,24 @@
 import { readFileSync, statSync } from 'node:fs'
 import type { Problem } from '../../core/model/problem.js'
 import { PortError } from '../../ports/errors.js'
-import { parseKnownHosts } from './known-hosts.js'
+import type { Rights } from '../provider.js'
 
 type Variables = Readonly<Record<string, string | undefined>>
 
+export interface SshFile {
+  readonly path: string
+  readonly text: string
+}
+
 /** SSH settings of the worker. The private key is never part of a spec or a workflow history. */
 export interface SshKeys {
-  /** The known_hosts file. The worker connects only to the hosts in this file. */
-  readonly knownHosts: { readonly path: string; readonly hosts: ReturnType<typeof parseKnownHosts> }
-  readonly privateKey: Buffer | null
+  /** The worker connects only to the hosts in this file. If it is null, the user's SSH configuration applies. */
+  readonly knownHosts: SshFile | null
+  readonly privateKey: SshFile | null
   /** Socket of an SSH agent. */
   readonly agent: string | null
+  /** The environment of `ssh`. */
+  readonly variables: Variables
 }
 
 /** Returns the current keys. Returns the same object as long as their files have not changed. */
@@ -22,13 +29,13 @@ const KEY_FILE = 'NODEROLL_SSH_KEY_FILE'
 const AGENT = 'SSH_AUTH_SOCK'
 
 /** Reads the variables `NODEROLL_SSH_…`. Throws one `PortError` that lists all mistakes. */
-export function sshEnvironment(env: Variables): SshEnvironment {
-  const given = { [KNOWN_HOSTS]: env[KNOWN_HOSTS], [KEY_FILE]: env[KEY_FILE], [AGENT]: env[AGENT] }
+export function sshEnvironment(env: Variables, rights: Rights = 'shared'): SshEnvironment {
+  const given: Variables = { PATH: process.env.PATH, ...env }
   const identities = (): string => [given[KNOWN_HOSTS], given[KEY_FILE]].map(identityOf).join()
-  let last = { identities: identities(), keys: readKeys(given) }
+  let last = { identities: identities(), keys: readKeys(given, rights) }
   return () => {
     const now = identities()
-    if (now !== last.identities) last = { identities: now, keys: readKeys(given) }
+    if (now !== last.identities) last = { identities: now, keys: readKeys(given, rights) }
     return last.keys
   }
 }
@@ -43,24 +50,23 @@ function identityOf(path = ''): string {
   }
 }
 
-function readKeys(env: Variables): SshKeys {
+function readKeys(env: Variables, rights: Rights): SshKeys {
   const problems: Problem[] = []
   const path = env[KNOWN_HOSTS] ?? ''
-  if (path === '') {
+  const isUsersSetup = rights === 'own' && path === ''
+  if (path === '' && !isUsersSetup) {
     const fix = 'write the path of a known_hosts file with the keys of all hosts that this worker may update'
     problems.push({ where: KNOWN_HOSTS, what: 'is missing', fix })
   }
-  if (!env[KEY_FILE] && !env[AGENT])
+  if (!env[KEY_FILE] && !env[AGENT] && !isUsersSetup)
     problems.push({ where: KEY_FILE, what: 'is missing', fix: `write the path of a private key, or set ${AGENT}` })
-  const known = path === '' ? null : contentOf(KNOWN_HOSTS, path, problems)
+  const knownHosts = path === '' ? null : contentOf(KNOWN_HOSTS, path, problems)
   const privateKey = env[KEY_FILE] ? contentOf(KEY_FILE, env[KEY_FILE], problems) : null
   if (problems.length > 0)
     throw new PortError('refused', problems.map(({ where, what, fix }) => `${where}: ${what}; ${fix}`).join('. '))
-  return {
-    knownHosts: { path, hosts: parseKnownHosts(known?.toString() ?? '') },
-    privateKey,
-    agent: env[AGENT] ?? null,
-  }
+  // `ssh` runs its commands with $SHELL, and the account of a worker may have no shell.
+  const variables = isUsersSetup ? env : { ...env, SHELL: '/bin/sh' }
+  return { knownHosts, privateKey, agent: env[AGENT] || null, variables }
 }
 
 /** Checks the variables when the worker starts. All of them are optional, because not every worker uses SSH. */
@@ -72,9 +78,9 @@ export function readSshEnvironment(env: Variables) {
   return { described, problems }
 }
 
-function contentOf(where: string, path: string, problems: Problem[]): Buffer | null {
+function contentOf(where: string, path: string, problems: Problem[]): SshFile | null {
   try {
-    return readFileSync(path)
+    return { path, text: readFileSync(path, 'utf8') }
   } catch (error) {
     const what = `could not read ${path}: ${error instanceof Error && 'code' in error ? error.code : 'unknown error'}`
     problems.push({ where, what, fix: 'write the path of a readable file' })

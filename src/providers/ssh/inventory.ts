@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type MachineType, TYPE_ORDER } from '../../core/model/machine.js'
 import { PortError } from '../../ports/errors.js'
+import { type Address, parseAddress } from './address.js'
 import { groupsIn, type InventoryFiles, readInventoryFiles, varsFoldersIn } from './ansible/files.js'
 import type { Values } from './ansible/groups.js'
 import { filledIn, type TemplateHost } from './ansible/template.js'
+import { jumpInArguments, NO_JUMP } from './jump-hosts.js'
 import type { SshOptions } from './options.js'
-import type { Address } from './ssh-client.js'
 
 /** The names of the roles in an inventory and in services.yaml. */
 export const ROLE_NAMES = { etcd: 'etcd', control: 'masters', worker: 'nodes' } as const satisfies Record<
@@ -13,12 +14,17 @@ export const ROLE_NAMES = { etcd: 'etcd', control: 'masters', worker: 'nodes' } 
   string
 >
 
+type Layout = Readonly<Record<MachineType, readonly string[]>>
+
+const OWN_GROUPS: Layout = { etcd: [ROLE_NAMES.etcd], control: [ROLE_NAMES.control], worker: [ROLE_NAMES.worker] }
 /** The groups of Kubespray, with their older names, and of kubeasz. They apply without `masters` and `nodes`. */
-const OTHER_GROUPS: Readonly<Record<MachineType, readonly string[]>> = {
+const KUBESPRAY_GROUPS: Layout = {
   etcd: ['etcd'],
   control: ['kube_control_plane', 'kube-master', 'kube_master'],
   worker: ['kube_node', 'kube-node'],
 }
+/** The groups of k3s-ansible. Their names are common, so they apply only if the others have no host. */
+const K3S_GROUPS: Layout = { etcd: [], control: ['server'], worker: ['agent'] }
 
 export interface Host extends Address {
   readonly roles: readonly MachineType[]
@@ -43,36 +49,49 @@ export async function readHosts(options: SshOptions): Promise<readonly Host[]> {
 function hostsIn(files: InventoryFiles, options: SshOptions): Host[] {
   const groups = groupsIn(files)
   const hasOwnNames = groups.has(ROLE_NAMES.control) || groups.has(ROLE_NAMES.worker)
-  const roles = TYPE_ORDER.map((type) => {
-    const ofRole = hasOwnNames ? [ROLE_NAMES[type]] : OTHER_GROUPS[type]
-    return { type, names: new Set(ofRole.flatMap((group) => [...groups.hostsIn(group)])) }
-  })
+  const hostsOf = (some: readonly string[]): string[] => some.flatMap((group) => [...groups.hostsIn(group)])
+  const isKubespray = !hasOwnNames && hostsOf(Object.values(KUBESPRAY_GROUPS).flat()).length > 0
+  const layout = hasOwnNames ? OWN_GROUPS : isKubespray ? KUBESPRAY_GROUPS : K3S_GROUPS
+  const roles = TYPE_ORDER.map((type) => ({ type, names: new Set(hostsOf(layout[type])) }))
   const names = [...new Set(roles.flatMap((role) => [...role.names]))]
   if (names.length === 0)
     throw new PortError(
       'refused',
       `${options.inventory ?? 'the spec'} has no hosts in ${Object.values(ROLE_NAMES).join(', ')}; add at least one host, or make your groups children of these groups`,
     )
-  const jump = options.jump === undefined ? {} : { jump: jumpHost(options.jump, options.user) }
+  const bastions = isKubespray && options.jump === undefined ? hostsOf(['bastion']).slice(0, 1) : []
+  const [bastion] = [...groups.valuesOf(bastions, varsFoldersIn(files))].map(([name, variables]) => ({
+    name,
+    variables,
+  }))
+  const jumpOf = (host: TemplateHost): Address | undefined =>
+    options.jump === undefined
+      ? jumpInArguments(host, () => bastion && addressOf(bastion, options.user))
+      : jumpInSpec(options.jump, options.user)
   return [...groups.valuesOf(names, varsFoldersIn(files))].map(([name, variables]) => ({
     ...addressOf({ name, variables }, options.user),
+    // Ansible passes only the address to `ssh`, and names such as node1 are the same in many inventories.
+    alias: options.inventory === undefined ? name : undefined,
+    jump: jumpOf({ name, variables }),
     roles: roles.filter((role) => role.names.has(name)).map(({ type }) => type),
     variables,
-    ...jump,
   }))
 }
 
-function addressOf(host: TemplateHost, defaultUser: string): Address {
+function addressOf(host: TemplateHost, defaultUser: string | undefined): Address {
   const { name, variables } = host
   const setting = (part: string): string => {
     // In Ansible's connection plugin `ssh`, the longer name overrides the shorter one.
     const key = [`ansible_ssh_${part}`, `ansible_${part}`].find((one) => (variables[one] ?? null) !== null)
     return key === undefined ? '' : filledIn(`{{ ${key} }}`, host, `the connection to ${name}`)
   }
-  const port = Number(setting('port') || 22)
-  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+  const port = setting('port') === '' ? undefined : Number(setting('port'))
+  if (port !== undefined && (!Number.isInteger(port) || port < 1 || port > 65_535))
     throw new PortError('refused', `ansible_port of host ${name} is not a valid port; write a number from 1 to 65535`)
-  return { name, address: setting('host') || name, port, user: setting('user') || defaultUser }
+  // Only a plain path counts. `ssh` may find the key without it, so an expression is no reason to refuse the host.
+  const key = variables.ansible_ssh_private_key_file ?? variables.ansible_private_key_file
+  const keyFile = typeof key === 'string' && /^[^{\p{Cc}]+$/u.test(key) ? key : undefined
+  return { name, address: setting('host') || name, port, user: setting('user') || defaultUser, keyFile }
 }
 
 /** Returns the hosts in the spec as an Ansible inventory. */
@@ -85,10 +104,12 @@ function hostLine(text: string): string {
   const [name, address] = text.split('=')
   if (address === undefined) return text
   const { hostname, port } = new URL(`ssh://${address}`)
-  return `${name} ansible_host=${hostname.replace(/^\[(.*)\]$/, '$1')} ansible_port=${port || 22}`
+  return `${name} ansible_host=${hostname.replace(/^\[(.*)\]$/, '$1')}${port && ` ansible_port=${port}`}`
 }
 
-function jumpHost(text: string, user: string): Address {
-  const url = new URL(`ssh://${text}`)
-  return { name: url.hostname, address: url.hostname, port: Number(url.port || 22), user: url.username || user }
+function jumpInSpec(text: string, user: string | undefined): Address | undefined {
+  if (text === NO_JUMP) return undefined
+  const jump = parseAddress(text)
+  if (jump === null) throw new PortError('refused', 'machines.jump has no valid port; write a number from 1 to 65535')
+  return { ...jump, user: jump.user ?? user }
 }

@@ -43,15 +43,16 @@ export const sshOptions = z
     user: z
       .string()
       .min(1)
-      .default('root')
+      .optional()
       .describe(
-        'user for SSH, unless the inventory sets ansible_user. A user other than root needs sudo without a password',
+        'user for SSH, unless the inventory sets ansible_user. A user other than root needs sudo without a password. ' +
+          'Default: root, but noderoll run follows your SSH configuration',
       ),
     jump: z
       .string()
       .regex(/^(?:[\w.-]+@)?[\w.-]+(?::\d{1,5})?$/, 'must be host, user@host or user@host:port')
       .optional()
-      .describe('jump host, as user@host:port'),
+      .describe('jump host, as user@host:port. It replaces the jump hosts of the inventory; none only ignores them'),
     serial_all: serial
       .default([1])
       .describe(

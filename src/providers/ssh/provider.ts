@@ -1,6 +1,6 @@
 import type { Machines } from '../../ports/machines.js'
 import type { OpenShells } from '../../ports/shell.js'
-import type { Provider } from '../provider.js'
+import type { Provider, Rights } from '../provider.js'
 import { readSshEnvironment, sshEnvironment } from './environment.js'
 import { sshOptions } from './options.js'
 
@@ -8,14 +8,14 @@ export const ssh: Provider<Machines, typeof sshOptions> = {
   options: sshOptions,
   naming: { inventory: 'files', release: 'files' },
   environment: readSshEnvironment,
-  load: async () => {
+  load: async (rights) => {
     const { SshMachines } = await import('./machines.js')
-    return ({ options }) => new SshMachines(sshOptions.parse(options), sshEnvironment(process.env))
+    return ({ options }) => new SshMachines(sshOptions.parse(options), sshEnvironment(process.env, rights))
   },
 }
 
 /** For the check of a control plane whose machines belong to another provider. */
-export async function loadShells(): Promise<OpenShells> {
+export async function loadShells(rights?: Rights): Promise<OpenShells> {
   const { sshShells } = await import('./shells.js')
-  return (login) => sshShells(login, sshEnvironment(process.env))
+  return (login) => sshShells(login, sshEnvironment(process.env, rights))
 }

@@ -28,11 +28,11 @@ export function asSshHosts(nodes: readonly NodeRecord[], etcdServers: readonly s
     nodes: hosts.filter(isWorkerNode).map(hostEntryOf),
   }
   const advice = [
-    'Check the user and the addresses. docs/ssh.md explains the keys and inventories.',
+    'noderoll run logs in as "ssh HOST" does. To log in as another user, add "user: NAME".',
     'To install the updates of the operating system, use: noderoll run --file FILE --task patch',
     ...warnings.map((warning) => `Note: ${warning}.`),
   ]
-  const options = { user: 'root', ...Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) }
+  const options = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0))
   return { machines: { provider: 'ssh', options, advice }, warnings }
 }
 

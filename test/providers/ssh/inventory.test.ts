@@ -22,7 +22,7 @@ it.each([
   ['a range with the step 0', '[nodes]\nw-[1:3:0]', /range of hosts is not valid/],
   ['a port that is no number', '[nodes]\nw-1 ansible_port=ssh', /ansible_port of host w-1 is not a valid port/],
   ['a list of hosts in YAML', 'nodes:\n  hosts: [w-1]', /nodes.hosts: .*not a list/],
-  ['other group names', '[agent]\nw-1', /make your groups children of these groups/],
+  ['other group names', '[workers]\nw-1', /make your groups children of these groups/],
   ['a plugin', 'plugin: amazon.aws.aws_ec2', /inventory plugin.*ansible-inventory --list/],
   ['a script', '#!/bin/sh\necho {}', /inventory script.*ansible-inventory --list/],
   ['an encrypted file', VAULT, /Ansible Vault.*ansible-inventory --list/],
@@ -71,4 +71,56 @@ it('notices a changed file of variables', async () => {
 
 it.each(['\uFEFF[nodes]\r\nw-1\r\n', '# note\rnodes:\r  hosts: w-1\r'])('reads the line ends in %j', async (hosts) => {
   expect(await read({ hosts })).toMatchObject([{ name: 'w-1' }])
+})
+
+it('reads an inventory of k3s-ansible, whose other values need Jinja', async () => {
+  const hosts = `k3s_cluster:
+  children:
+    server: { hosts: { 192.0.2.11: } }
+    agent: { hosts: { 192.0.2.12: } }
+  vars: { ansible_port: 22, ansible_user: debian, api_endpoint: "{{ hostvars[groups['server'][0]].ansible_host }}" }`
+
+  expect(await read({ hosts })).toMatchObject([
+    { address: '192.0.2.11', user: 'debian', roles: ['control'] },
+    { address: '192.0.2.12', user: 'debian', roles: ['worker'] },
+  ])
+})
+
+it('ignores the groups of k3s-ansible if those of Kubespray have a host', async () => {
+  expect(await read({ hosts: '[kube_node]\nw-1\n[server]\ndb-1' })).toMatchObject([{ name: 'w-1' }])
+})
+
+it('names no user and no port unless the spec or the inventory does', async () => {
+  const hosts = await readHosts(sshOptions.parse({ nodes: ['w-1=10.0.0.1', 'w-2=10.0.0.2:22'] }))
+  expect(hosts.map(({ user, port }) => [user, port])).toEqual([
+    [undefined, undefined],
+    [undefined, 22],
+  ])
+})
+
+const withArguments = (args: string): string => `${NODES}[all:vars]\ngate=b\nansible_ssh_common_args=${args}`
+
+it.each([
+  ['-o ProxyJump=me@b:2222', { address: 'b', user: 'me', port: 2222 }],
+  ['-C -oproxyjump="{{ gate }}" -o StrictHostKeyChecking=no', { address: 'b' }],
+  ['-o "ProxyJump [fd00::1]:22"', { address: 'fd00::1', port: 22 }],
+  ['-J a,b', { address: 'b', jump: { address: 'a' } }],
+  ['-o ProxyJump=none', undefined],
+  ["-o UserKnownHostsFile={{ lookup('env', 'FILE') }}", undefined],
+])('finds the jump host in %s', async (args, jump) => {
+  expect(await read({ hosts: withArguments(args) })).toMatchObject([{ jump }])
+})
+
+it.each(['-o ProxyCommand="ssh -W %h:%p b"', '-J b:0', '-J {{ hostvars.b.ansible_host }}'])(
+  'refuses the arguments %s, unless the spec names the jump host',
+  async (args) => {
+    const inventory = join(await folderWith({ hosts: withArguments(args) }), 'hosts')
+    await expect(readHosts(sshOptions.parse({ inventory }))).rejects.toThrow(/cannot use; set machines.jump/)
+    expect(await readHosts(sshOptions.parse({ inventory, jump: 'c' }))).toMatchObject([{ jump: { address: 'c' } }])
+  },
+)
+
+it('connects through the group bastion of Kubespray', async () => {
+  const hosts = '[kube_node]\nw-1\n[bastion]\nbastion ansible_host=192.0.2.1 ansible_user=me'
+  expect(await read({ hosts })).toMatchObject([{ name: 'w-1', jump: { address: '192.0.2.1', user: 'me' } }])
 })

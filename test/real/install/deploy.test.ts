@@ -81,6 +81,12 @@ it('the image runs a worker as a non-root user, on a read-only file system, with
   expect(code, stderr).toBe(0)
 })
 
+it('the image has an OpenSSH client that starts for its user', async () => {
+  const ssh = await startContainer(image, { command: ['ssh', '-F', '/dev/null', '-G', 'w-1'] }).ended
+
+  expect(ssh).toMatchObject({ code: 0, stdout: expect.stringContaining('user noderoll') })
+})
+
 it('the version is the same in the package, the chart and the kustomization', async () => {
   const chart = parse(await readFile(join(DEPLOY, 'Chart.yaml'), 'utf8'))
   const { images } = parse(await readFile(join(DEPLOY, 'kustomization.yaml'), 'utf8'))

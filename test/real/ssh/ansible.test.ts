@@ -96,9 +96,9 @@ describe('an inventory', () => {
 
   async function hostsOf(inventory: string): Promise<object> {
     const hosts = (await readHosts(sshOptions.parse({ inventory }))).map((host) => {
-      const { name, variables, ...rest } = host
+      const { name, variables, address, port = 22, user = 'root', roles } = host
       const texts = Object.keys(variables).map((key) => [key, filledIn(`{{ ${key} }}`, host, key)])
-      return [name, { ...rest, variables: Object.fromEntries(texts) }]
+      return [name, { address, port, user, roles, variables: Object.fromEntries(texts) }]
     })
     return Object.fromEntries(hosts)
   }

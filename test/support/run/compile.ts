@@ -33,7 +33,7 @@ export async function compile(): Promise<CompiledAccess> {
     entryPoints: ['test/support/rollout/worker-main.ts'],
     bundle: true,
     // These packages load native modules, which cannot be bundled.
-    external: ['@temporalio/*', 'ssh2'],
+    external: ['@temporalio/*'],
     // Bundled CommonJS packages call `require`. ES modules do not have this function, so define it here.
     banner: {
       js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
