@@ -62,6 +62,7 @@ const cluster = await bed.startCluster({
   ...sized({ full: { etcd: 3, control: 3 }, tiny: {} }),
   displayName: (name) => name,
 })
+await cluster.kubelets.runOn(hosts.hosts.map(({ name, ids, booted }) => ({ name: machineNameOf(name), ids, booted })))
 const lists = Object.keys(ROLES).map((role) => [
   role,
   hosts.hosts

@@ -20,6 +20,7 @@ export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachin
     nodes: names.filter((name) => !isControl(name)),
   }
   const [hosts, release] = await Promise.all([startHosts(names), ExampleRelease.create()])
+  await machines.kubelets.runOn(hosts.hosts)
   await release.install(servicesOf('1'))
   const started = hosts.hosts.map((host) =>
     release.startOn(host, isControl(host.name) ? [...SERVICES.etcd, ...SERVICES.masters] : SERVICES.nodes),

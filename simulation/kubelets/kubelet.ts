@@ -34,6 +34,14 @@ export interface KubeletWorld {
   down(nodeName: string): void
 }
 
+/** What a kubelet reads from its host. Source: cAdvisor, machine/info.go and utils/sysfs/sysfs.go. */
+export interface HostIds {
+  readonly bootId: string
+  readonly machineId: string
+  readonly systemUuid: string
+  readonly address: string
+}
+
 /**
  * Simulates the kubelet of one machine: it keeps the machine's Node object up to date. It sends one request at a time,
  * so that an old status cannot overwrite a newer status.
@@ -49,6 +57,7 @@ export class Kubelet {
   /** The value of the machine's `upSince` at the last boot. A new value means that the machine has started again. */
   #run: number | null = null
   readonly #systemUuid = randomUUID()
+  #host: HostIds | null = null
   #nodeName: string
   #bootTaints: KubeletScript['bootTaints'] = []
   #rootFsGiB = 0
@@ -101,6 +110,14 @@ export class Kubelet {
     if (this.#phase !== 'up') throw new Error(`${this.machine.name} is not up`)
     this.#bootId = randomUUID()
     this.#comeUp(true)
+  }
+
+  /** Reports the ids of a real host from now on. Each later call stands for a new boot of this host. */
+  runOn(host: HostIds): void {
+    const hasRebooted = this.#host !== null
+    this.#host = host
+    if (hasRebooted && this.isUp) this.#comeUp(true)
+    else this.wake()
   }
 
   /** Requests an update of the Node. If another update is running, the new update starts after it. */
@@ -253,6 +270,9 @@ export class Kubelet {
       nodeName: this.#nodeName,
       bootId: this.#bootId,
       systemUuid: this.#systemUuid,
+      machineId: this.#systemUuid.replaceAll('-', ''),
+      address: this.machine.ip,
+      ...this.#host,
       offering: this.#world.offering(this.script.keepsSize ? this.#offering : this.machine.offering),
       rootFsGiB: this.#rootFsGiB,
       pods: this.#world.podsPerNode,

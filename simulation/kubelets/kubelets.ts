@@ -1,8 +1,9 @@
 import type { SimulatedCloud } from '../cloud/cloud.js'
 import type { SimulatedMachine } from '../cloud/cloud-state.js'
+import type { Changes } from '../changes.js'
 import { hasStatus, KubeApi, type KubeApiAccess } from '../kube-api.js'
 import { CloudController } from './cloud-controller.js'
-import { Kubelet, type KubeletWorld } from './kubelet.js'
+import { type HostIds, Kubelet, type KubeletWorld } from './kubelet.js'
 import type { KubeletScript } from './kubelet-script.js'
 import { NodeCache } from './node-cache.js'
 import { type NodeObject, readyOf } from './node-object.js'
@@ -27,6 +28,13 @@ export interface SimulatedKubeletsOptions {
   readonly podsPerNode?: number
   /** How long the Node of a deleted scale set instance stays. Default: 0. On Azure, it is up to `AZURE_CACHE_MS`. */
   readonly nodeStaysMs?: number
+}
+
+/** A host with a real operating system, on which a simulated kubelet seems to run. */
+export interface KubeletHost {
+  readonly name: string
+  readonly booted: Changes<HostIds>
+  readonly ids: HostIds
 }
 
 const LEASE_RENEW_MS = 5_000
@@ -110,6 +118,18 @@ export class SimulatedKubelets {
    */
   reboot(machineName: string): void {
     this.#kubelet(machineName).reboot()
+  }
+
+  /** Lets the kubelets report the ids and the boots of the hosts with their names. Resolves when their Nodes do. */
+  async runOn(hosts: readonly KubeletHost[]): Promise<void> {
+    const own = hosts.filter(({ name }) => this.#kubelets.has(name))
+    for (const { name, ids, booted } of own) {
+      const kubelet = this.#kubelet(name)
+      kubelet.runOn(ids)
+      this.#unsubscribe.push(booted.subscribe((next) => kubelet.runOn(next)))
+    }
+    const isReported = ({ name, ids }: KubeletHost) => this.#nodes.get(name)?.status.nodeInfo?.bootID === ids.bootId
+    await this.#nodes.changes.until('the Nodes report their hosts', () => own.every(isReported), READY_TIMEOUT_MS)
   }
 
   /** Resolves when the API server reports the nodes in `names` as Ready. Default: the nodes of all running machines. */

@@ -34,6 +34,8 @@ export interface NodeReport {
   }
   readonly bootId: string
   readonly systemUuid: string
+  readonly machineId: string
+  readonly address: string
   readonly offering: SimulatedOffering
   readonly rootFsGiB: number
   readonly pods: number
@@ -61,7 +63,7 @@ export function newNode(machine: SimulatedMachine, report: NodeReport): unknown 
       providerID: machine.providerId,
       ...(machine.nodeTaints.length === 0 ? {} : { taints: machine.nodeTaints }),
     },
-    status: { addresses: addressesOf(machine), ...statusOf(report, []) },
+    status: { addresses: addressesOf(machine, report), ...statusOf(report, []) },
   }
 }
 
@@ -89,7 +91,7 @@ export function statusPatch(node: NodeObject, machine: SimulatedMachine, report:
   if (same) return null
   return {
     metadata: preconditionsOf(node),
-    status: { addresses: addressesOf(machine), ...wanted },
+    status: { addresses: addressesOf(machine, report), ...wanted },
   }
 }
 
@@ -112,9 +114,9 @@ export function readyOf(conditions: readonly NodeCondition[] | undefined): NodeC
   return conditions?.find(({ type }) => type === 'Ready')
 }
 
-function addressesOf(machine: SimulatedMachine): unknown {
+function addressesOf(machine: SimulatedMachine, { address }: NodeReport): unknown {
   return [
-    { type: 'InternalIP', address: machine.ip },
+    { type: 'InternalIP', address },
     { type: 'Hostname', address: machine.name },
   ]
 }
@@ -141,7 +143,7 @@ function statusOf(report: NodeReport, before: readonly NodeCondition[]) {
     nodeInfo: {
       bootID: report.bootId,
       kubeletVersion: 'v1.36.0',
-      machineID: '',
+      machineID: report.machineId,
       systemUUID: report.systemUuid,
       kernelVersion: '6.1.0-simulated',
       osImage: 'noderoll simulation',

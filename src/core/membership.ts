@@ -1,6 +1,6 @@
 import { byName } from './choice/order.js'
 import { matchHosts } from './hosts/match-hosts.js'
-import { type Machine, type MachineType, sayPower } from './model/machine.js'
+import { type Machine, type MachineType, sayPower, TYPE_ORDER } from './model/machine.js'
 import type { ClusterNodes, PooledMachine } from './model/member.js'
 import type { NodeRecord } from './model/node.js'
 import type { Selector } from './model/pool.js'
@@ -36,12 +36,13 @@ export function membership(
   const members: PooledMachine[] = []
   const outsiders: NodeRecord[] = []
   const unclaimed: Machine[] = []
-  // A host that runs only etcd or the control plane has no Node, even if a Node has the same name.
   const withNode = machines.filter(({ host }) => host === undefined || host.role === 'worker')
   const matches = matchMachines(nodes, withNode)
   const nodesOn = nodesByMachine(matches)
+  const ofServers = nodesOfServers(nodes, machines, matches)
+  const onServers = new Set(ofServers.values())
 
-  for (const node of [...nodes].sort(byName)) {
+  for (const node of nodes.filter((one) => !onServers.has(one)).sort(byName)) {
     const itsMachines = matches.get(node.name) ?? []
     // After the deletion of its machine, the Node remains until the cloud controller deletes it.
     if (itsMachines.length === 0 && node.marks.acting?.act === 'delete') continue
@@ -86,10 +87,24 @@ export function membership(
         fix: 'wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool',
       })
     } else if (pool === undefined) unclaimed.push(machine)
-    else members.push({ pool: pool.name, type: pool.type, machine, node: null })
+    else members.push({ pool: pool.name, type: pool.type, machine, node: ofServers.get(machine.id) ?? null })
   }
   problems.push(...missingEtcd(pools, machines))
   return { members, outsiders, unclaimed, problems }
+}
+
+/** Finds the Nodes of hosts that lack the role `worker`, by machine id. The last role of a host gets its Node. */
+function nodesOfServers(
+  nodes: readonly NodeRecord[],
+  machines: readonly Machine[],
+  ofWorkers: ReadonlyMap<string, readonly Machine[]>,
+): Map<string, NodeRecord> {
+  const lastRoles = new Map<string, Machine>()
+  for (const role of TYPE_ORDER)
+    for (const machine of machines) if (machine.host?.role === role) lastRoles.set(machine.name, machine)
+  const free = nodes.filter(({ name }) => ofWorkers.get(name)?.length === 0)
+  const matches = matchHosts(free, [...lastRoles.values()].filter(({ host }) => host?.role !== 'worker'))
+  return new Map(free.flatMap((node) => (matches.get(node.name) ?? []).map(({ id }) => [id, node] as const)))
 }
 
 /** A worker pool without a selector contains all workers, so it must be the only worker pool (CKS-00). */

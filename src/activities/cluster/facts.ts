@@ -5,6 +5,7 @@ import { countPools } from '../../core/choice/next-batch.js'
 import type { GoalFacts } from '../../core/goals/goal.js'
 import { assessJob, withoutRemovedPools } from '../../core/goals/job.js'
 import { goalOf } from '../../core/goals/table.js'
+import { wrongHosts } from '../../core/hosts/host-problems.js'
 import { leavingNodes } from '../../core/leaving-nodes.js'
 import { type Membership, membership } from '../../core/membership.js'
 import type { EtcdView } from '../../core/model/etcd.js'
@@ -89,7 +90,8 @@ export async function readFacts(
     hiddenChanges,
     nowMs,
   }
-  return { ...facts, ...assessJob(facts, spec) }
+  const assessed = { ...facts, ...assessJob(facts, spec) }
+  return { ...assessed, problems: [...found.problems, ...wrongHosts(assessed)] }
 }
 
 /** Returns the machine count and the stored settings of each pool (CKS-06). */

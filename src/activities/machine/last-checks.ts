@@ -13,6 +13,7 @@ import { AlreadyDone, myNode } from '../node/my-node.js'
 import { normal, warning } from '../node/node-events.js'
 import type { LeaseStep, Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
+import { proveHost } from './prove-host.js'
 
 export type TakeDownInput = Parameters<RolloutActivities['stopMachine']>[0]
 
@@ -38,6 +39,10 @@ export function safetyCheck(input: TakeDownInput): (step: LeaseStep) => Promise<
         'the machine was off when the batch was planned, but another client has started it since. Start the rollout again',
       )
     }
+    const { machines } = step.connections
+    const host = node === null || machines.os === undefined ? null : await machines.get(input.node.machineId, step.attempt.signal)
+    const unproven = await proveHost(step, host, node)
+    if (unproven.length > 0) return { why: unproven }
     if (node !== null) await mustBeEmpty(step, input, node)
     await mustLoseNoData(step, input)
     if (type === 'worker') return { done: node }

@@ -10,6 +10,7 @@ import type { Running } from '../../core/offer/offer-of-node.js'
 import { ownSystemUuid } from '../../core/safety/verify.js'
 import { isToDelete, isUpToDate, rulesOf } from '../../core/strategies/rules.js'
 import { readFacts } from '../cluster/facts.js'
+import { proveHost } from '../machine/prove-host.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
 import { readRunning } from '../verify/read-running.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -79,6 +80,8 @@ async function cordonOne(step: LeaseStep, input: CordonInput, seen: Look): Promi
   if (isToDelete(job) && isDeleted) return { kind: 'cordoned', machineId, baseline: NO_BASELINE }
   if (machine === null)
     throw failure('NodeChanged', `machine ${job.machineName} no longer exists; start the rollout again`)
+  // If the proof is only missing, the last check before the change waits for it.
+  await proveHost(step, machine, seen.node)
   const upToDate = isUpToDate(machine, job.wants, seen.node)
   const isOurs = seen.node?.marks.attempt?.token === input.token
   // Another client started this machine after the batch was planned. Do not stop it, because its pods were not drained.

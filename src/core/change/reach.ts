@@ -1,4 +1,5 @@
 import type { Machine } from '../model/machine.js'
+import { baselineBootId } from '../model/marks.js'
 import { bootIdOf, isOutOfDate, type Member, type PooledMachine, type Reach } from '../model/member.js'
 import type { Change } from './change.js'
 import { keyOf } from './machine-key.js'
@@ -36,6 +37,9 @@ export function isLeft(change: Change, member: Member): boolean {
 
 export function hasRebooted({ due }: Change, member: PooledMachine): boolean {
   const [old, now] = [due[keyOf(member.machine.id)], bootIdOf(member)]
+  const marks = member.node?.marks
+  // With a wrong address, an older version has stored the boot id of another host. The mark on the Node is right.
+  if (marks?.acting?.act === 'reboot' && now !== null && baselineBootId(marks) === now) return false
   return old === REBOOTED || (old !== undefined && now !== null && keyOf(now) !== old)
 }
 

@@ -1,5 +1,5 @@
 import { stopsWholeHost } from '../hosts/whole-hosts.js'
-import type { Machine, StrategyName } from '../model/machine.js'
+import type { Machine, MachineType, StrategyName } from '../model/machine.js'
 import type { AttemptMark } from '../model/marks.js'
 import type { Member } from '../model/member.js'
 import type { MaxUnavailable, PoolSettings } from '../model/pool.js'
@@ -26,6 +26,8 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly wants: PoolSettings
   /** Missing means `restart`, for a machine that is in no group. */
   readonly strategy?: StrategyName
+  /** Set for a role of a host that noderoll changes apart from its other roles. */
+  readonly role?: MachineType
   /** Id of the machine's group. */
   readonly group?: string
   /** True if an earlier rollout has only cordoned the node, so that it returns without the change. */
@@ -170,7 +172,7 @@ export function batchNodeName(node: Pick<BatchNode, 'node' | 'machineName'>): st
 
 /** Returns the name of the etcd member and the API server. On a host, this can differ from the name of the Node. */
 export function serverName(node: Pick<BatchNode, 'node' | 'machineName' | 'strategy'>): string {
-  return stopsWholeHost(node) ? node.machineName : batchNodeName(node)
+  return stopsWholeHost(node) || node.strategy === 'services' ? node.machineName : batchNodeName(node)
 }
 
 /** Returns the VM sizes to try. If the current size is allowed, it comes first (CKS-01). `[null]` keeps the size. */

@@ -1,3 +1,4 @@
+import { goesAlone } from '../hosts/host-rules.js'
 import { stopsWholeHost } from '../hosts/whole-hosts.js'
 import { hasModelOrRelease, type Machine } from '../model/machine.js'
 import type { Member } from '../model/member.js'
@@ -11,11 +12,11 @@ import { rulesOf, rulesOfPool } from '../strategies/rules.js'
 import {
   type Batch,
   type BatchNode,
-  batchNodeName,
   type FleetView,
   type PoolCounts,
   type Position,
   type Skip,
+  serverName,
 } from './batch.js'
 import { isUnavailable, LARGEST_BATCH } from './budget.js'
 import { inQuarantine, openWork, type RolloutFacts, type Work } from './work.js'
@@ -67,7 +68,7 @@ function skippedInPool(skipped: readonly Skip[], next: Member | undefined): stri
 function mayJoin({ members, running = [] }: RolloutFacts, next: Work | undefined): boolean {
   const first = members.find(({ machine }) => machine.id === running[0]?.machineId)
   const pool = running[0]?.pool ?? first?.pool
-  return next?.member.type === 'worker' && next.member.pool === pool
+  return (first?.type ?? 'worker') === 'worker' && next?.member.type === 'worker' && next.member.pool === pool
 }
 
 /** Returns the next recovery batch. `maxUnavailable` does not limit nodes that need no drain (CKS-11). */
@@ -75,7 +76,7 @@ function recoveryBatch(facts: RolloutFacts, position: Position, recovery: readon
   const [first, ...others] = recovery
   if (first === undefined || first.how === 'roll') return ordinaryBatch(facts, position, recovery, true)
   const isAlike = ({ how, member: { type, pool } }: Work) =>
-    how !== 'roll' && type === 'worker' && pool === first.member.pool
+    how !== 'roll' && type === 'worker' && first.member.type === 'worker' && pool === first.member.pool
   return toBatch(facts, [first, ...others.filter(isAlike)].slice(0, LARGEST_BATCH), true)
 }
 
@@ -88,8 +89,8 @@ function ordinaryBatch(
   const [first] = works
   if (first === undefined) return null
   const { choose, countsExactly, hasLimit, limitOf } = rulesOf(first.member.need)
-  if (!hasLimit(first.member.type)) return toBatch(facts, [first], recovery)
-  const ofPool = works.flatMap(({ member }) => (member.pool === first.member.pool ? [member] : []))
+  if (!hasLimit(first.member.type) || goesAlone(first.member)) return toBatch(facts, [first], recovery)
+  const ofPool = works.flatMap(({ member }) => (member.pool === first.member.pool && !goesAlone(member) ? [member] : []))
   const candidates = inCurrentZone(ofPool, facts).filter(({ machine }) => facts.postponed?.has(machine.id) !== true)
   const chosen = choose(candidates, facts, position, limitOf(facts, position, first.member.pool).count)
   const taken = chosen.flatMap((one) => {
@@ -107,7 +108,7 @@ export function toBatch(facts: RolloutFacts, works: readonly Work[], recovery: b
   const { pool, type } = first.member
   const nodes = works.map((work) => toBatchNode(facts, work))
   if (type === 'worker' || nodes.length === 1) return { pool, type, recovery, nodes }
-  const besides = (node: BatchNode) => nodes.filter((other) => other !== node).map(batchNodeName)
+  const besides = (node: BatchNode) => nodes.filter((other) => other !== node).map(serverName)
   return { pool, type, recovery, nodes: nodes.map((node) => ({ ...node, besides: besides(node) })) }
 }
 
@@ -116,9 +117,6 @@ function toBatchNode(facts: RolloutFacts, work: Work): BatchNode {
   const { member, how, why, surge } = work
   const { machine, node, need } = member
   const { group } = machine
-  // A new boot stops all roles of a host, whatever the strategy is.
-  const isWhole = stopsWholeHost(need) || need.wants.oldBoot !== undefined
-  const stops = isWhole ? facts.members.filter((one) => one.machine.name === machine.name) : [member]
   return {
     node: node?.name ?? null,
     machineId: machine.id,
@@ -127,11 +125,12 @@ function toBatchNode(facts: RolloutFacts, work: Work): BatchNode {
     pool: member.pool,
     type: member.type,
     how,
-    etcdMember: stops.some((one) => runsEtcd(one, hasDedicatedEtcd(facts))),
+    etcdMember: runsEtcd(member, hasDedicatedEtcd(facts)),
     why,
     was: settingsOfMachine(machine),
     wants: wantsOf(facts, work),
     ...(need.strategy === 'restart' && group === undefined ? {} : { strategy: need.strategy }),
+    ...(machine.host && !stopsWholeHost(need) && { role: machine.host.role }),
     ...(group === undefined ? {} : { group: group.id }),
     ...(zoneOf(member) === '' ? {} : { zone: zoneOf(member) }),
     ...(surge === undefined ? {} : { surge }),

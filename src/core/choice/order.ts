@@ -1,5 +1,5 @@
 import { TYPE_ORDER } from '../model/machine.js'
-import { type Member, nameOf } from '../model/member.js'
+import { type Member, nameOf, roleOf } from '../model/member.js'
 import type { RolloutSpec } from '../spec.js'
 import { zoneOf } from './zones.js'
 
@@ -22,11 +22,13 @@ export function inRollOrder(
   last: readonly string[],
   zones?: RolloutSpec['zones'],
 ): Member[] {
+  const isLast = (member: Member): boolean => last.includes(nameOf(member)) || (member.machine.host !== undefined && last.includes(member.machine.name))
   return [...members].sort(
     (a, b) =>
+      TYPE_ORDER.indexOf(roleOf(a)) - TYPE_ORDER.indexOf(roleOf(b)) ||
       TYPE_ORDER.indexOf(a.type) - TYPE_ORDER.indexOf(b.type) ||
       poolOrder.indexOf(a.pool) - poolOrder.indexOf(b.pool) ||
-      Number(last.includes(nameOf(a))) - Number(last.includes(nameOf(b))) ||
+      Number(isLast(a)) - Number(isLast(b)) ||
       (zones === 'together' || zoneOf(a) === zoneOf(b) ? 0 : compareNames(zoneOf(a), zoneOf(b))) ||
       compareNames(nameOf(a), nameOf(b)),
   )

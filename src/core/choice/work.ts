@@ -1,5 +1,7 @@
 import { isSameRollout } from '../holder.js'
 import { inRoleOrder } from '../hosts/role-order.js'
+import { withoutEarlyReturns, withSharedNode } from '../hosts/shared-node.js'
+import { nodesOfHosts } from '../hosts/whole-hosts.js'
 import { sayDifferences } from '../model/difference.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, isOutOfDate, type Member, nameOf } from '../model/member.js'
@@ -83,7 +85,10 @@ export function openWork(facts: RolloutFacts, position: Position) {
   }
   // Nodes that need no drain come first, because they do not reduce the capacity.
   recovery.sort((a, b) => Number(a.how === 'roll') - Number(b.how === 'roll'))
-  return { ...inRoleOrder(recovery, outOfDate), again, blocked, skipped, waiting }
+  const nodes = nodesOfHosts(facts)
+  const withNode = (work: Work): Work => ({ ...work, member: withSharedNode(work.member, nodes) })
+  const due = outOfDate.map(withNode)
+  return { ...inRoleOrder(withoutEarlyReturns(recovery.map(withNode), due), due), again, blocked, skipped, waiting }
 }
 
 /** Returns the machines that need a change. Ignores pools that `only` excludes (CKS-29). */

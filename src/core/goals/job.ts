@@ -4,6 +4,7 @@ import { removedChangeRefusals } from '../change/other-specs.js'
 import { mixedRuleRefusals } from '../change/rules.js'
 import { withChanges } from '../change/selection.js'
 import { isEmpty } from '../change/verdict.js'
+import { withHostRules } from '../hosts/host-rules.js'
 import type { PooledMachine } from '../model/member.js'
 import type { PooledNodes } from '../pools/settings.js'
 import type { ClusterRecord } from '../record.js'
@@ -19,7 +20,8 @@ export function withoutRemovedPools(record: ClusterRecord, { removePools = [] }:
 /** Selects the machines of a job, and gives each machine the need that the goal of the job sees. */
 export function assessJob(facts: GoalFacts<PooledMachine>, spec: JobSpec): PooledNodes {
   const goal = goalOf(spec)
-  const cluster = goal.assess({ ...facts, members: withSelection(facts, spec.job ?? {}) }, spec)
+  const assessed = goal.assess({ ...facts, members: withSelection(facts, spec.job ?? {}) }, spec)
+  const cluster = { ...assessed, members: withHostRules(assessed) }
   const changes = changesOfGoal(facts, spec).map((change) => {
     const pool = cluster.pools.find(({ name }) => name === change.pool)
     const wanted = pool && change.accepted.machines.length > 0 && goal.wanted({ ...facts, ...cluster }, spec, pool)

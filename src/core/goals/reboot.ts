@@ -128,7 +128,7 @@ function machineRefusals(facts: GoalFacts, spec: JobSpec): string[] {
 }
 
 function whyNoReboot({ machine, node, pool, type, need }: Member, { job }: JobSpec, facts: GoalFacts): string | null {
-  const { host, operation, whyUnknown = 'it reports no boot id' } = machine
+  const { host, operation } = machine
   if (job?.reboot === 'replace') {
     const why = 'noderoll replaces only workers in scale sets without machines.inPlace; set reboot to true'
     return type === 'worker' && isToDelete({ ...need, how: 'roll' }) ? null : `${why}, or choose pools with --pool`
@@ -140,11 +140,8 @@ function whyNoReboot({ machine, node, pool, type, need }: Member, { job }: JobSp
     return job?.reboot === 'ifRequired'
       ? 'only the provider ssh can ask the operating system; set reboot to true'
       : null
-  if (type === 'worker' && (node?.controlPlane || node?.etcdRole))
-    return 'the node runs the control plane or etcd; list its host in masters or etcd too, so that noderoll checks the quorum'
   // The host may still be starting after an interrupted reboot. The rollout waits for it.
   if (changeIn(facts.changes, pool, 'reboot')?.touched.includes(keyOf(machine.id))) return null
-  if (host.bootId === undefined) return `could not read the host (${whyUnknown}); fix the host, ${skip}`
   if (operation !== null) return `the host has an ${operation}; fix the host, ${skip}`
   const signal = facts.signals.get(machine.name)
   return signal?.kind === 'unknown' ? `it is unknown whether the host needs a reboot: ${signal.why}, ${skip}` : null

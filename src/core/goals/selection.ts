@@ -88,9 +88,6 @@ export function* leftOutWarnings(
 
 /** Returns the names that belong to no machine in a pool. */
 function unknownNames(names: readonly string[], cluster: ClusterNodes): string[] {
-  const known = new Set([
-    ...cluster.members.flatMap(({ machine, node }) => [machine.name, node?.name]),
-    ...[...nodesOfHosts(cluster).values()].map(({ name }) => name),
-  ])
+  const known = new Set(cluster.members.flatMap(({ machine, node }) => [machine.name, node?.name]))
   return names.filter((name) => !known.has(name))
 }

@@ -1,10 +1,10 @@
 import type { How } from '../choice/batch.js'
 import { type MachineType, TYPE_ORDER } from '../model/machine.js'
-import type { Member } from '../model/member.js'
+import { type Member, roleOf } from '../model/member.js'
 
 /** The recovery of a host installs the new versions, so it must wait for the earlier roles (KTRW-04). */
-export function waitsForRole({ machine, type }: Member, role: MachineType): boolean {
-  return machine.host !== undefined && TYPE_ORDER.indexOf(type) > TYPE_ORDER.indexOf(role)
+export function waitsForRole({ machine }: Member, role: MachineType): boolean {
+  return machine.host !== undefined && TYPE_ORDER.indexOf(machine.host.role) > TYPE_ORDER.indexOf(role)
 }
 
 /** Moves each recovery that must wait to the start of its role in `outOfDate`. */
@@ -12,11 +12,11 @@ export function inRoleOrder<T extends { readonly member: Member; readonly how: H
   recovery: T[],
   outOfDate: T[],
 ): { recovery: T[]; outOfDate: T[] } {
-  const role = outOfDate[0]?.member.type
+  const role = outOfDate[0] && roleOf(outOfDate[0].member)
   const later = recovery.filter(({ member, how }) => role !== undefined && how === 'roll' && waitsForRole(member, role))
   if (later.length === 0) return { recovery, outOfDate }
   return {
     recovery: recovery.filter((work) => !later.includes(work)),
-    outOfDate: TYPE_ORDER.flatMap((type) => [...later, ...outOfDate].filter(({ member }) => member.type === type)),
+    outOfDate: TYPE_ORDER.flatMap((type) => [...later, ...outOfDate].filter(({ member }) => roleOf(member) === type)),
   }
 }

@@ -1,7 +1,6 @@
 import type { Machine, StrategyName } from '../model/machine.js'
 import type { ClusterNodes, PooledMachine } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
-import { matchHosts } from './match-hosts.js'
 
 const FOR_WHOLE_HOSTS: readonly StrategyName[] = ['reboot']
 
@@ -10,14 +9,9 @@ export function stopsWholeHost({ strategy }: { readonly strategy?: StrategyName 
   return strategy !== undefined && FOR_WHOLE_HOSTS.includes(strategy)
 }
 
-/** Returns the Node of each host, by the name of the host. Only the role `worker` of a host has a Node itself. */
-export function nodesOfHosts({ members, outsiders }: ClusterNodes<PooledMachine>): Map<string, NodeRecord> {
-  const hosts = members.filter(({ machine }) => machine.host !== undefined)
-  const found = new Map(hosts.flatMap(({ machine, node }) => (node === null ? [] : [[machine.name, node] as const])))
-  const others = hosts.map(({ machine }) => machine).filter(({ name }) => !found.has(name))
-  const matches = matchHosts(outsiders, others)
-  for (const node of outsiders) for (const { name } of matches.get(node.name) ?? []) found.set(name, node)
-  return found
+/** Returns the Node of each host, by the name of the host. Only one role of a host has the Node itself. */
+export function nodesOfHosts({ members }: ClusterNodes<PooledMachine>): Map<string, NodeRecord> {
+  return new Map(members.flatMap(({ machine, node }) => (machine.host && node ? [[machine.name, node] as const] : [])))
 }
 
 export interface WholeHosts extends ClusterNodes<PooledMachine> {
@@ -39,6 +33,5 @@ export function asWholeHosts(cluster: ClusterNodes<PooledMachine>): WholeHosts {
     if (leads(member.machine)) return [{ ...member, node: member.node ?? nodes.get(member.machine.name) ?? null }]
     return member.type === 'etcd' ? [member] : []
   })
-  const taken = new Set(nodes.values())
-  return { members, outsiders: cluster.outsiders.filter((node) => !taken.has(node)), leads }
+  return { members, outsiders: cluster.outsiders, leads }
 }

@@ -70,7 +70,7 @@ export interface HostFacts {
   readonly role: MachineType
   /** How many hosts of this role noderoll updates at the same time, as in Ansible's `serial`. */
   readonly serial: readonly (number | string)[]
-  /** How the services of this role differ from the release. Empty if noderoll could not read the host. */
+  /** How the services of this role differ from the release. Never empty if noderoll could not read the host. */
   readonly behind: readonly Difference[]
   /** A hash of what the release wants from this role of the host. Missing if noderoll could not read the release. */
   readonly release?: string
@@ -78,6 +78,13 @@ export interface HostFacts {
   readonly needsDrain: boolean
   /** Missing if noderoll could not read the host. */
   readonly bootId?: string
+  /** The content of /etc/machine-id, and the UUID of the hardware. Each is missing if the host has none. */
+  readonly osId?: string
+  readonly systemUuid?: string
+  /** The servers that noderoll has found on the host, in any role. */
+  readonly servers?: Servers
+  /** True if the services of this role include the kubelet, or one that needs a drain. */
+  readonly updatesNode?: true
   /** True if noderoll has neither confirmed nor reverted the last update. */
   readonly isUnconfirmed: boolean
   /** The running version of each service, and its version in the release. Null means unknown. */
@@ -89,6 +96,9 @@ export interface HostFacts {
   /** A mistake in the release or on the host that an administrator must correct. */
   readonly refusal?: string
 }
+
+/** `service`: the server is a systemd service of its own. `withNode`: it is a static pod, or part of a program like k3s. */
+export type Servers = Readonly<Partial<Record<'etcd' | 'apiServer', 'service' | 'withNode'>>>
 
 /** Whether the operating system of a host asks for a reboot. */
 export type RebootSignal = { readonly kind: 'yes' | 'no' } | { readonly kind: 'unknown'; readonly why: string }

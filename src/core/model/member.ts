@@ -9,6 +9,7 @@ export type Reach = 'touched' | 'added'
 /** A machine in its pool, with its Node. */
 export interface PooledMachine {
   readonly pool: string
+  /** The type of the pool. For a host, `withHostRules` can make it stricter. */
   readonly type: MachineType
   readonly machine: Machine
   readonly node: NodeRecord | null
@@ -37,6 +38,8 @@ export interface Need {
 
 export interface Member extends PooledMachine {
   readonly need: Need
+  /** True if the change can stop an etcd member on this host, whatever its role is. */
+  readonly stopsEtcd?: true
 }
 
 /** All nodes of a cluster. noderoll never rolls `outsiders`, which are in no pool, but they count for the quorum. */
@@ -47,6 +50,11 @@ export interface ClusterNodes<M extends PooledMachine = Member> {
 
 export function isOutOfDate({ need }: Member): boolean {
   return need.differences.length > 0
+}
+
+/** Returns the place of a machine in the order of a rollout. For a host, this is its group in the inventory. */
+export function roleOf({ machine, type }: PooledMachine): MachineType {
+  return machine.host?.role ?? type
 }
 
 export function bootIdOf({ machine, node }: Pick<PooledMachine, 'machine' | 'node'>): string | null {

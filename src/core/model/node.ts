@@ -12,6 +12,8 @@ export interface NodeRecord extends Size {
   readonly providerId: string | null
   /** Not always unique: machines that were cloned from one image can have the same UUID. */
   readonly systemUuid: string | null
+  /** The `machineID` that the kubelet reports. Cloned machines can share it too. */
+  readonly osId?: string
   readonly labels: Readonly<Record<string, string>>
   /** Only the annotations that protect the node from autoscalers (`ADDED_ANNOTATIONS`). */
   readonly annotations: Readonly<Record<string, string>>

@@ -1,4 +1,3 @@
-import { nodesOfHosts } from '../hosts/whole-hosts.js'
 import type { PoolSpec, Selector } from '../model/pool.js'
 import { bounded, counted, sayNames } from '../progress.js'
 import type { ClusterRecord } from '../record.js'
@@ -18,8 +17,7 @@ export function poolScope(facts: PooledNodes, asked: readonly PoolSpec[]): PoolS
   const stored = facts.pools
     .filter(({ name }) => !asked.some((pool) => pool.name === name && pool.select !== null))
     .map(({ name, select }) => [name, saySelector(select)] as const)
-  const onHosts = new Set(nodesOfHosts(facts).values())
-  const names = facts.outsiders.filter((node) => !onHosts.has(node)).map(({ name }) => name)
+  const names = facts.outsiders.map(({ name }) => name)
   return {
     storedSelectors: Object.fromEntries(stored.filter(([, text]) => text !== '')),
     outside: { count: names.length, names: bounded(names) },

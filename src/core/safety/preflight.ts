@@ -2,7 +2,7 @@ import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } f
 import { waitsForRole } from '../hosts/role-order.js'
 import type { EtcdMember, EtcdView, Health } from '../model/etcd.js'
 import { isMarked } from '../model/marks.js'
-import { type ClusterNodes, type Member, nameOf } from '../model/member.js'
+import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.js'
 import { isIncluded, type RolloutSpec } from '../spec.js'
 import { rulesOf } from '../strategies/rules.js'
 import { sayReadiness, whyNotReady } from './health.js'
@@ -32,10 +32,12 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
     // The platform could restart an announced node of the batch in the middle of its change.
     const isContested =
       member.node?.announcedBy !== undefined &&
-      batch.nodes.some((node) => node.machineId === member.machine.id && takesDown(node))
-    if (ours.has(member.machine.id) && !isContested) continue
+      batch.nodes.some((node) => (node.machineId === member.machine.id || node.node === member.node?.name) && takesDown(node))
+    const isShared = batch.nodes.some(({ node }) => node === member.node?.name)
+    if ((ours.has(member.machine.id) || isShared) && !isContested) continue
+    const isWorker = roleOf(member) === 'worker'
     const rules = rulesOf(member.need)
-    if (rules.countsExactly || (member.type === 'worker' && member.whySkipped !== undefined)) continue
+    if (rules.countsExactly || (isWorker && member.whySkipped !== undefined)) continue
     // Ignore nodes that only an administrator can fix. Otherwise, they would block every batch.
     const rolled = isIncluded(options.only, member)
     const recovery = rules.recoveryOf(member, { differs: false, startStopped: options.startStopped, rolled }).kind
@@ -44,7 +46,7 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
     const isRunning = member.machine.power === 'running'
     const isRecovering = recovery === 'do' || !isRunning || (member.node !== null && isMarked(member.node.marks))
     if (holdup === null || (batch.recovery && (isRecovering || member.isBroken))) continue
-    if (member.type === 'worker' && isRunning) unreadyWorkers.push(holdup)
+    if (isWorker && isRunning) unreadyWorkers.push(holdup)
     else why.push(holdup)
   }
   if (unreadyWorkers.length > options.tolerateUnready) why.push(...unreadyWorkers)
@@ -95,9 +97,10 @@ export function isUnsure({ etcd, etcdReady, apiServers }: PreflightFacts): boole
 
 /** Returns one problem for each node in `alike` that another client has cordoned or is taking down. */
 function goingDownElsewhere(alike: ReadonlySet<string>, { members, outsiders }: PreflightFacts): string[] {
+  const onHosts = members.flatMap(({ machine, node }) => (machine.host && alike.has(machine.name) ? [node] : []))
   return [...members.map((member) => member.node), ...outsiders].flatMap((node) => {
     // Ignore nodes with noderoll's annotations, because noderoll recovers them itself.
-    if (node === null || !alike.has(node.name) || (isMarked(node.marks) && !node.announcedBy)) return []
+    if (node === null || !(alike.has(node.name) || onHosts.includes(node)) || (isMarked(node.marks) && !node.announcedBy)) return []
     const what = `${node.controlPlane ? 'control-plane' : 'etcd'} node ${node.name}`
     if (node.busyWith !== null)
       return [`${what} is being taken down by ${node.busyWith}; wait until this tool has finished`]

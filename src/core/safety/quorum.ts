@@ -1,6 +1,5 @@
 import { byName } from '../choice/order.js'
-import { matchHosts } from '../hosts/match-hosts.js'
-import { stopsWholeHost } from '../hosts/whole-hosts.js'
+import { serversOn } from '../hosts/servers.js'
 import type { EtcdMember, EtcdView } from '../model/etcd.js'
 import type { Machine, MachineType } from '../model/machine.js'
 import { sayPower } from '../model/machine.js'
@@ -77,7 +76,7 @@ export function isDedicatedEtcd(node: NodeRecord): boolean {
 /** True if etcd has its own nodes. Control-plane nodes then run etcd only if they have the etcd role label. */
 export function hasDedicatedEtcd({ members, outsiders }: ClusterNodes): boolean {
   return (
-    members.some(({ type, machine }) => type === 'etcd' || machine.externalEtcd !== undefined) ||
+    members.some(({ type, machine }) => type === 'etcd' || machine.host?.role === 'etcd' || machine.externalEtcd !== undefined) ||
     outsiders.some(isDedicatedEtcd)
   )
 }
@@ -85,37 +84,30 @@ export function hasDedicatedEtcd({ members, outsiders }: ClusterNodes): boolean 
 /** Returns the names of the voters that etcd should have, including nodes that are in no pool (CKS-00). */
 export function expectedVoters(nodes: ClusterNodes): string[] {
   const isDedicated = hasDedicatedEtcd(nodes)
-  const voting = nodes.members.filter((member) => runsEtcd(member, isDedicated))
+  const voting = nodes.members.filter((member) => runsEtcd(member, isDedicated) || serversOn(member).etcd)
   const external = nodes.members[0]?.machine.externalEtcd ?? []
   return [
     ...external.filter((name) => !nodes.members.some(({ machine }) => machine.name === name)),
-    ...voting.map(serverNameOf),
-    ...notOnHosts(nodes.outsiders, voting)
+    ...new Set(voting.map(serverNameOf)),
+    ...nodes.outsiders
       .filter((node) => isDedicatedEtcd(node) || (node.controlPlane && (!isDedicated || node.etcdRole)))
       .map((node) => node.name),
   ]
 }
 
 /** True if this machine runs an etcd member. `isDedicated` is the result of `hasDedicatedEtcd`. */
-export function runsEtcd({ type, node }: Member, isDedicated: boolean): boolean {
-  return type === 'etcd' || (type === 'control' && (!isDedicated || node?.etcdRole === true))
+export function runsEtcd({ type, node, stopsEtcd = false }: Member, isDedicated: boolean): boolean {
+  return stopsEtcd || type === 'etcd' || (type === 'control' && (!isDedicated || node?.etcdRole === true))
 }
 
 export function controlNodes({ members, outsiders }: ClusterNodes): string[] {
-  const control = members.filter((member) => member.type === 'control')
-  const others = notOnHosts(outsiders, control).filter((node) => node.controlPlane)
-  return [...control.map(serverNameOf), ...others.map((node) => node.name)]
+  const control = members.filter((member) => member.type === 'control' || serversOn(member).apiServer)
+  const others = outsiders.filter((node) => node.controlPlane)
+  return [...new Set(control.map(serverNameOf)), ...others.map((node) => node.name)]
 }
 
 function serverNameOf(member: Member): string {
-  return stopsWholeHost(member.need) ? member.machine.name : nameOf(member)
-}
-
-/** The Node of a control-plane host can be in no pool, as with Kubespray. The host must not count twice. */
-function notOnHosts(outsiders: readonly NodeRecord[], members: readonly Member[]): NodeRecord[] {
-  const machines = members.map(({ machine }) => machine)
-  const onHosts = matchHosts(outsiders, machines)
-  return outsiders.filter(({ name }) => !onHosts.has(name))
+  return member.machine.host === undefined ? nameOf(member) : member.machine.name
 }
 
 /** Returns why the cluster cannot lose a node of this type, such as "the only etcd member", or null (CKS-14). */

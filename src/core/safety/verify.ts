@@ -43,7 +43,7 @@ export function whyNotBack(expected: Expected, facts: VerifyFacts): string[] {
   if (machine === null) why.push('the provider does not list its machine')
   else {
     if (machine.power !== 'running') why.push(sayPower('its machine', machine))
-    const found = differences(machine, expected.settings)
+    const found = machine.host && machine.power === 'unknown' ? [] : differences(machine, expected.settings)
     why.push(...found.map((one) => `its machine does not have the configured settings: ${sayDifference(one)}`))
   }
   if (expected.needsNode) why.push(...whyNodeNotBack(expected, node, machine))
@@ -72,7 +72,10 @@ function whyNodeNotBack(expected: Expected, node: NodeRecord | null, machine: Ma
   const why: string[] = []
   const strategy = machine === null ? 'restart' : (expected.strategy ?? usualStrategy(machine))
   const unchanged = rulesOf({ strategy }).whyUnchanged(node, expected.bootId)
+  const hostBoot = machine?.host?.bootId
   if (unchanged !== null) why.push(unchanged)
+  else if (hostBoot !== undefined && node.bootId !== null && node.bootId !== hostBoot)
+    why.push('the node does not report the boot id of its host')
   if (node.ready !== 'ready') why.push(`the node ${sayReadiness(node)}`)
   // Until the node has restarted and is Ready, it may report old taints and an old CPU and memory size.
   return why.length > 0 ? why : whyUnfitForPods(node, machine, expected.before, expected.startupTaints)

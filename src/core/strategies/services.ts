@@ -1,7 +1,7 @@
 import { LARGEST_BATCH, sayLimit } from '../choice/budget.js'
 import { sayPower } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
-import type { Member } from '../model/member.js'
+import { type Member, roleOf } from '../model/member.js'
 import { restart } from './restart.js'
 import { hostsAtOnce } from './services/serial.js'
 import type { StrategyRules } from './strategy.js'
@@ -51,7 +51,7 @@ export const services: StrategyRules = {
     if (first === undefined) return { count: 1, clamped: null }
     const limit = position.maxUnavailable[name]
     const serial = limit === undefined ? (first.machine.host?.serial ?? [1]) : [sayLimit(limit)]
-    const { count, clamped } = hostsAtOnce(first.type, pool.length, pool.filter(isDone).length, serial)
+    const { count, clamped } = hostsAtOnce(roleOf(first), pool.length, pool.filter(isDone).length, serial)
     return { count: Math.min(count, LARGEST_BATCH), clamped }
   },
   choose: (candidates, fleet, position, limit) => {

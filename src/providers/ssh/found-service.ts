@@ -31,7 +31,7 @@ export function foundService(
   const hasNewProgram = unit?.programReplaced === true || changed.some((file) => isProgramOf(name, file))
   const behind = whyBehind(prepared ?? wanted, state, sums)
   // A stopped kubelet cannot end its pods, so a drain would never finish.
-  const mayDrain = name === 'kubelet' && wanted.role === 'worker' && isRunning && wanted.neverDrains !== true
+  const mayDrain = name === 'kubelet' && isRunning && wanted.neverDrains !== true
   return {
     name,
     wanted,

@@ -3,6 +3,7 @@ import type { HostFacts, Machine, MachineType } from '../../core/model/machine.j
 import type { FoundHost } from './hosts.js'
 import { ROLE_NAMES } from './inventory.js'
 import type { SshOptions } from './options.js'
+import { NODE_SERVICES } from './standard-services.js'
 import { sha256, type WantedService } from './wanted-service.js'
 
 /** Returns one role of a host as a machine. */
@@ -44,24 +45,26 @@ function hostFacts(found: FoundHost, role: MachineType, options: SshOptions): Ho
   const own = services.filter((one) => one.wanted.role === role)
   const outdated = own.filter(({ behind }) => behind.length > 0)
   const onTrial = own.filter(({ isOnTrial }) => isOnTrial)
-  const mayKeepPods = role === 'worker' && error === undefined
+  const unread: Difference = { kind: 'service', name: 'all services', why: 'noderoll could not read the host' }
   return {
     address: host.address,
     role,
     serial: options[`serial_${ROLE_NAMES[role]}`] ?? options.serial_all,
     behind: [
+      ...(error === undefined ? [] : [unread]),
       ...outdated.map(({ name, behind }): Difference => ({ kind: 'service', name, why: behind.join(', ') })),
       ...onTrial.map(({ name }): Difference => ({ kind: 'service', name, why: 'its update is not verified' })),
     ],
     ...(listed.length > 0 && { release: hashOfRelease(listed) }),
-    needsDrain: !mayKeepPods || outdated.some((one) => one.needsDrain || one.restartsPods),
-    ...(found.bootId && { bootId: found.bootId }),
+    needsDrain: error !== undefined || outdated.some((one) => one.needsDrain || one.restartsPods),
+    ...found.identity,
+    ...(listed.some(({ name, drain }) => drain || NODE_SERVICES.includes(name)) && { updatesNode: true }),
     isUnconfirmed: [...services, ...unlisted].some((one) => one.wanted.role === role && one.isUnconfirmed),
     versions: [
       ...listed.map(({ name, version }) => ({ service: name, now: versions.get(name) ?? null, wanted: version })),
       ...others.map(([service, now]) => ({ service, now, wanted: null })),
     ],
-    // `prepare` reports refused keys, with their own failure type.
+    // A host can refuse a key while it starts, so that is no lasting mistake.
     ...(error?.kind === 'refused' && !error.notAllowed ? { refusal: error.message } : {}),
   }
 }

@@ -1,3 +1,5 @@
+import { IDENTITY } from './host-identity.js'
+
 /**
  * Scripts that noderoll runs on the hosts. They need only a POSIX shell, coreutils, util-linux and systemd.
  *
@@ -43,7 +45,7 @@ export const READ = `
 export LC_ALL=C
 systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
 [ "\${systemd:-0}" -ge 232 ] || { echo "noderoll needs systemd 232 or newer, but found \${systemd:-none}; upgrade the host" >&2; exit ${UNSUPPORTED}; }
-echo "boot $(cat /proc/sys/kernel/random/boot_id)"
+${IDENTITY}
 units= paths=
 if [ -d ${STATE} ]; then
   cd ${STATE}

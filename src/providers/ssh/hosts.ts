@@ -2,6 +2,7 @@ import type { Readable } from 'node:stream'
 import type { Deadline } from '../../ports/deadline.js'
 import type { PortError } from '../../ports/errors.js'
 import { type FoundService, foundService } from './found-service.js'
+import { type HostIdentity, identityIn } from './host-identity.js'
 import { PREPARE, READ, REMOVE, STORE, SUMS, VERSIONS } from './host-scripts.js'
 import { type HostState, readState } from './host-state.js'
 import type { Host } from './inventory.js'
@@ -17,7 +18,7 @@ export interface FoundHost {
   readonly unlisted: readonly FoundService[]
   /** The versions of all standard services that run on the host. Null if a program reports no version. */
   readonly versions: ReadonlyMap<string, string | null>
-  readonly bootId?: string | undefined
+  readonly identity?: HostIdentity
   /** Why noderoll could not read the host. */
   readonly error?: PortError
   /** The services of the release, if noderoll could not read the host. */
@@ -43,7 +44,7 @@ export class Hosts {
     const paths = wanted?.flatMap(({ files }) => files.map(({ path }) => path)) ?? []
     const output = await this.#ssh.read(host, READ, [...units, '--', ...paths], signal)
     const state = readState(output)
-    const bootId = /^boot (\S+)$/m.exec(output)?.[1]
+    const identity = identityIn(output, state)
     const prepared = state.prepared.filter(({ role }) => host.roles.includes(role)).sort(byUpdateOrder)
     const services = wanted ?? prepared.filter(({ name }) => !state.removed.has(name))
     const unlisted = prepared.filter(({ name }) => !services.some((one) => one.name === name))
@@ -52,7 +53,7 @@ export class Hosts {
     const versions = await this.#versions(host, state, signal)
     const compare = (service: WantedService): FoundService =>
       foundService(service, state, sums, versions.get(service.name) ?? null)
-    return { host, services: services.map(compare), unlisted: unlisted.map(compare), versions, bootId }
+    return { host, services: services.map(compare), unlisted: unlisted.map(compare), versions, identity }
   }
 
   /** Copies the files that are not on the host yet. Does not install them. */

@@ -138,7 +138,7 @@ export class Release {
       role,
       version,
       files: await Promise.all(files.map((one) => this.#file(one, host))),
-      drain: role === 'worker' && (drain ?? standard.drain),
+      drain: drain ?? standard.drain,
       ...(name === 'kubelet' && drain === false ? { neverDrains: true } : {}),
       health: {
         command: health.command === undefined ? standard.health : commandFor(health.command, host, 'health.command'),

@@ -32,10 +32,14 @@ const OTHER: StandardService = { health: null, periodSeconds: 3, drain: false }
 
 export const STANDARD_SERVICES: readonly string[] = [...STANDARD.keys()]
 
+/** The services that run the pods of a Node. */
+export const NODE_SERVICES: readonly string[] = ['containerd', 'kubelet']
+
 export function standardService(name: string, role: MachineType): StandardService {
   const standard = STANDARD.get(name) ?? OTHER
   // Only a kubelet needs the CRI.
-  return name === 'containerd' && role !== 'worker' ? { ...standard, health: 'ctr version' } : standard
+  const health = `if systemctl cat kubelet.service >/dev/null 2>&1; then ${CRI_WORKS}; else ctr version; fi`
+  return name === 'containerd' && role !== 'worker' ? { ...standard, health } : standard
 }
 
 /** Reads the output of `--version`. Null for other programs, such as a shell that has started the service. */

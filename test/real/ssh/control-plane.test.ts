@@ -33,6 +33,7 @@ describe('a rollout of a whole cluster over SSH', () => {
 
   async function start(): Promise<void> {
     await bed.startCluster({ workers: 3, kubelets: { leaseRenewMs: 1_000 } })
+    await bed.cluster.kubelets.runOn(kube.hosts.hosts)
     const etcd = kube.addressesOf('etcd').map((address) => `http://${address}:2379`)
     bed.access = { ...bed.access, endpoints: kube.access.urls, etcd }
     await bed.startWorker()

@@ -51,14 +51,6 @@ describeRollout('a reboot of the hosts that ask for it', { keepsWorker: true }, 
     }
     await hosts.host('w-2').run('touch /run/reboot-required')
     await hosts.host('w-3').write(ZYPPER, '#!/bin/sh\nexit 102\n', 0o755)
-    // The simulated kubelets do not run on the hosts.
-    const reported = new Set<string>()
-    bed.beforeStep = async (step, { node }) => {
-      const name = node?.machineName ?? ''
-      if (step !== 'verifyHealth' || reported.has(name)) return
-      reported.add(name)
-      bed.cluster.kubelets.reboot(name)
-    }
     await bed.startWorker()
     const nodes = hosts.hosts.map(({ name, address }) => `${name}=${address}`)
 

@@ -20,8 +20,6 @@ export interface ChainPool {
   readonly reboot?: true | 'replace'
   readonly canUndo: boolean
   readonly canCorrect: boolean
-  /** Tells the simulated kubelets what has happened on real hosts. */
-  catchUp?(): void
 }
 
 const OFFERINGS = { old: 'small', new: 'large', corrected: 'huge' }
@@ -90,21 +88,13 @@ async function services(ssh: HostsBed, atOnce: number): Promise<ChainPool> {
 }
 
 function rebootedHosts({ bed, hosts }: HostsBed, atOnce: number): ChainPool {
-  const names = hosts.hosts.map(({ name }) => name)
   const nodes = hosts.hosts.map(({ name, address }) => `${name}=${address}`)
   const machines = { provider: 'ssh', nodes, serial_nodes: atOnce }
   const runOf = (name: string) => hosts.host(name).boots
-  const reported = new Map(names.map((name) => [name, runOf(name)]))
   return {
     ...{ runOf, canUndo: false, canCorrect: false },
     spec: async () => bed.spec({ machines, reboot: true, machineTimeout: '150s' }),
     versionOf: (name) => (runOf(name) > 1 ? 'new' : 'old'),
-    catchUp: () => {
-      for (const name of names.filter((one) => reported.get(one) !== runOf(one))) {
-        reported.set(name, runOf(name))
-        bed.cluster.kubelets.reboot(name)
-      }
-    },
   }
 }
 

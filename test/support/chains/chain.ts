@@ -104,7 +104,6 @@ export class Chain {
   #look(): void {
     this.#change.reach.look()
     this.#cause.spread()
-    this.#pool.catchUp?.()
   }
 
   /** Runs one command without a repair. Returns true if the change is finished. */

@@ -21,14 +21,16 @@ export class HostsBed {
     this.bed = bed
   }
 
-  /** Starts the hosts, and a Node for each host in `nodes`. The names in `nodes` must be w-1, w-2 and so on. */
+  /** Starts the hosts, and a Node for each of w-1, w-2 and so on in `nodes`. From three hosts on, c-1… get Nodes too. */
   async start(names: HostNames): Promise<void> {
     this.#names = names
     const all = new Set([...(names.etcd ?? []), ...(names.masters ?? []), ...(names.nodes ?? [])])
+    const servers = [...all].filter((name) => name.startsWith('c-')).length
+    const workers = names.nodes?.filter((name) => !name.startsWith('c-')).length ?? 0
     const [hosts, release] = await Promise.all([
       startHosts([...all]),
       ExampleRelease.create(),
-      this.bed.startCluster({ workers: names.nodes?.length ?? 0, kubelets: { leaseRenewMs: 300 } }),
+      this.bed.startCluster({ workers, control: servers < 3 ? 0 : servers, kubelets: { leaseRenewMs: 300 } }),
     ])
     this.hosts = hosts
     this.release = release
@@ -41,6 +43,7 @@ export class HostsBed {
         await close(how)
       },
     }
+    await this.bed.cluster.kubelets.runOn(hosts.hosts)
   }
 
   spec(changes: Partial<RolloutRequest> = {}, options: Readonly<Record<string, string | number | string[]>> = {}) {

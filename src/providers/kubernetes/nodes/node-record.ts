@@ -29,7 +29,7 @@ export const NODE = z.object({
       conditions: z.array(CONDITION).nullish(),
       addresses: z.array(z.object({ address: TEXT })).nullish(),
       nodeInfo: z
-        .object({ bootID: TEXT, kubeletVersion: TEXT, systemUUID: TEXT, containerRuntimeVersion: TEXT })
+        .object({ bootID: TEXT, kubeletVersion: TEXT, systemUUID: TEXT, machineID: TEXT, containerRuntimeVersion: TEXT })
         .nullish(),
       capacity: AMOUNTS,
       allocatable: AMOUNTS,
@@ -57,6 +57,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const taints = spec?.taints ?? []
   const said = status?.conditions?.find(({ type }) => type === 'Ready')
   const systemUuid = status?.nodeInfo?.systemUUID ?? ''
+  const osId = status?.nodeInfo?.machineID ?? ''
   const ready = READINESS[said?.status ?? ''] ?? 'unknown'
   const resources = extendedResourcesIn(status?.allocatable)
   const plain: NodeRecord = {
@@ -65,6 +66,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     resourceVersion: metadata.resourceVersion ?? '',
     providerId: spec?.providerID || null,
     systemUuid: isBlank(systemUuid) ? null : systemUuid,
+    ...(isBlank(osId) ? {} : { osId }),
     labels,
     // Keep only the annotations that noderoll uses, because the cache stores them for every node.
     annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => KEPT_ANNOTATIONS.includes(key))),

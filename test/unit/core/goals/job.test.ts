@@ -73,7 +73,7 @@ describe('the nodes of a job', () => {
       'the name of a Node selects all roles of its host',
       { nodes: ['b.example.com'] },
       STACKED,
-      ['b', 'b', 'b.example.com'],
+      ['b.example.com', 'b.example.com', 'b.example.com'],
     ],
     ['a node that joins during a reboot stays', { reboot: 'always', hasBegun: true }, WORKERS, []],
   ])('%s', (_, job, members, names) => {
@@ -88,7 +88,6 @@ describe('the nodes of a job', () => {
     ['selects no node', { reboot: 'always' }, []],
     ['only the provider ssh', { reboot: 'ifRequired' }],
     ['only workers in scale sets', { reboot: 'replace' }],
-    ['so that noderoll checks the quorum', { reboot: 'always' }, aHost('a', 'worker')],
     ['has stored no change', { undo: 'last' }],
     ['the old folder in machines.release', { undo: 'last' }, STACKED],
     ['this rollout changed no stored setting', { undo: 'own' }, WORKERS, { lastChange }],

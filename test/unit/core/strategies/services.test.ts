@@ -97,8 +97,8 @@ describe('the next hosts', () => {
 
   it('KTRW-08 does not count the Node of the only control-plane host as a second API server', () => {
     const etcd = [1, 2, 3].map((at) => aHost('etcd', `e-${at}`, { behind: [] }))
-    const members = [...etcd, aHost('control', 'cp-1.example.org')]
-    expect(next(someFacts(members, { pools, outsiders: [aNode('cp-1', { controlPlane: true })] }))).toBe('done')
+    const node = aNode('cp-1', { controlPlane: true })
+    expect(nextOf([...etcd, { ...aHost('control', 'cp-1.example.org'), node }])).toBe('done')
   })
 
   it('KTRW-10 waits for a host that does not respond, and reports why', () => {

@@ -1,0 +1,50 @@
+import type { Change } from '../change/change.js'
+import { reachOf } from '../change/reach.js'
+import type { ClusterNodes, Member } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
+import type { Problem } from '../model/problem.js'
+import { type Identity, identityAmong, sayIdentity } from './identity.js'
+import { nodesOfHosts } from './whole-hosts.js'
+
+interface HostsFacts extends ClusterNodes {
+  readonly nodes: readonly NodeRecord[]
+  readonly changes: readonly Change[]
+}
+
+/** Finds the hosts that are not their Node. While one exists, noderoll chooses no node. */
+export function wrongHosts(facts: HostsFacts): Problem[] {
+  return withIdentity('other', facts, oneRoleOfEach(facts.members))
+}
+
+/**
+ * Finds the hosts of which noderoll knows too little to begin. A host that an unfinished change has touched may still
+ * be starting, so the rollout waits for it instead. `needsAll`: the rollout also copies files to skipped hosts.
+ */
+export function unknownHosts(facts: HostsFacts, needsAll: boolean): Problem[] {
+  const reaches = facts.changes.map(reachOf)
+  const touched = facts.members.filter(({ machine, node }) => node?.marks.acting || reaches.some((of) => of(machine)))
+  const names = new Set(touched.map(({ machine }) => machine.name))
+  const hosts = oneRoleOfEach(facts.members).filter(({ machine }) => !names.has(machine.name))
+  const fix = `fix the host or its login, or ${needsAll ? 'remove it from the inventory' : 'skip it with --skip-node'}`
+  const unread = hosts
+    .filter(({ machine, whySkipped }) => machine.power === 'unknown' && (needsAll || whySkipped === undefined))
+    .filter(({ machine }) => machine.host?.refusal === undefined)
+    .map(({ machine }) => ({ where: `host ${machine.name}`, what: `could not be read (${machine.whyUnknown})`, fix }))
+  return [...unread, ...withIdentity('unproven', facts, hosts)]
+}
+
+function oneRoleOfEach(members: readonly Member[]): Member[] {
+  const hosts = members.filter(({ machine }) => machine.host !== undefined)
+  return [...new Map(hosts.map((member) => [member.machine.name, member])).values()]
+}
+
+function withIdentity(kind: Identity['kind'], facts: HostsFacts, hosts: readonly Member[]): Problem[] {
+  if (hosts.length === 0) return []
+  const [identityOf, nodes] = [identityAmong(facts.nodes), nodesOfHosts(facts)]
+  return hosts.flatMap(({ machine: { name, host }, whySkipped }) => {
+    if (host?.bootId === undefined || whySkipped !== undefined) return []
+    const node = nodes.get(name) ?? null
+    const found = identityOf(host, node)
+    return found.kind === 'same' || found.kind !== kind ? [] : { where: `host ${name}`, ...sayIdentity(found, host, node) }
+  })
+}

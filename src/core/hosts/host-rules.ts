@@ -1,0 +1,39 @@
+import type { MachineType } from '../model/machine.js'
+import { type ClusterNodes, type Member, roleOf } from '../model/member.js'
+import { cannotLoseANode } from '../safety/quorum.js'
+import { serversOn } from './servers.js'
+import { nodesOfHosts, stopsWholeHost } from './whole-hosts.js'
+
+/**
+ * Gives each role of a host the rules of the servers that its change can stop, whatever its group in the inventory is
+ * (ADR 34). The role keeps its pool.
+ */
+export function withHostRules(cluster: ClusterNodes): readonly Member[] {
+  const nodes = nodesOfHosts(cluster)
+  const roles = new Set(cluster.members.map((member) => `${roleOf(member)} ${member.machine.name}`))
+  const ruled = cluster.members.map((member) => {
+    const { machine, need } = member
+    const has = (role: MachineType): boolean => roles.has(`${role} ${machine.name}`)
+    const isWhole = stopsWholeHost(need)
+    const reachesServers = isWhole
+      ? roleOf(member) === 'control' || !has('control')
+      : machine.host?.role === 'worker' || machine.host?.updatesNode
+    if (machine.host === undefined || !reachesServers) return { member, strict: member, isIndependent: false }
+    const servers = serversOn({ machine, node: nodes.get(machine.name) ?? null })
+    const stopsEtcd = servers.etcd !== undefined || (isWhole && has('etcd'))
+    const type = servers.apiServer ? 'control' : stopsEtcd && member.type === 'worker' ? 'etcd' : member.type
+    const strict: Member = { ...member, type, ...(stopsEtcd && { stopsEtcd }) }
+    return { member, strict, isIndependent: !isWhole && !Object.values(servers).includes('withNode') }
+  })
+  const all = { ...cluster, members: ruled.map(({ strict }) => strict) }
+  const needed = (['etcd', 'control'] as const).filter((type) => cannotLoseANode(type, all) !== null)
+  // A restart of the kubelet leaves other systemd services running. So the only API server can stay, and needs no check.
+  return ruled.map(({ member, strict, isIndependent }) =>
+    isIndependent && needed.some((type) => type === strict.type) ? member : strict,
+  )
+}
+
+/** True if the change of this role can stop a server of another role. `serial` does not apply to it. */
+export function goesAlone(member: Member): boolean {
+  return member.type !== roleOf(member) || (member.stopsEtcd === true && member.type !== 'etcd')
+}

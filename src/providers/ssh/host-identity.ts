@@ -1,0 +1,28 @@
+import type { HostFacts } from '../../core/model/machine.js'
+import type { HostState } from './host-state.js'
+
+/** The folders of static pods: kubeadm's, which most installers share, and that of RKE2. */
+const MANIFESTS = '/etc/kubernetes/manifests /var/lib/rancher/rke2/agent/pod-manifests'
+
+/**
+ * Prints the ids that a kubelet on this host reports, from the same files as cAdvisor, and the static pods of servers.
+ * A process named etcd would prove nothing, because workloads run their own.
+ */
+export const IDENTITY = `
+echo "id bootId $(cat /proc/sys/kernel/random/boot_id)"
+echo "id osId $(cat /etc/machine-id 2>/dev/null || cat /var/lib/dbus/machine-id 2>/dev/null)"
+echo "id systemUuid $(cat /sys/class/dmi/id/product_uuid 2>/dev/null)"
+ls ${MANIFESTS} 2>/dev/null | sed -En 's/^(etcd|kube-apiserver)\\.(ya?ml|json|manifest)$/pod \\1/p'
+`
+
+export type HostIdentity = Pick<HostFacts, 'bootId' | 'osId' | 'systemUuid' | 'servers'>
+
+/** Reads the output of `IDENTITY`. */
+export function identityIn(output: string, { units }: HostState): HostIdentity {
+  const ids = [...output.matchAll(/^id (bootId|osId|systemUuid) (\S+)$/gm)].map(([, name, value]) => [name, value])
+  const lines = output.split('\n')
+  const howRuns = (name: string): 'withNode' | 'service' | undefined =>
+    lines.includes(`pod ${name}`) ? 'withNode' : units.get(name)?.isRunning ? 'service' : undefined
+  const [etcd, apiServer] = [howRuns('etcd'), howRuns('kube-apiserver')]
+  return { ...Object.fromEntries(ids), servers: { ...(etcd && { etcd }), ...(apiServer && { apiServer }) } }
+}
