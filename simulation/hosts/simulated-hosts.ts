@@ -9,6 +9,8 @@ import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { Changes } from '../changes.js'
+import type { HostIds } from '../kubelets/kubelet.js'
 
 const SCRIPT = join(dirname(fileURLToPath(import.meta.url)), 'host.sh')
 const BOOT_MS = 60_000
@@ -29,6 +31,9 @@ export class SimulatedHost {
   #rebooting: Promise<void> | null = null
   /** How often the host has started. */
   boots = 0
+  /** What a kubelet would read in the last boot. */
+  ids: HostIds = { bootId: '', machineId: '', systemUuid: '', address: '' }
+  readonly booted = new Changes<HostIds>()
 
   constructor(hosts: SimulatedHosts, name: string, address: string) {
     this.#hosts = hosts
@@ -57,6 +62,10 @@ export class SimulatedHost {
         throw new Error(`host ${this.name} did not start: ${errors.trim()}`)
       await pause(20)
     }
+    const files = '/proc/sys/kernel/random/boot_id /etc/machine-id /sys/class/dmi/id/product_uuid'
+    const [bootId = '', machineId = '', systemUuid = ''] = (await this.run(`cat ${files} || :`)).split('\n')
+    this.ids = { bootId, machineId, systemUuid, address: this.address }
+    this.booted.emit(this.ids)
   }
 
   /** Turns the power off. The services get no time to stop. */

@@ -1,6 +1,6 @@
+import type { Changes } from '../changes.js'
 import type { SimulatedCloud } from '../cloud/cloud.js'
 import type { SimulatedMachine } from '../cloud/cloud-state.js'
-import type { Changes } from '../changes.js'
 import { hasStatus, KubeApi, type KubeApiAccess } from '../kube-api.js'
 import { CloudController } from './cloud-controller.js'
 import { type HostIds, Kubelet, type KubeletWorld } from './kubelet.js'

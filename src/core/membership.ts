@@ -103,7 +103,10 @@ function nodesOfServers(
   for (const role of TYPE_ORDER)
     for (const machine of machines) if (machine.host?.role === role) lastRoles.set(machine.name, machine)
   const free = nodes.filter(({ name }) => ofWorkers.get(name)?.length === 0)
-  const matches = matchHosts(free, [...lastRoles.values()].filter(({ host }) => host?.role !== 'worker'))
+  const matches = matchHosts(
+    free,
+    [...lastRoles.values()].filter(({ host }) => host?.role !== 'worker'),
+  )
   return new Map(free.flatMap((node) => (matches.get(node.name) ?? []).map(({ id }) => [id, node] as const)))
 }
 

@@ -295,7 +295,8 @@ export class Control {
       this.view = { ...this.view, counts }
     }
     // One host can be in several pools, for example etcd and control. Count it once for each pool.
-    const isInSeveral = (node.role ?? (node.node === null && node.strategy !== undefined ? node.type : 'worker')) !== 'worker'
+    const isInSeveral =
+      (node.role ?? (node.node === null && node.strategy !== undefined ? node.type : 'worker')) !== 'worker'
     const name = `${batchNodeName(node)}${isInSeveral ? ` (${pool})` : ''}`
     const { count, names } = this.done
     // noderoll may start a stopped node in one batch and change it in a later batch. Count such a node only once.

@@ -40,7 +40,8 @@ export function safetyCheck(input: TakeDownInput): (step: LeaseStep) => Promise<
       )
     }
     const { machines } = step.connections
-    const host = node === null || machines.os === undefined ? null : await machines.get(input.node.machineId, step.attempt.signal)
+    const host =
+      node === null || machines.os === undefined ? null : await machines.get(input.node.machineId, step.attempt.signal)
     const unproven = await proveHost(step, host, node)
     if (unproven.length > 0) return { why: unproven }
     if (node !== null) await mustBeEmpty(step, input, node)

@@ -90,7 +90,9 @@ function ordinaryBatch(
   if (first === undefined) return null
   const { choose, countsExactly, hasLimit, limitOf } = rulesOf(first.member.need)
   if (!hasLimit(first.member.type) || goesAlone(first.member)) return toBatch(facts, [first], recovery)
-  const ofPool = works.flatMap(({ member }) => (member.pool === first.member.pool && !goesAlone(member) ? [member] : []))
+  const ofPool = works.flatMap(({ member }) =>
+    member.pool === first.member.pool && !goesAlone(member) ? [member] : [],
+  )
   const candidates = inCurrentZone(ofPool, facts).filter(({ machine }) => facts.postponed?.has(machine.id) !== true)
   const chosen = choose(candidates, facts, position, limitOf(facts, position, first.member.pool).count)
   const taken = chosen.flatMap((one) => {

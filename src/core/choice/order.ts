@@ -22,7 +22,8 @@ export function inRollOrder(
   last: readonly string[],
   zones?: RolloutSpec['zones'],
 ): Member[] {
-  const isLast = (member: Member): boolean => last.includes(nameOf(member)) || (member.machine.host !== undefined && last.includes(member.machine.name))
+  const isLast = (member: Member): boolean =>
+    last.includes(nameOf(member)) || (member.machine.host !== undefined && last.includes(member.machine.name))
   return [...members].sort(
     (a, b) =>
       TYPE_ORDER.indexOf(roleOf(a)) - TYPE_ORDER.indexOf(roleOf(b)) ||

@@ -31,7 +31,8 @@ export function planRollout(facts: RolloutFacts, position: Position) {
     const { type, pool } = one.member
     const clamp =
       one.how === 'roll' ? rulesOfPool(facts.members, pool).limitOf(facts, position, pool).count : LARGEST_BATCH
-    const atOnce = rulesOf(one.member.need).hasLimit(type) && !goesAlone(one.member) ? Math.min(clamp, LARGEST_BATCH) : 1
+    const atOnce =
+      rulesOf(one.member.need).hasLimit(type) && !goesAlone(one.member) ? Math.min(clamp, LARGEST_BATCH) : 1
     const last = groups.at(-1)
     const isAlike = last?.pool === pool && last.recovery === recovery && last.atOnce === atOnce
     const goesByZone = facts.zones !== 'together' && one.how === 'roll' && atOnce > 1

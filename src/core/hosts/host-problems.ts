@@ -45,6 +45,8 @@ function withIdentity(kind: Identity['kind'], facts: HostsFacts, hosts: readonly
     if (host?.bootId === undefined || whySkipped !== undefined) return []
     const node = nodes.get(name) ?? null
     const found = identityOf(host, node)
-    return found.kind === 'same' || found.kind !== kind ? [] : { where: `host ${name}`, ...sayIdentity(found, host, node) }
+    return found.kind === 'same' || found.kind !== kind
+      ? []
+      : { where: `host ${name}`, ...sayIdentity(found, host, node) }
   })
 }

@@ -60,6 +60,9 @@ export function sayIdentity(
   if (identity.is === null)
     return { what: `${at} is not the Node ${node?.name}, nor any other Node of this cluster`, fix: check }
   return node === null
-    ? { what: `${at} is the Node ${identity.is}`, fix: 'correct the address of the host, or give it the name of its Node' }
+    ? {
+        what: `${at} is the Node ${identity.is}`,
+        fix: 'correct the address of the host, or give it the name of its Node',
+      }
     : { what: `${at} is the Node ${identity.is}, not ${node.name}`, fix: 'correct the address of the host' }
 }

@@ -32,7 +32,9 @@ export function holdups(batch: Batch, facts: PreflightFacts, options: PreflightO
     // The platform could restart an announced node of the batch in the middle of its change.
     const isContested =
       member.node?.announcedBy !== undefined &&
-      batch.nodes.some((node) => (node.machineId === member.machine.id || node.node === member.node?.name) && takesDown(node))
+      batch.nodes.some(
+        (node) => (node.machineId === member.machine.id || node.node === member.node?.name) && takesDown(node),
+      )
     const isShared = batch.nodes.some(({ node }) => node === member.node?.name)
     if ((ours.has(member.machine.id) || isShared) && !isContested) continue
     const isWorker = roleOf(member) === 'worker'
@@ -100,7 +102,12 @@ function goingDownElsewhere(alike: ReadonlySet<string>, { members, outsiders }: 
   const onHosts = members.flatMap(({ machine, node }) => (machine.host && alike.has(machine.name) ? [node] : []))
   return [...members.map((member) => member.node), ...outsiders].flatMap((node) => {
     // Ignore nodes with noderoll's annotations, because noderoll recovers them itself.
-    if (node === null || !(alike.has(node.name) || onHosts.includes(node)) || (isMarked(node.marks) && !node.announcedBy)) return []
+    if (
+      node === null ||
+      !(alike.has(node.name) || onHosts.includes(node)) ||
+      (isMarked(node.marks) && !node.announcedBy)
+    )
+      return []
     const what = `${node.controlPlane ? 'control-plane' : 'etcd'} node ${node.name}`
     if (node.busyWith !== null)
       return [`${what} is being taken down by ${node.busyWith}; wait until this tool has finished`]

@@ -76,8 +76,9 @@ export function isDedicatedEtcd(node: NodeRecord): boolean {
 /** True if etcd has its own nodes. Control-plane nodes then run etcd only if they have the etcd role label. */
 export function hasDedicatedEtcd({ members, outsiders }: ClusterNodes): boolean {
   return (
-    members.some(({ type, machine }) => type === 'etcd' || machine.host?.role === 'etcd' || machine.externalEtcd !== undefined) ||
-    outsiders.some(isDedicatedEtcd)
+    members.some(
+      ({ type, machine }) => type === 'etcd' || machine.host?.role === 'etcd' || machine.externalEtcd !== undefined,
+    ) || outsiders.some(isDedicatedEtcd)
   )
 }
 
@@ -96,8 +97,8 @@ export function expectedVoters(nodes: ClusterNodes): string[] {
 }
 
 /** True if this machine runs an etcd member. `isDedicated` is the result of `hasDedicatedEtcd`. */
-export function runsEtcd({ type, node, stopsEtcd = false }: Member, isDedicated: boolean): boolean {
-  return stopsEtcd || type === 'etcd' || (type === 'control' && (!isDedicated || node?.etcdRole === true))
+export function runsEtcd({ type, node, stopsEtcd }: Member, isDedicated: boolean): boolean {
+  return stopsEtcd === true || type === 'etcd' || (type === 'control' && (!isDedicated || node?.etcdRole === true))
 }
 
 export function controlNodes({ members, outsiders }: ClusterNodes): string[] {

@@ -11,7 +11,8 @@ const CONTROL = ['c-1', 'c-2', 'c-3']
 
 describeRollout('what noderoll proves about a host', { keepsWorker: true }, (bed) => {
   const ssh = new HostsBed(bed)
-  const planOf = async (spec: RolloutRequest): Promise<PlanReport> => (await bed.startType('planRollout', spec)).result()
+  const planOf = async (spec: RolloutRequest): Promise<PlanReport> =>
+    (await bed.startType('planRollout', spec)).result()
   const versions = () => Promise.all(ssh.hosts.hosts.map((host) => host.run('tail -c 1 /usr/local/bin/kubelet')))
 
   /** Starts hosts that run version 1 of the kubelet, and a release with version 2. */
@@ -37,7 +38,10 @@ describeRollout('what noderoll proves about a host', { keepsWorker: true }, (bed
     const message = expect.stringContaining(`host w-1 at ${second} is the Node w-2, not w-1`)
 
     expect((await planOf(ssh.spec({}, swapped))).refusals).toContainEqual(message)
-    expect(await ssh.roll({ reboot: true, nodes: ['w-1'] }, swapped)).toMatchObject({ type: 'SettingsRefused', message })
+    expect(await ssh.roll({ reboot: true, nodes: ['w-1'] }, swapped)).toMatchObject({
+      type: 'SettingsRefused',
+      message,
+    })
     await moveNode()
     expect((await planOf(ssh.spec())).refusals).toEqual([expect.stringMatching(/w-1 .* nor any other Node/)])
     await writeFile(ssh.hosts.knownHostsFile, '')
@@ -53,7 +57,10 @@ describeRollout('what noderoll proves about a host', { keepsWorker: true }, (bed
     await start('nodes', WORKERS)
     const inventory = `${ssh.release.folder}/hosts.ini`
     const write = (names: readonly string[]) =>
-      writeFile(inventory, `[nodes]\n${ssh.hosts.hosts.map(({ address }, at) => `${names[at]} ansible_host=${address}\n`).join('')}`)
+      writeFile(
+        inventory,
+        `[nodes]\n${ssh.hosts.hosts.map(({ address }, at) => `${names[at]} ansible_host=${address}\n`).join('')}`,
+      )
     await write(WORKERS)
     bed.beforeStep = async (step) => {
       if (step === 'installServices') await write(WORKERS.toReversed())

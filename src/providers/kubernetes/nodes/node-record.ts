@@ -29,7 +29,13 @@ export const NODE = z.object({
       conditions: z.array(CONDITION).nullish(),
       addresses: z.array(z.object({ address: TEXT })).nullish(),
       nodeInfo: z
-        .object({ bootID: TEXT, kubeletVersion: TEXT, systemUUID: TEXT, machineID: TEXT, containerRuntimeVersion: TEXT })
+        .object({
+          bootID: TEXT,
+          kubeletVersion: TEXT,
+          systemUUID: TEXT,
+          machineID: TEXT,
+          containerRuntimeVersion: TEXT,
+        })
         .nullish(),
       capacity: AMOUNTS,
       allocatable: AMOUNTS,
