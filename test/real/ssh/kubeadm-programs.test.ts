@@ -1,0 +1,100 @@
+// The packages and repositories of a worker, with real apt and dnf. test/cluster/kubeadm.test.ts has the real kubeadm.
+import { cp } from 'node:fs/promises'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { run as runHere } from '../../../scripts/cache.mjs'
+import { findGo } from '../../../scripts/control-plane.mjs'
+import { ensureDnfPackages } from '../../../scripts/dnf-packages.mjs'
+import { DEB } from '../../../simulation/hosts/packages/deb.js'
+import { rpmFormat } from '../../../simulation/hosts/packages/rpm.js'
+import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import { buildRepository } from '../../support/kubeadm/packages.js'
+import { startHosts } from '../../support/ssh/start-hosts.js'
+
+const RECIPE = new URL('../../../recipes/kubeadm', import.meta.url)
+const STAND_IN = fileURLToPath(new URL('../../support/kubeadm/stand-in.go', import.meta.url))
+
+const folderOf = (version: string) => `/srv/core:/stable:/v${version.slice(0, 4)}/packages/`
+
+const MANAGERS = [
+  {
+    manager: 'apt',
+    revision: '-1.1',
+    format: async () => DEB,
+    source: '/etc/apt/sources.list',
+    hold: 'apt-mark hold kubeadm kubelet',
+    upgradeAll: 'apt-get update && apt-get -y upgrade',
+  },
+  {
+    manager: 'dnf',
+    revision: '',
+    format: async () => rpmFormat(await ensureDnfPackages()),
+    source: '/etc/yum.repos.d/example.repo',
+    hold: 'echo exclude=kubeadm kubelet >>/etc/yum.repos.d/example.repo',
+    upgradeAll: 'dnf -y --refresh upgrade',
+  },
+]
+
+describe.each(MANAGERS)('the programs of the recipe kubeadm, with $manager', (system) => {
+  let hosts: SimulatedHosts
+  let host: SimulatedHost
+
+  beforeAll(async () => {
+    hosts = await startHosts(['w-1'])
+    host = hosts.host('w-1')
+    const format = await system.format()
+    for (const version of ['1.33.4', '1.34.3', '1.34.30']) {
+      const program = join(hosts.folder, 'stand-in')
+      const args = ['build', `-ldflags=-s -X main.version=${version}`, '-o', program, STAND_IN]
+      await runHere(await findGo('1.21', console.error), args, { env: { ...process.env, CGO_ENABLED: '0' } })
+      const programs = { kubeadm: program, kubelet: program }
+      await buildRepository(format, join(host.root, folderOf(version)), version + system.revision, programs)
+    }
+    await format.setUp(host, `file://${folderOf('1.33.4')}`, ['kubeadm', 'kubelet'])
+    await host.run(`${system.hold}; mkdir -m 700 /root/state; systemctl daemon-reload; systemctl start kubelet`)
+    await cp(RECIPE, join(host.root, 'root/kubeadm'), { recursive: true })
+  })
+  afterAll(() => hosts.close())
+
+  function run(program: 'check' | 'prepare' | 'apply', version = '1.34.3'): Promise<string> {
+    const node = 'NODEROLL_NODE=w-1 NODEROLL_ROLES=worker NODEROLL_STATE=/root/state NODEROLL_CHANGE=1'
+    const variables = `HOME=/root PATH=/usr/sbin:/usr/bin ${node} NODEROLL_KUBERNETES_VERSION=${version}`
+    return host.run(`cd /root/kubeadm && env -i ${variables} ./${program} </dev/null`)
+  }
+
+  const runningKubelet = () => host.run('/proc/$(systemctl show -p MainPID --value kubelet)/exe --version')
+
+  it.each([
+    ['the version of the host', '1.33.4', /^current$/],
+    ['no version', '', /^refused: .* Add --kubernetes-version/],
+    ['an older version', '1.33.1', /^refused: kubelet has the version 1.33.4, and kubeadm cannot go back/],
+    ['a version that the repository lacks', '1.34.9', /^refused: kubeadm 1.34.9 .* does not offer it/],
+    ['a version without a repository', '1.35.0', /^refused: kubeadm 1.35.0 .* could not be read/],
+  ])('check answers for %s', async (_, version, answer) => {
+    expect(await run('check', version)).toMatch(answer)
+  })
+
+  it('installs exactly the wanted version, continues after a failure, and leaves the packages held', async () => {
+    const oldSource = await host.run(`cat ${system.source}`)
+
+    expect(await run('check')).toBe('outdated: kubelet 1.33.4')
+    await run('prepare')
+    expect(await host.run(`kubeadm; cat ${system.source}`)).toBe(`kubeadm 1.33.4 []\n${oldSource}`)
+
+    await host.write('/root/kubeadm-fails', '')
+    await expect(run('apply')).rejects.toThrow('kubeadm upgrade node failed')
+    expect(await host.run('kubelet --version')).toBe('Kubernetes v1.33.4')
+    expect(await run('check')).toMatch(/^outdated: the upgrade to 1.34.3 has begun/)
+
+    await host.run('rm /root/kubeadm-fails')
+    await run('prepare')
+    expect(await run('apply')).toContain('kubeadm 1.34.3 [upgrade node]')
+    expect(await runningKubelet()).toBe('Kubernetes v1.34.3')
+    expect(await host.run(`cat ${system.source}`)).toBe(oldSource.replace('/v1.33/', '/v1.34/'))
+
+    await host.run(system.upgradeAll)
+    expect(await run('check')).toBe('current')
+    expect(await run('check', '1.34.30')).toBe('outdated: kubelet 1.34.3')
+  })
+})
