@@ -37,17 +37,23 @@ export async function ensureClusterPrograms({ from, to }) {
     kubernetes: await fromConda('kubernetes-server', to),
     kubectl: await fromConda('kubernetes-client', to),
     etcd: nextDebian,
-    packages: await cached(`hosts-${PACKAGES.join('-')}`, (folder) => unpackPackages(PACKAGES, folder, log)),
+    packages: await ensureHostPrograms([]),
     newContainerd: nextDebian,
     image: await buildImage(),
   }
+}
+
+/** @param {readonly string[]} more further Debian packages */
+export function ensureHostPrograms(more) {
+  const packages = [...PACKAGES, ...more]
+  return cached(`hosts-${packages.join('-')}`, (folder) => unpackPackages(packages, folder, log))
 }
 
 /**
  * @param {string} name
  * @param {(folder: string) => Promise<void>} fill
  */
-function cached(name, fill) {
+export function cached(name, fill) {
   return fillOnce(join(cacheFolder(), name), fill, log)
 }
 
@@ -55,7 +61,7 @@ function cached(name, fill) {
  * @param {string} name
  * @param {string} version
  */
-async function fromConda(name, version) {
+export async function fromConda(name, version) {
   const installed = await cached(`${name}-${version}`, async (folder) => {
     if (await condaInstall(name, version, folder, log)) return
     throw new Error(`it could not get ${name} ${version} from conda-forge, which needs micromamba, mamba or conda`)
@@ -90,7 +96,7 @@ async function downloadFromNextDebian(folder) {
 }
 
 /** Builds the program `app`, and `image.tar` in the format of `docker save`. */
-async function buildImage() {
+export async function buildImage() {
   const source = join(ROOT, 'test/support/cluster/app.go')
   return await cached(`cluster-image-${(await sha256(source)).slice(0, 12)}`, async (cwd) => {
     log('building the image of the real cluster')
@@ -108,7 +114,7 @@ async function buildImage() {
 }
 
 /** @param {string} path */
-async function sha256(path) {
+export async function sha256(path) {
   return createHash('sha256')
     .update(await readFile(path))
     .digest('hex')

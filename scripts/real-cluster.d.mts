@@ -1,4 +1,8 @@
 import type { Upgrade } from './cluster-programs.mjs'
 
 export const CANNOT_RUN: number
-export function runIsolated(nodeArguments: readonly string[], upgrades: readonly Upgrade[]): Promise<number>
+export function runIsolated(
+  nodeArguments: readonly string[],
+  upgrades: readonly Upgrade[],
+  installMore?: () => Promise<void>,
+): Promise<number>

@@ -19,9 +19,10 @@ export const CANNOT_RUN = 77
  * Installs everything first, because the program has no route out.
  * @param {readonly string[]} nodeArguments
  * @param {readonly { from: string, to: string }[]} upgrades
+ * @param {() => Promise<void>} [installMore]
  * @returns {Promise<number>} the exit code
  */
-export async function runIsolated(nodeArguments, upgrades) {
+export async function runIsolated(nodeArguments, upgrades, installMore) {
   try {
     await checkMachine()
     ensureInstalled()
@@ -31,6 +32,7 @@ export async function runIsolated(nodeArguments, upgrades) {
     console.error(`This machine cannot run the real cluster: ${error instanceof Error ? error.message : error}.`)
     return CANNOT_RUN
   }
+  await installMore?.()
   const child = spawn(ISOLATE, [await fastNode(), ...nodeArguments], { cwd: ROOT, stdio: 'inherit' })
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill('SIGTERM'))
   const [code] = await once(child, 'close')

@@ -1,14 +1,30 @@
 // `npm run test:cluster` runs one good and one bad rollout on real kubelets. `--all` runs all tests in test/cluster.
 // All other arguments go to vitest.
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { DISRUPTIVE_UPGRADE, UPGRADE } from './cluster-programs.mjs'
+import { installPackage } from './installed-package.mjs'
+import { ensureKubeadmPrograms } from './kubeadm/programs.mjs'
 import { runIsolated } from './real-cluster.mjs'
 
 const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet.test.ts']
+const KUBEADM_FILE = 'test/cluster/kubeadm.test.ts'
 const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
 
 const args = process.argv.slice(2).map((arg) => (arg === '--all' ? 'test/cluster/' : arg))
 const named = args.filter((arg) => arg.startsWith('test/'))
-process.exitCode = await runIsolated(
-  ['scripts/test.mjs', ...OPTIONS, ...(named.length > 0 ? [] : DEFAULT_FILES), ...args],
-  named.every((file) => DEFAULT_FILES.includes(file)) ? [UPGRADE] : [UPGRADE, DISRUPTIVE_UPGRADE],
-)
+const folder = await mkdtemp(join(tmpdir(), 'noderoll-installed-'))
+try {
+  process.exitCode = await runIsolated(
+    ['scripts/test.mjs', ...OPTIONS, ...(named.length > 0 ? [] : DEFAULT_FILES), ...args],
+    named.every((file) => DEFAULT_FILES.includes(file)) ? [UPGRADE] : [UPGRADE, DISRUPTIVE_UPGRADE],
+    async () => {
+      if (!named.some((path) => KUBEADM_FILE.startsWith(path))) return
+      await ensureKubeadmPrograms()
+      process.env.NODEROLL_TEST_INSTALLED = await installPackage(folder)
+    },
+  )
+} finally {
+  await rm(folder, { recursive: true, force: true })
+}

@@ -24,7 +24,7 @@ const (
 	serveAfterSignal = 5 * time.Second
 	requestInterval  = 200 * time.Millisecond
 	requestTimeout   = 3 * time.Second
-	longestTraffic   = 20 * time.Minute
+	longestTraffic   = 2 * time.Hour
 )
 
 func main() {

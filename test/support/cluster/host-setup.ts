@@ -11,15 +11,15 @@ export const KUBELET_KUBECONFIG = `${ETC}/kubelet.conf`
 export const PROXY_KUBECONFIG = `${ETC}/kube-proxy.conf`
 export const CONTAINERD_CONFIG = '/etc/containerd/config.toml'
 
-const SERVICE_RANGE = '10.96.0.0/24'
-const POD_RANGE = '10.244.0.0/16'
+export const SERVICE_RANGE = '10.96.0.0/24'
+export const POD_RANGE = '10.244.0.0/16'
 const podRangeOf = ({ address }: SimulatedHost): string => `10.244.${address.split('.')[3]}.0/24`
 
 /** Root in a container often may not lower an OOM score, so no service or pod of this cluster tries it. */
-const CONTAINERD_SETTINGS = `version = 2
+export const containerdSettings = (sandboxImage: string): string => `version = 2
 
 [plugins."io.containerd.grpc.v1.cri"]
-sandbox_image = "${IMAGE}"
+sandbox_image = "${sandboxImage}"
 disable_apparmor = true
 restrict_oom_score_adj = true
 
@@ -45,7 +45,7 @@ export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup
     `--service-account-issuer=https://kubernetes.default.svc --service-cluster-ip-range=${SERVICE_RANGE}`,
     '--authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction',
   ]
-  await install(host, setup, {
+  await install(host, nodes, {
     programs: [
       ...components.map((name) => join(programs.kubernetes, name)),
       join(programs.etcd, 'etcd'),
@@ -56,6 +56,7 @@ export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup
       [`${ETC}/server.crt`]: credentials.server.cert,
       [`${ETC}/server.key`]: credentials.server.key,
       [`${ETC}/tokens.csv`]: credentials.tokenFile,
+      [PROXY_KUBECONFIG]: credentials.kubeconfigOf(KUBE_PROXY),
       [`${ETC}/admin.conf`]: credentials.kubeconfigOf(ADMIN),
     },
     units: {
@@ -70,19 +71,20 @@ export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup
 }
 
 export async function setUpNode(host: SimulatedHost, providerId: string, setup: ClusterSetup): Promise<void> {
-  const { programs, credentials } = setup
+  const { programs, credentials, nodes } = setup
   const kubelet = `kubelet --config=${ETC}/kubelet.yaml --kubeconfig=${KUBELET_KUBECONFIG} --node-ip=${host.address}`
-  await install(host, setup, {
+  await install(host, nodes, {
     programs: ['kubelet', 'kube-proxy'].map((name) => join(programs.oldNode, name)),
     files: {
+      [PROXY_KUBECONFIG]: credentials.kubeconfigOf(KUBE_PROXY),
       [KUBELET_KUBECONFIG]: credentials.kubeconfigOf(kubeletUser(host.name)),
-      [`${ETC}/kubelet.yaml`]: kubeletSettings(providerId),
-      [CONTAINERD_CONFIG]: CONTAINERD_SETTINGS,
+      [`${ETC}/kubelet.yaml`]: stringify({ ...KUBELET_SETTINGS, providerID: providerId }),
+      [CONTAINERD_CONFIG]: containerdSettings(IMAGE),
       '/etc/cni/net.d/pods.conflist': podNetwork(host),
       '/var/lib/image.tar': await readFile(join(programs.image, 'image.tar')),
     },
     units: {
-      containerd: daemon('/usr/bin/containerd', 'routes', 'Type=notify', 'KillMode=process', 'Delegate=yes'),
+      containerd: CONTAINERD_UNIT,
       image: atBoot(['ctr --namespace k8s.io images import /var/lib/image.tar'], 'containerd'),
       kubelet: daemon(kubelet, 'image'),
       'kube-proxy': daemon(kubeProxy(host), 'routes'),
@@ -91,27 +93,32 @@ export async function setUpNode(host: SimulatedHost, providerId: string, setup: 
 }
 
 /** With 0, kube-proxy does not resize the connection table, which all hosts share with this machine. */
-function kubeProxy({ address }: SimulatedHost): string {
+export function kubeProxy({ address }: SimulatedHost): string {
   const network = `--bind-address=${address} --cluster-cidr=${POD_RANGE}`
   return `kube-proxy --kubeconfig=${PROXY_KUBECONFIG} ${network} --oom-score-adj=0 --conntrack-max-per-core=0`
 }
 
-function kubeletSettings(providerID: string): string {
-  return stringify({
-    apiVersion: 'kubelet.config.k8s.io/v1beta1',
-    kind: 'KubeletConfiguration',
-    providerID,
-    protectKernelDefaults: true,
-    oomScoreAdj: 0,
-    maxOpenFiles: 4096,
-    failSwapOn: false,
-    // There is no registry from which a node could pull the image again.
-    imageGCHighThresholdPercent: 100,
-    evictionHard: { 'memory.available': '1Mi' },
-  })
+export const KUBELET_SETTINGS = {
+  apiVersion: 'kubelet.config.k8s.io/v1beta1',
+  kind: 'KubeletConfiguration',
+  protectKernelDefaults: true,
+  oomScoreAdj: 0,
+  maxOpenFiles: 4096,
+  failSwapOn: false,
+  // There is no registry from which a node could pull the image of the workloads again.
+  imageGCHighThresholdPercent: 100,
+  evictionHard: { 'memory.available': '1Mi' },
 }
 
-function podNetwork(host: SimulatedHost): string {
+export const CONTAINERD_UNIT = daemon(
+  '/usr/bin/containerd',
+  'routes',
+  'Type=notify',
+  'KillMode=process',
+  'Delegate=yes',
+)
+
+export function podNetwork(host: SimulatedHost): string {
   const ipam = { type: 'host-local', subnet: podRangeOf(host), dataDir: '/run/pod-addresses' }
   const bridge = { type: 'bridge', isDefaultGateway: true, hairpinMode: true, ipam }
   return JSON.stringify({ cniVersion: '1.0.0', name: 'pods', plugins: [bridge] })
@@ -124,11 +131,14 @@ interface Installation {
   readonly units: Readonly<Record<string, string>>
 }
 
-async function install(host: SimulatedHost, { credentials, nodes }: ClusterSetup, own: Installation): Promise<void> {
+/** Gives a host its network and these programs, files and units. Starts the units. */
+export async function install(host: SimulatedHost, nodes: readonly SimulatedHost[], own: Installation): Promise<void> {
   // The host sees the files of this machine, which can have its own Kubernetes.
   await host.run(`rm -rf ${ETC} /etc/cni /opt/cni /var/lib/etcd /etc/systemd/system/*.service.d`)
   // Debian creates these links when it installs the package, but the package is only unpacked.
-  await host.run('for name in "" -save -restore; do ln -sf xtables-nft-multi /usr/sbin/iptables$name; done')
+  await host.run(
+    'for name in "" -save -restore; do for ip in ip ip6; do ln -sf xtables-nft-multi /usr/sbin/"$ip"tables$name; done; done',
+  )
   const routes = [
     'sysctl net.ipv4.ip_forward=1',
     `ip route add ${SERVICE_RANGE} dev eth0`,
@@ -138,7 +148,6 @@ async function install(host: SimulatedHost, { credentials, nodes }: ClusterSetup
   const files = {
     '/etc/resolv.conf': '',
     '/etc/hosts': `127.0.0.1 localhost\n${host.address} ${host.name}\n`,
-    [PROXY_KUBECONFIG]: credentials.kubeconfigOf(KUBE_PROXY),
     ...own.files,
   }
   for (const path of own.programs) await host.write(join(BIN, basename(path)), await readFile(path), 0o755)
@@ -147,7 +156,7 @@ async function install(host: SimulatedHost, { credentials, nodes }: ClusterSetup
   await host.run(`systemctl enable --now ${Object.keys(units).join(' ')}`)
 }
 
-function daemon(command: string, after: string, ...settings: string[]): string {
+export function daemon(command: string, after: string, ...settings: string[]): string {
   const start = command.startsWith('/') ? command : `${BIN}/${command}`
   return unit(after, [`ExecStart=${start}`, 'Restart=always', 'RestartSec=2', ...settings])
 }

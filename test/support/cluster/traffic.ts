@@ -1,6 +1,6 @@
 import { waitUntil } from '../wait.js'
+import { type Cluster, PATIENTLY } from './cluster.js'
 import { BIN } from './host-setup.js'
-import { PATIENTLY, type RealCluster } from './real-cluster.js'
 import { PORT, type Workload } from './workloads.js'
 
 const OUTPUT = '/tmp/requests.jsonl'
@@ -30,14 +30,14 @@ export class Traffic {
   }
 }
 
-/** Sends five requests a second to each Service while `action` runs. The client runs on the control plane's host. */
-export async function underTraffic<T>(cluster: RealCluster, action: () => Promise<T>): Promise<[T, Traffic]> {
-  const client = cluster.controlPlane
+/** Sends five requests a second to each Service while `action` runs. */
+export async function underTraffic<T>(cluster: Cluster, action: () => Promise<T>): Promise<[T, Traffic]> {
+  const { client } = cluster
   const targets: string[] = []
-  for (const { metadata, spec } of await cluster.api.list('/api/v1/namespaces/default/services?labelSelector=app')) {
-    const url = `http://${spec.clusterIP}:${PORT}`
+  for (const service of await cluster.api.list('/api/v1/namespaces/default/services?labelSelector=app')) {
+    const url = `http://${cluster.addressOf(service)}:${PORT}`
     await waitUntil(() => client.run(`curl --fail --noproxy '*' --max-time 1 ${url}`), { for: url, ...PATIENTLY })
-    targets.push(`${metadata.name}=${url}`)
+    targets.push(`${service.metadata.name}=${url}`)
   }
   await client.run(
     `systemd-run --unit=traffic -p StandardOutput=truncate:${OUTPUT} ${BIN}/app request ${targets.join(' ')}`,

@@ -36,8 +36,9 @@ export function objectsOf({ name, replicas, startSeconds, minAvailable }: Worklo
     selector,
     template: { metadata: { labels }, spec: { dnsPolicy: 'Default', containers: [container], ...spec } },
   })
+  const tolerations = [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }]
   if (replicas === 'everyNode')
-    return [object('apps/v1', 'DaemonSet', pods({ priorityClassName: 'system-node-critical' }))]
+    return [object('apps/v1', 'DaemonSet', pods({ priorityClassName: 'system-node-critical', tolerations }))]
   const spread = {
     maxSkew: 1,
     topologyKey: 'kubernetes.io/hostname',

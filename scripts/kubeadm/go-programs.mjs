@@ -1,0 +1,76 @@
+// Builds the programs of the kubeadm cluster that Debian and conda-forge do not have in the versions that kubeadm names.
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { run } from '../cache.mjs'
+import { cached } from '../cluster-programs.mjs'
+import { findGo } from '../control-plane.mjs'
+
+/** The plugins that kubeadm's Corefile uses. All plugins together would need minutes more. */
+const DNS_PLUGINS = 'cache errors forward health kubernetes loadbalance loop metrics ready reload'.split(' ')
+
+/** Before an upgrade, kubeadm runs `pause -v` in a Job, and requires success. */
+const PAUSE = `package main
+
+import (
+	"context"
+	"os"
+	"os/signal"
+	"syscall"
+)
+
+func main() {
+	if len(os.Args) > 1 {
+		return
+	}
+	running, _ := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	<-running.Done()
+}
+`
+
+/** @param {string} version such as 3.6.5 */
+export function buildEtcd(version) {
+  const module = 'go.etcd.io/etcd/server/v3'
+  return build('etcd', version, { module: `${module}@v${version}`, target: module })
+}
+
+/** @param {string} version */
+export function buildEtcdctl(version) {
+  const module = 'go.etcd.io/etcd/etcdctl/v3'
+  return build('etcdctl', version, { module: `${module}@v${version}`, target: module })
+}
+
+/** @param {string} version such as 1.12.1 */
+export function buildCoreDns(version) {
+  const module = 'github.com/coredns/coredns'
+  const source = [
+    'package main',
+    `import "${module}/coremain"`,
+    ...DNS_PLUGINS.map((name) => `import _ "${module}/plugin/${name}"`),
+    'func main() { coremain.Run() }',
+  ].join('\n')
+  return build('coredns', version, { module: `${module}@v${version}`, source })
+}
+
+export function buildPause() {
+  return build('pause', '1', { source: PAUSE })
+}
+
+/**
+ * Builds in an empty module, because `go install` refuses modules with `replace` lines, as those of etcd.
+ * @param {string} name
+ * @param {string} version
+ * @param {{ module?: string, source?: string, target?: string }} what
+ * @returns {Promise<string>} the path of the program
+ */
+async function build(name, version, { module, source, target = '.' }) {
+  const folder = await cached(`${name}-${version}`, async (cwd) => {
+    console.error(`building ${name} ${version} once`)
+    const go = await findGo('1.24', console.error)
+    const options = { cwd, env: { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '-mod=mod' } }
+    await run(go, ['mod', 'init', 'program'], options)
+    if (source) await writeFile(join(cwd, 'main.go'), source)
+    if (module) await run(go, ['get', module], options)
+    await run(go, ['build', '-trimpath', '-ldflags=-s -w', '-o', name, target], options)
+  })
+  return join(folder, name)
+}

@@ -1,0 +1,111 @@
+import { writeFile } from 'node:fs/promises'
+import { ensureKubeadmPrograms, type KubeadmPrograms } from '../../../scripts/kubeadm/programs.mjs'
+import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
+import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
+import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'
+import { Cluster, isReady, PATIENTLY, requireIsolation } from '../cluster/cluster.js'
+import { startRepository } from '../ssh/start-repository.js'
+import { waitUntil } from '../wait.js'
+import { bootstrap } from './bootstrap.js'
+import { SYSTEM_PACKAGE, setUpBalancer, setUpNode, startKubeProxy } from './host-setup.js'
+import { Mirror } from './mirror.js'
+
+export const CONTROL_NODES: readonly string[] = ['c-1', 'c-2', 'c-3']
+export const WORKERS: readonly string[] = ['w-1', 'w-2']
+const BALANCER = 'balancer'
+
+/** A cluster that kubeadm has built: three control nodes with stacked etcd, and two workers. See docs/real-cluster.md. */
+export class KubeadmCluster extends Cluster {
+  readonly hosts: SimulatedHosts
+  readonly programs: KubeadmPrograms
+  readonly mirror: Mirror
+  readonly updates: PackageRepository
+  readonly controlNodes: readonly SimulatedHost[]
+  readonly nodes: readonly SimulatedHost[]
+  /** The host of the load balancer. */
+  readonly client: SimulatedHost
+  #api: KubeApi | undefined
+
+  private constructor(hosts: SimulatedHosts, programs: KubeadmPrograms, mirror: Mirror, updates: PackageRepository) {
+    super()
+    this.hosts = hosts
+    this.programs = programs
+    this.mirror = mirror
+    this.updates = updates
+    this.controlNodes = CONTROL_NODES.map((name) => hosts.host(name))
+    this.nodes = [...CONTROL_NODES, ...WORKERS].map((name) => hosts.host(name))
+    this.client = hosts.host(BALANCER)
+  }
+
+  /** Resolves when all pods of the system are Ready. */
+  static async start(): Promise<KubeadmCluster> {
+    requireIsolation()
+    const programs = await ensureKubeadmPrograms()
+    const hosts = await SimulatedHosts.start([...CONTROL_NODES, ...WORKERS, BALANCER], programs.packages, {
+      kubelets: true,
+    })
+    const mirror = await Mirror.start(hosts.ownAddress, programs)
+    const cluster = new KubeadmCluster(hosts, programs, mirror, await startRepository(hosts, 'apt'))
+    try {
+      await cluster.#setUp()
+      return cluster
+    } catch (cause) {
+      const logs = await cluster.logs().finally(() => cluster.close())
+      throw new Error(`the kubeadm cluster did not start\n${logs}`, { cause })
+    }
+  }
+
+  async #setUp(): Promise<void> {
+    await this.updates.publish([{ name: SYSTEM_PACKAGE, version: '1' }])
+    await Promise.all([setUpBalancer(this.client, this), ...this.nodes.map((host) => setUpNode(host, this))])
+    const endpoint = `${this.client.address}:6443`
+    await bootstrap(
+      this.controlNodes,
+      WORKERS.map((name) => this.hosts.host(name)),
+      endpoint,
+    )
+
+    const kubeconfig = await this.readFromControlNode('/etc/kubernetes/admin.conf')
+    await writeFile(this.kubeconfig, kubeconfig, { mode: 0o600 })
+    await this.kubectl('create', 'serviceaccount', 'tests')
+    await this.kubectl(
+      'create',
+      'clusterrolebinding',
+      'tests',
+      '--clusterrole=cluster-admin',
+      '--serviceaccount=default:tests',
+    )
+    const token = await this.kubectl('create', 'token', 'tests', '--duration=24h')
+    const ca = await this.readFromControlNode('/etc/kubernetes/pki/ca.crt')
+    this.#api = new KubeApi({ url: `https://${endpoint}`, ca, token })
+    await startKubeProxy(this.client, kubeconfig, WORKERS[0] ?? '')
+    await waitUntil(async () => (await this.systemPods()).every(isReady), {
+      for: 'the pods of the system',
+      ...PATIENTLY,
+    })
+  }
+
+  get api(): KubeApi {
+    if (this.#api === undefined) throw new Error('the cluster has no API server yet')
+    return this.#api
+  }
+
+  /** With a name, each request also needs an answer of CoreDNS. */
+  override addressOf({ metadata }: KubeObject): string {
+    return `${metadata.name}.${metadata.namespace}.svc.cluster.local.`
+  }
+
+  systemPods(): Promise<KubeObject[]> {
+    return this.api.list('/api/v1/namespaces/kube-system/pods?fieldSelector=status.phase!=Succeeded')
+  }
+
+  readFromControlNode(path: string): Promise<string> {
+    return this.hosts.host(CONTROL_NODES[0] ?? '').run(`cat ${path}`)
+  }
+
+  async close(): Promise<void> {
+    this.#api?.close()
+    await Promise.all([this.mirror.close(), this.updates.close()])
+    await this.hosts.close()
+  }
+}

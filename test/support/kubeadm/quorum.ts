@@ -1,0 +1,46 @@
+import { Agent, request } from 'node:https'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { KubeadmCluster } from './kubeadm-cluster.js'
+
+const PKI = '/etc/kubernetes/pki/etcd'
+const EVERY_MS = 500
+/** Long enough for an election on a busy machine. A member that has stopped refuses the connection at once. */
+const LIMIT_MS = 10_000
+
+export interface Sample {
+  readonly at: string
+  /** The members that answered a linearizable read. Such a read needs the quorum. */
+  readonly members: readonly string[]
+}
+
+/** Reads from each etcd member twice a second while `action` runs. */
+export async function watchingEtcd<T>(cluster: KubeadmCluster, action: () => Promise<T>): Promise<[T, Sample[]]> {
+  const read = (name: string) => cluster.readFromControlNode(`${PKI}/${name}`)
+  const [ca, cert, key] = await Promise.all(['ca.crt', 'healthcheck-client.crt', 'healthcheck-client.key'].map(read))
+  const agent = new Agent({ ca, cert, key, keepAlive: true })
+  const sample = async (): Promise<Sample> => {
+    const at = new Date().toISOString()
+    const answers = await Promise.all(cluster.controlNodes.map(({ address }) => answersRead(address, agent)))
+    return { at, members: cluster.controlNodes.filter((_, index) => answers[index]).map(({ name }) => name) }
+  }
+  const samples: Promise<Sample>[] = []
+  let hasEnded = false
+  const running = action().finally(() => (hasEnded = true))
+  // A slow answer does not delay the next sample. Otherwise, an outage would hide most of its samples.
+  while (!hasEnded) {
+    samples.push(sample())
+    await Promise.race([running.catch(() => undefined), sleep(EVERY_MS)])
+  }
+  const taken = await Promise.all(samples)
+  agent.destroy()
+  return [await running, taken]
+}
+
+function answersRead(address: string, agent: Agent): Promise<boolean> {
+  return new Promise((resolve) => {
+    const options = { agent, method: 'POST', signal: AbortSignal.timeout(LIMIT_MS) }
+    request(`https://${address}:2379/v3/kv/range`, options, (response) => resolve(response.resume().statusCode === 200))
+      .on('error', () => resolve(false))
+      .end(JSON.stringify({ key: btoa('quorum') }))
+  })
+}
