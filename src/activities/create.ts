@@ -41,6 +41,7 @@ import { removeMachine } from './strategies/replace/remove-machine.js'
 import { confirmServices } from './strategies/services/confirm-services.js'
 import { installServices } from './strategies/services/install-services.js'
 import { revertServices } from './strategies/services/revert-services.js'
+import { taskActivities } from './strategies/task/task-activities.js'
 import { verifyHealth } from './verify/verify-health.js'
 import { awaitWorkloads } from './workloads/await-workloads.js'
 import { findUnfitNodes } from './workloads/find-unfit-nodes.js'
@@ -98,6 +99,11 @@ export function createActivities(world: World): RolloutActivities {
     lookForRelease: lookForRelease(world),
     readPlan: readPlan(world),
     readStatus: readStatus(world),
+    checkTask: checkSettings(world),
+    storeTask: storeSettings(world),
+    readTaskPlan: readPlan(world),
+    chooseTaskNodes: chooseNodes(world),
+    ...taskActivities(world),
     ...steeringActivities(world),
     ...releasedActivities(world),
   }

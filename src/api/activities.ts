@@ -19,6 +19,7 @@ import type { ChangeActivities } from './changes.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { NoticeActivities } from './notices.js'
 import type { SteeringActivities } from './steering.js'
+import type { TaskActivities } from './tasks.js'
 import type { TurnActivities } from './turns.js'
 import type { VerifyActivities, VerifyJob } from './verify-activities.js'
 import type { Choice, WorkloadActivities } from './workloads.js'
@@ -228,6 +229,7 @@ export interface RolloutActivities
     SteeringActivities,
     ChangeActivities,
     TurnActivities,
+    TaskActivities,
     ReleasedActivities {
   checkSpec(input: {
     readonly spec: unknown
@@ -303,6 +305,13 @@ export interface RolloutActivities
    * Throws unless all services that ran before the update run again. Does not need Kubernetes.
    */
   revertServices(input: NodeJob): Promise<{ readonly restored: readonly string[] }>
+  /** Starts the program `apply` on a drained host. */
+  startTask(input: ChangeJob): Promise<Stopped>
+  /** These four have their own names for a task, because older workers would ignore it and roll out the settings. */
+  checkTask: RolloutActivities['checkSettings']
+  storeTask: RolloutActivities['storeJob']
+  readTaskPlan: RolloutActivities['readPlan']
+  chooseTaskNodes: RolloutActivities['chooseNodes']
   /** Reboots a drained host, and waits until it runs again. */
   rebootHost(input: ChangeJob): Promise<Stopped>
   /** Throws if the operating system still asks for a reboot. */

@@ -38,6 +38,8 @@ const BEGINNING: readonly (keyof RolloutActivities)[] = [
   'openChanges',
   'storeSettings',
   'storeJob',
+  'checkTask',
+  'storeTask',
   'letGo',
   'lookForRelease',
 ]

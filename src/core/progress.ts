@@ -15,6 +15,7 @@ export type NodeStep =
   | 'restore'
   | 'removeMachine'
   | 'update'
+  | 'task'
   | 'reboot'
   | 'verify'
   | 'uncordon'

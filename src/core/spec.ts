@@ -3,6 +3,7 @@ import type { MaxUnavailable, PoolSpec } from './model/pool.js'
 import type { Subscription } from './monitoring/notification.js'
 import type { LabelSelector } from './pods.js'
 import type { SteeringPolicy } from './steering/policy.js'
+import type { Task } from './tasks/task.js'
 
 /** How a worker connects to the cluster and the provider. Contains no secrets, because Temporal stores it. */
 export interface Target {
@@ -118,6 +119,7 @@ export interface Job {
   /** `own`: only a change that this same rollout has stored. */
   readonly undo?: 'last' | 'own'
   readonly reboot?: 'always' | 'ifRequired' | 'replace'
+  readonly task?: Task
   readonly nodes?: readonly string[]
   readonly skipNodes?: readonly string[]
   readonly limit?: number
@@ -126,7 +128,8 @@ export interface Job {
   readonly hasBegun?: true
 }
 
-export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones' | 'settles'> & Partial<Pick<RolloutSpec, 'pools'>>
+export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones' | 'settles'> &
+  Partial<Pick<RolloutSpec, 'pools' | 'rollout'>>
 
 /** A valid request, with all defaults filled in. */
 export interface RolloutSpec {

@@ -12,6 +12,7 @@ import type { RolloutHandle } from '../client/rollout-handle.js'
 import { firstRequest, runningRollouts } from '../client/running-rollouts.js'
 import { callTemporal } from '../client/temporal-error.js'
 import type { Target } from '../core/spec.js'
+import type { Task } from '../core/tasks/task.js'
 import type { AcceptRequest } from '../spec/acceptance.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { isOwnQueue, ownQueue } from './own-queue.js'
@@ -39,7 +40,12 @@ export class LocalClient extends NoderollClient {
   }
 
   override planRollout(request: RolloutRequest): Promise<PlanReport> {
-    return this.#withWorker(request, randomUUID(), (noderoll) => noderoll.planRollout(request))
+    return this.#withWorker(
+      request,
+      randomUUID(),
+      (noderoll) => noderoll.planRollout(request),
+      checkRollout(request).job?.task,
+    )
   }
 
   override clusterStatus(request: TargetRequest, page?: number): Promise<ClusterStatus> {
@@ -60,10 +66,10 @@ export class LocalClient extends NoderollClient {
   }
 
   /** Runs the rollouts of this target until `close`. Call it only after the user has confirmed the spec. */
-  async workOn(request: TargetRequest): Promise<void> {
+  async workOn(request: TargetRequest, task?: Task): Promise<void> {
     const target = targetOf(request)
     writeState(this.#targetFile(target.cluster), checkTarget(request))
-    await this.#startWorker(ownQueue(target), target)
+    await this.#startWorker(ownQueue(target), target, task)
   }
 
   /** Does not ask Temporal: other users can store targets there, and this process would open their kubeconfigs. */
@@ -118,16 +124,21 @@ export class LocalClient extends NoderollClient {
   }
 
   /** Uses a separate task queue, so that a plan does not continue an interrupted rollout. */
-  async #withWorker<T>(request: TargetRequest, job: string, act: (noderoll: NoderollClient) => Promise<T>): Promise<T> {
+  async #withWorker<T>(
+    request: TargetRequest,
+    job: string,
+    act: (noderoll: NoderollClient) => Promise<T>,
+    task?: Task,
+  ): Promise<T> {
     const target = targetOf(request)
     const taskQueue = `${ownQueue(target)}/${job}`
-    const stop = await this.#startWorker(taskQueue, target)
+    const stop = await this.#startWorker(taskQueue, target, task)
     return act(this.#clientOf(taskQueue)).finally(stop)
   }
 
-  async #startWorker(taskQueue: string, target: Target | null): Promise<() => Promise<void>> {
+  async #startWorker(taskQueue: string, target: Target | null, task?: Task): Promise<() => Promise<void>> {
     this.#workers ??= import('./own-workers.js').then(({ OwnWorkers }) => OwnWorkers.connect(this.#context))
-    return (await this.#workers).start(taskQueue, target)
+    return (await this.#workers).start(taskQueue, target, task)
   }
 
   /** Temporal would first offer each query to the killed worker, which takes longer than the query may. */

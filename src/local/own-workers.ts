@@ -1,5 +1,5 @@
 import { createWriteStream, renameSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '@temporalio/client'
 import { NativeConnection, Worker } from '@temporalio/worker'
@@ -7,6 +7,7 @@ import type { ConnectionSettings, Sources } from '../client/connection-settings.
 import { NoderollError } from '../client/noderoll-error.js'
 import { lastPolls } from '../client/task-queue.js'
 import type { Target } from '../core/spec.js'
+import type { Task } from '../core/tasks/task.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { ownBundle } from '../worker/bundle.js'
 import { type WorkerConfig, workerConfig } from '../worker/config.js'
@@ -53,9 +54,9 @@ export class OwnWorkers {
   }
 
   /** Starts a worker for one target, and returns a function that stops it. Without a target, it runs no activity. */
-  async start(taskQueue: string, target: Target | null): Promise<() => Promise<void>> {
+  async start(taskQueue: string, target: Target | null, task?: Task): Promise<() => Promise<void>> {
     const { client, folder, fail } = this.#context
-    const worker = await this.#create(taskQueue, target)
+    const worker = await this.#create(taskQueue, target, task)
     const running = worker.run().catch((cause: Error) => {
       const message = `the worker of this command stopped: ${cause.message}; read ${logIn(folder)}, then run the command again`
       fail(new NoderollError('noWorker', message, { cause }))
@@ -74,7 +75,7 @@ export class OwnWorkers {
     await Promise.all(this.#stops.map((stop) => stop()))
   }
 
-  async #create(taskQueue: string, onlyTarget: Target | null): Promise<Worker> {
+  async #create(taskQueue: string, onlyTarget: Target | null, task: Task | undefined): Promise<Worker> {
     const { address, namespace, uiAddress } = this.#context.settings
     const { access, activitiesPerSecond, activitySlots, place, workflowBundle: codePath } = this.#config
     const workflowBundle = codePath === null ? await ownBundle() : { codePath }
@@ -84,7 +85,8 @@ export class OwnWorkers {
       ...common,
       address: address.value,
       uiAddress: uiAddress?.value ?? null,
-      access,
+      // Any client of the Temporal server can send work, so the worker runs only the task that its user has named.
+      access: { ...access, tasks: task === undefined ? [] : [task.path === null ? task.name : resolve(task.path)] },
       onlyTarget,
       activitiesPerSecond,
       activitySlots,

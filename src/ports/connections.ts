@@ -1,6 +1,7 @@
 import type { Reference } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
 import type { Target } from '../core/spec.js'
+import type { Task } from '../core/tasks/task.js'
 import type { Cluster } from './cluster.js'
 import type { Endpoints } from './endpoints.js'
 import type { ControlPlane } from './etcd.js'
@@ -8,6 +9,7 @@ import type { Executions } from './executions.js'
 import type { Machines } from './machines.js'
 import type { Objects } from './objects.js'
 import type { Records } from './records.js'
+import type { TaskFolder } from './tasks.js'
 
 /** Connections to the systems that noderoll uses for one cluster. */
 export interface Connections {
@@ -30,6 +32,10 @@ export interface World {
   checkTarget(target: Target): Problem[]
   /** Checks whether this worker may read these resources for gates. */
   checkGateResources(references: readonly Reference[]): Problem[]
+  /** Checks whether this worker may run this task. */
+  checkTask(task: Task): Problem[]
+  /** Throws a `PortError` of kind `refused` if the files are no task. Call `checkTask` first. */
+  readTask(task: Task): Promise<TaskFolder>
   readonly executions: Executions
   readonly endpoints: Endpoints
 }

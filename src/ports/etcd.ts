@@ -7,6 +7,8 @@ export interface ControlPlane {
   members(signal: Deadline): Promise<EtcdView>
   /** Checks `/readyz` of the API server on this node. `node` is the name of the Node object. */
   apiServer(node: string, signal: Deadline): Promise<Health>
+  /** Returns the version that the API server on this node reports, or null if it is unknown. */
+  apiServerVersion?(node: string, signal: Deadline): Promise<string | null>
   /** Moves the etcd leadership from this member to a healthy, up-to-date member, and waits for the election. */
   handOverFrom(name: string, signal: Deadline): Promise<HandedOver>
 }

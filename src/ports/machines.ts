@@ -5,6 +5,7 @@ import type { Deadline } from './deadline.js'
 import { PortError } from './errors.js'
 import type { Services } from './services.js'
 import type { Shell } from './shell.js'
+import type { Tasks } from './tasks.js'
 
 /** Id of an operation that the provider has accepted. Null if the operation was complete when the call returned. */
 export type Operation = string | null
@@ -95,6 +96,7 @@ export interface Capabilities {
   readonly renew: Renew
   readonly services: Services
   readonly os: OperatingSystem
+  readonly tasks: Tasks
 }
 
 export interface Power {
@@ -153,6 +155,7 @@ const ABILITIES: Readonly<Record<keyof Capabilities, string>> = {
   renew: 'reimage machines',
   services: 'update services',
   os: 'reboot hosts',
+  tasks: 'run tasks',
 }
 
 /** Throws a `PortError` of kind `refused` if the provider has not declared this capability. */

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
-import type { Job } from '../core/spec.js'
+import type { Job, MachinesAccess } from '../core/spec.js'
+import { taskField, taskProblems, toTask } from './task.js'
 
 /** The selected names are in the input of many steps, so they fill the workflow history. */
 const MOST_NODES = 500
@@ -16,6 +17,7 @@ export const jobShape = {
       'true: reboot the nodes, and change no setting. ifRequired: only hosts that ask for it. replace: replace the ' +
         'instances of scale sets. See docs/jobs.md',
     ),
+  task: taskField,
   undo: z
     .boolean()
     .optional()
@@ -34,9 +36,12 @@ export const jobShape = {
 type JobRequest = z.output<z.ZodObject<typeof jobShape>>
 
 /** Returns no job for a spec without these fields. */
-export function toJob({ reboot, undo, nodes, skipNodes, limit, removePools }: JobRequest): { readonly job?: Job } {
+export function toJob({ reboot, task, undo, nodes, skipNodes, limit, removePools }: JobRequest): {
+  readonly job?: Job
+} {
   const job: Job = {
     ...(reboot && { reboot: reboot === true ? 'always' : reboot }),
+    ...(task && { task: toTask(task) }),
     ...(undo && { undo: 'last' }),
     ...(nodes && { nodes }),
     ...(skipNodes?.length && { skipNodes }),
@@ -46,14 +51,19 @@ export function toJob({ reboot, undo, nodes, skipNodes, limit, removePools }: Jo
   return Object.keys(job).length === 0 ? {} : { job }
 }
 
-export function* jobProblems(request: JobRequest & { rollout: boolean; pools: object }): Iterable<Problem> {
+export function* jobProblems(
+  request: JobRequest & { rollout: boolean; pools: object; machines: MachinesAccess },
+): Iterable<Problem> {
   const { job = {} } = toJob(request)
   const fix = 'remove one of them'
-  for (const where of ['reboot', 'nodes', 'limit'] as const)
+  for (const where of ['reboot', 'task', 'nodes', 'limit'] as const)
     if (job[where] && !request.rollout)
       yield { where, what: 'has no effect with rollout: false', fix: 'remove this field, or write rollout: true' }
-  for (const where of ['reboot', 'removePools'] as const)
+  for (const where of ['reboot', 'task', 'removePools'] as const)
     if (job[where] && job.undo) yield { where, what: 'cannot be used with undo', fix }
+  if (job.task && job.reboot)
+    yield { where: 'task', what: 'cannot be used with reboot', fix: 'remove reboot, and set task.reboot to always' }
+  if (request.task) yield* taskProblems(request.task, request.machines)
   for (const name of job.removePools ?? [])
     if (Object.hasOwn(request.pools, name))
       yield { where: 'removePools', what: `contains ${name}, which is also in pools`, fix }

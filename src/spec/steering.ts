@@ -47,6 +47,7 @@ export const steeringShape = {
 type Written = z.output<z.ZodObject<typeof steeringShape>> & {
   readonly undo?: boolean | undefined
   readonly reboot?: unknown
+  readonly task?: unknown
   readonly pools: Readonly<Record<string, { readonly stages?: readonly Stage[] | undefined }>>
 }
 
@@ -86,6 +87,7 @@ export function steeringProblems(request: Written): Problem[] {
     problems.push({ where, what, fix: `${fix}, or remove this field` })
   if (policy.onSoakFailure === 'undo' && !hasSoak) add('onSoakFailure', 'has no effect', 'add a stage with a soak')
   if (policy.onSoakFailure === 'undo' && request.reboot) add('onSoakFailure', 'cannot undo a reboot', 'write stop')
+  if (policy.onSoakFailure === 'undo' && request.task) add('onSoakFailure', 'cannot undo a task', 'write stop')
   if (policy.nodeSeconds !== null && policy.windows.length === 0) add('nodeDuration', 'has no effect', 'add windows')
   return problems
 }

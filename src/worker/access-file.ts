@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { Access } from '../core/access/access.js'
 import { plainAddress } from '../core/access/address.js'
 import type { Problem } from '../core/model/problem.js'
+import { RECIPES } from '../core/tasks/task.js'
 import { bytesOfFile } from '../files/bytes.js'
 import { asProblem, FileError } from '../files/file-error.js'
 import { readChecked } from '../files/read-document.js'
@@ -17,6 +18,9 @@ const isAddress = (text: string) => plainAddress(text) !== null
 const addresses = z.array(z.string().refine(isAddress, 'must be https://address:port without a path')).optional()
 const apiServer = z.string().refine(isApiServer, 'must be https://address:port')
 
+const isTask = (text: string): boolean => isAbsolute(text) || RECIPES.some((recipe) => recipe === text)
+const task = z.string().refine(isTask, `must be ${RECIPES.join(', ')} or an absolute path`)
+
 export const accessFile = z.strictObject({
   kubeconfigs: paths,
   endpoints: z.array(apiServer).optional(),
@@ -26,6 +30,7 @@ export const accessFile = z.strictObject({
   azureSubscriptions: z.array(z.guid('must be the id of an Azure subscription')).optional(),
   urls: addresses,
   gateResources: z.array(gateResource).optional(),
+  tasks: z.array(task).optional(),
   namedEndpoints: namedEndpoints.optional(),
 })
 

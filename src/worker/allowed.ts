@@ -1,8 +1,9 @@
 import { realpathSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { isAbsolute, resolve } from 'node:path'
 import { type Access, accessProblems, isListed, type Reference } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
 import type { KubernetesAccess } from '../core/spec.js'
+import { accessEntryOf, type Task } from '../core/tasks/task.js'
 import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
 
 /** Reports each file, URL or other resource that the access file does not allow. Resolves symbolic links first. */
@@ -21,6 +22,15 @@ export function notAllowed(references: readonly Reference[], kubernetes: Kuberne
   if (!mayRead || !needsServers) return accessProblems(unlisted)
   const endpoints = knownServers(kubernetes)
   return accessProblems(unlisted.filter((one) => one.part !== 'endpoints' || !isListed(one, { endpoints })))
+}
+
+/** Reports a task that the access file does not list. */
+export function taskNotAllowed(task: Task, { tasks = [] }: Access): Problem[] {
+  const reference: Reference = { where: 'task', part: 'tasks', value: accessEntryOf(task) }
+  if (task.path === null) return tasks.includes(task.name) ? [] : accessProblems([reference])
+  const folders = { tasks: tasks.filter((entry) => isAbsolute(entry)).map(realPath) }
+  if (isListed({ ...reference, value: realPath(task.path) }, folders)) return []
+  return accessProblems([{ ...reference, value: resolve(task.path) }])
 }
 
 function withPath(reference: Reference, change: (path: string) => string): Reference {

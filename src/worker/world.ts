@@ -11,10 +11,11 @@ import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernet
 import { kubernetesObjects } from '../providers/kubernetes/gates/objects.js'
 import { kubernetesRecords } from '../providers/kubernetes/records/records.js'
 import type { Provider, Providers } from '../providers/provider.js'
+import { readTaskFolder } from '../providers/ssh/tasks/folder.js'
 import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
 import { providerProblems } from '../spec/provider-problems.js'
 import { sayProblems } from '../spec/say-problems.js'
-import { notAllowed } from './allowed.js'
+import { notAllowed, taskNotAllowed } from './allowed.js'
 import { NO_MACHINES, noMachines } from './no-machines.js'
 
 /** The clients for one Kubernetes cluster. Targets with the same `kubernetes` field share them. */
@@ -37,6 +38,8 @@ export function createWorld(executions: Executions, access: Access): OpenWorld {
     endpoints: httpEndpoints(access.namedEndpoints),
     checkTarget: (target) => problemsOf(target, access, MACHINES),
     checkGateResources: (references) => accessProblems(references.filter((one) => !isListed(one, access))),
+    checkTask: (task) => taskNotAllowed(task, access),
+    readTask: readTaskFolder,
     connect: (target) => {
       const key = JSON.stringify(target)
       const connections = known.get(key) ?? connect(target, access, kubernetes)

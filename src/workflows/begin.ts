@@ -10,6 +10,7 @@ import { inherit } from './change/inherit.js'
 import type { Control } from './control.js'
 import { checkSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
+import { activityFor, prepareTask, withCheckTime } from './task-steps.js'
 
 export function thisRollout(): RolloutId {
   const { workflowId, firstExecutionRunId } = workflowInfo()
@@ -29,17 +30,20 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
   control.enter('starting')
   const { target } = spec
   const summary = target.cluster
-  await step('checkSettings', { summary: `${summary}, before taking the Lease` }, { spec, rollout })
+  const check = (when: string): Promise<void> =>
+    step(activityFor(spec, 'checkSettings'), withCheckTime(spec, `${summary}, ${when}`), { spec, rollout })
+  await check('before taking the Lease')
   if (spec.rollout && spec.steering) await checkSteering(spec, control)
   try {
     const { tookOver } = await step('takeLease', { summary }, { target, rollout, takeOver: null })
     if (spec.rollout) await step('beginRollout', { summary: `${summary} → Updating` }, { spec, rollout })
-    await step('checkSettings', { summary: `${summary}, after taking the Lease` }, { spec, rollout })
+    await check('after taking the Lease')
     spec = await inherit(spec, rollout, control)
     if (spec.steering !== asked.steering) await checkSteering(spec, control)
     // Finish these steps even after a cancellation. The rollout then ends before the first batch (CKS-20).
     const stored = await CancellationScope.nonCancellable(async () => {
-      const result = await step(spec.job ? 'storeJob' : 'storeSettings', { summary }, { spec, rollout })
+      const store = spec.job ? activityFor(spec, 'storeJob') : 'storeSettings'
+      const result = await step(store, withCheckTime(spec, summary), { spec, rollout })
       if (spec.rollout && tookOver) await afterTakeover()
       return result
     })
@@ -49,7 +53,9 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
       await step('prepareHosts', copy, { spec, rollout })
     }
     control.warn(stored?.warnings ?? [])
-    return { ...spec, ...(stored?.job && { job: stored.job }) }
+    const begun = { ...spec, ...(stored?.job && { job: stored.job }) }
+    control.warn(await prepareTask(begun, rollout))
+    return begun
   } catch (error) {
     await putBack(spec, rollout, error)
     throw error

@@ -17,6 +17,7 @@ const OUTCOMES = {
   putBack: 'noderoll returned the nodes to their previous state',
   left: 'noderoll could not restore every node. Check the nodes that are still cordoned',
   asBefore: 'noderoll restored the old settings, and the node is back in service',
+  healthy: 'the node has passed its checks, and is back in service',
   quarantined:
     'the node is in quarantine and stays cordoned. Change the disruption budget or add a replica, then start the rollout again',
   givenBack: 'the machine runs with the new settings, and the node is back in service',
@@ -77,7 +78,7 @@ export function resultOf(
   released: Released | null,
 ): RolloutResult {
   const found = released?.pools ?? control.view.counts.map((counts) => ({ ...counts, settings: null }))
-  const counted = job?.reboot ? found.map((pool) => withOpenReboots(pool, control.view.counts)) : found
+  const counted = job?.reboot || job?.task ? found.map((pool) => withOpenReboots(pool, control.view.counts)) : found
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
   const warnings = ending.kind === 'done' ? withoutPassedBudgets(control.warnings) : control.warnings
   const { accepted } = control
@@ -100,7 +101,7 @@ export function resultOf(
   }
 }
 
-/** The final cleanup compares only settings, so it does not know which machines still need their reboot. */
+/** The final cleanup compares only settings, so it does not know which machines still need their reboot or task. */
 function withOpenReboots<Pool extends PoolCounts>(pool: Pool, counts: readonly PoolCounts[]): Pool {
   const open = counts.find((one) => one.pool === pool.pool)?.outOfDate ?? 0
   return { ...pool, outOfDate: Math.max(pool.outOfDate, open) }

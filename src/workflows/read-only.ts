@@ -2,11 +2,15 @@ import type { ClusterStatus, PlanReport } from '../api/activities.js'
 import { withActivityErrors } from './activity-errors.js'
 import { planSteering, withSteering } from './steering/plan.js'
 import { step } from './steps.js'
+import { activityFor, withCheckTime } from './task-steps.js'
 
 /** Returns the changes that `clusterRollout` would make with this spec. Takes no Lease and writes nothing. */
 export const planRollout = withActivityErrors(async (request: unknown): Promise<PlanReport> => {
   const { spec } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
-  const plan = await step('readPlan', { summary: spec.target.cluster }, { spec, beforeStart: true })
+  const plan = await step(activityFor(spec, 'readPlan'), withCheckTime(spec, spec.target.cluster), {
+    spec,
+    beforeStart: true,
+  })
   return spec.steering ? withSteering(plan, (await planSteering(spec)).plan) : plan
 })
 

@@ -25,6 +25,7 @@ import { drainDonor } from './steering/drain-donor.js'
 import { waitOnHold } from './steering/hold.js'
 import { withSteering } from './steering/plan.js'
 import { SLACK_SECONDS, step } from './steps.js'
+import { activityFor } from './task-steps.js'
 import { awaitRecovery, warnOfUntriedNodes } from './workloads/recovery.js'
 import { takeBackUnfitNodes } from './workloads/take-back.js'
 
@@ -144,7 +145,7 @@ class Scheduler {
   private async readPlan(): Promise<void> {
     const { spec, control } = this.rollout
     const options = { summary: 'plan the whole rollout', budgetSeconds: spec.limits.preflightSeconds + SLACK_SECONDS }
-    const read = () => step('readPlan', options, { spec })
+    const read = () => step(activityFor(spec, 'readPlan'), options, { spec })
     control.plan ??= withSteering(await this.rollout.whileAdmitted('takeDown', read), control.steeringPlan)
     control.warn(control.plan.warnings)
   }
@@ -167,7 +168,8 @@ class Scheduler {
         control.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
         const summary = `choose the next nodes (${control.done.count} done so far)`
         const input = { ...rollout.fleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
-        const next = await step('chooseNodes', { summary, budgetSeconds }, { ...input, takesTurns: true })
+        const activity = activityFor(spec, 'chooseNodes')
+        const next = await step(activity, { summary, budgetSeconds }, { ...input, takesTurns: true })
         control.look(next.view)
         rollout.isRepairing = control.settling?.hasFailed === true && next.kind !== 'done'
         return next

@@ -158,6 +158,8 @@ function worldOf(cluster: Cluster, records: ReturnType<typeof kubernetesRecords>
     endpoints: httpEndpoints(),
     checkTarget: () => [],
     checkGateResources: () => [],
+    checkTask: () => [],
+    readTask: () => Promise.reject(new Error('this test has no task')),
     connect: async () => ({ cluster, records, objects: { test: async () => [] }, machines, controlPlane: null }),
   }
 }

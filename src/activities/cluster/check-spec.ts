@@ -9,6 +9,7 @@ import { parseRollout, parseTarget, targetIn } from '../../spec/parse.js'
 import type { Parsed } from '../../spec/read.js'
 import { sayProblems } from '../../spec/say-problems.js'
 import { attempting } from '../run/attempt.js'
+import { withPinnedTask } from '../tasks/pinned-task.js'
 
 const OLDER_WORKER =
   'An older worker has begun this rollout, and does not know all fields of the spec. Nothing was changed. Upgrade all workers'
@@ -28,7 +29,7 @@ export function checkSpec(world: World) {
       // Only the workflow of a released version sends no `limit`. It would ignore jobs and gates, and roll all nodes.
       if (limit === undefined && (checked.job || checked.steering || checked.notify))
         throw failure('InvalidSpec', OLDER_WORKER)
-      return { spec: checked, searchAttributes }
+      return { spec: valid(world, spec, await withPinnedTask(world, checked)), searchAttributes }
     }
     return attempting('', check, limit)
   }

@@ -18,6 +18,7 @@ import { whyUnhealthy } from '../../core/safety/health.js'
 import type { MachineGroup } from '../../ports/machines.js'
 import type { Versioned } from '../../ports/records.js'
 import type { Step } from '../run/define-step.js'
+import { readTaskFacts } from '../tasks/task-facts.js'
 import { readRebootSignals } from './reboot-signals.js'
 
 /** The state of the whole cluster: nodes, machines, pools and the data that noderoll stored. */
@@ -90,7 +91,8 @@ export async function readFacts(
     hiddenChanges,
     nowMs,
   }
-  const assessed = { ...facts, ...assessJob(facts, spec) }
+  const known = { ...facts, ...(await readTaskFacts(step, facts)) }
+  const assessed = { ...known, ...assessJob(known, spec) }
   return { ...assessed, problems: [...found.problems, ...wrongHosts(assessed)] }
 }
 

@@ -3,9 +3,10 @@ import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { poolOption } from './options.js'
 import { readRollout } from './spec-file.js'
+import { type TaskOptions, withTaskOptions } from './task-options.js'
 
 /** The options that change the spec for one rollout. */
-export interface JobOptions {
+export interface JobOptions extends TaskOptions {
   readonly pool?: readonly string[]
   readonly node?: readonly string[]
   readonly skipNode?: readonly string[]
@@ -31,8 +32,13 @@ function kindOptions(): Option[] {
     new Option('--reboot', 'Reboot the nodes, and change no setting'),
     new Option('--reboot-if-required', 'Reboot only the SSH hosts that ask for it'),
     new Option('--replace', 'Replace scale set instances, and keep their model'),
+    new Option('--task <name>', 'Run patch, kubeadm or a task folder on SSH hosts'),
     new Option('--undo', 'Go back to the settings before the last change'),
   ]
+}
+
+function versionOption(): Option {
+  return new Option('--kubernetes-version <x.y.z>', 'Let the task install this version')
 }
 
 export function addSelectionOptions(command: Command): Command {
@@ -42,13 +48,14 @@ export function addSelectionOptions(command: Command): Command {
 
 export function addJobOptions(command: Command): Command {
   addSelectionOptions(command)
-  for (const option of kindOptions()) command.addOption(option)
+  for (const option of [...kindOptions(), versionOption()]) command.addOption(option)
   return command
 }
 
 /** Returns the first of these options that the user has set, such as `--node`. */
 export function firstJobOption(options: JobOptions): string | undefined {
-  return [...selectionOptions(), ...kindOptions()].find((option) => option.attributeName() in options)?.long
+  return [...selectionOptions(), ...kindOptions(), versionOption()].find((option) => option.attributeName() in options)
+    ?.long
 }
 
 /** Reads a spec, applies the options, and checks the result. */
@@ -70,6 +77,7 @@ function withOptions(written: Readonly<Record<string, unknown>>, options: JobOpt
     ...(skipNode && { skipNodes: [written.skipNodes ?? [], skipNode].flat() }),
     ...(limit && { limit }),
     ...(reboot && { reboot, rollout: true }),
+    ...withTaskOptions(written.task, options),
     ...(undo && { undo, rollout: true }),
   }
 }

@@ -8,7 +8,7 @@ import { paragraphs } from './layout.js'
 
 const MOST_LACKS = 6
 const MOST_ACCEPTED_NAMES = 20
-const KIND_WORDS = { settings: 'change', reboot: 'reboot', replace: 'replacement' } as const
+const KIND_WORDS = { settings: 'change', reboot: 'reboot', replace: 'replacement', task: 'task' } as const
 
 /** Describes each change. `isSaid` is true for a failure whose message the command prints elsewhere. */
 export function changeLines(changes: readonly OpenChange[], isSaid = (_message: string): boolean => false): string[] {
@@ -41,7 +41,10 @@ export function waysOn(cluster: string, changes: readonly OpenChange[]): string[
 
 /** Lists the undo and the acceptances. Each command has a line of its own, so that the user can copy it. */
 export function otherWays(cluster: string, changes: readonly OpenChange[]): string[] {
-  const canUndo = changes.some((change) => change.canUndo && !change.isUndone)
+  // An undo restores settings, so it is no way out of a reboot or a task.
+  const isOfSettings = ({ kind }: OpenChange): boolean => kind === 'settings'
+  const mayHelp = changes.every(isOfSettings) || hasFailure(changes.filter(isOfSettings))
+  const canUndo = mayHelp && changes.some((change) => change.canUndo && !change.isUndone)
   const ids = new Set(changes.flatMap(({ failure }) => failure?.id ?? []))
   return [
     ...(canUndo ? ['Or go back to the last proven settings:', '  noderoll undo --file SPEC'] : []),

@@ -5,7 +5,9 @@ import { NoderollError } from '../../client/noderoll-error.js'
 import { untilNotificationsAreSent } from '../../client/pending-notifications.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
 import { webUiPage } from '../../client/web-ui.js'
+import { accessEntryOf } from '../../core/tasks/task.js'
 import type { Unfinished } from '../../local/local-client.js'
+import { parseRollout } from '../../spec/parse.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { agrees } from '../input/agree.js'
 import { type GlobalOptions, recordedName } from '../input/options.js'
@@ -38,6 +40,7 @@ export async function runRollout(
     throw new NoderollError('notFound', `${cluster} has no unfinished rollout; to start one, remove --continue`)
   }
   if (unfinished !== null && !options.continue) mustHaveSameSpec(unfinished, request)
+  if (unfinished !== null) mustNameSameTask(unfinished, request)
   const question = unfinished ? `Continue the unfinished rollout of ${cluster}?` : await showPlan(request, session)
   if (question === null) return EXIT.refused
   if (await agrees(question, options)) return roll(request, unfinished?.rollout ?? null, options, session)
@@ -53,6 +56,17 @@ function mustHaveSameSpec(unfinished: Unfinished, request: RolloutRequest): void
     `the unfinished rollout of ${cluster} has another spec or other options; finish it with: noderoll run --file SPEC --continue. ` +
       `To finish only its nodes in progress, first run: noderoll cancel ${cluster} --now`,
   )
+}
+
+/** The worker of this command runs only a task that its user has named, not one that it reads from Temporal. */
+function mustNameSameTask(unfinished: Unfinished, request: RolloutRequest): void {
+  const parsed = parseRollout(unfinished.request)
+  const running = parsed.ok ? parsed.value.job?.task : undefined
+  const named = checkRollout(request).job?.task
+  if (running === undefined || (named !== undefined && accessEntryOf(named) === accessEntryOf(running))) return
+  const version = running.kubernetesVersion === null ? '' : ` --kubernetes-version ${running.kubernetesVersion}`
+  const fix = `add --task ${accessEntryOf(running)}${version}`
+  throw new NoderollError('usage', `the unfinished rollout of ${request.cluster} runs a task; to continue it, ${fix}`)
 }
 
 /** Prints the plan, and returns the question for the user. Returns null if the plan is refused. */
@@ -83,7 +97,7 @@ async function roll(
     view.note(STOPPING)
     requestStop()
   })
-  await noderoll.workOn(request)
+  await noderoll.workOn(request, checkRollout(request).job?.task)
   const rollout = continued ?? (await noderoll.startRollout(request, by))
   void stopRequested.then(() => cancelNow(rollout, by, view))
 

@@ -19,6 +19,8 @@ export interface Access {
   readonly urls?: readonly string[] | undefined
   /** The Kubernetes resources that gates may read, such as `volumes.longhorn.io`. */
   readonly gateResources?: readonly string[] | undefined
+  /** The names of recipes, and folders that are tasks or contain them. A task runs as root on the hosts. */
+  readonly tasks?: readonly string[] | undefined
   readonly namedEndpoints?: NamedEndpoints | undefined
 }
 
@@ -74,7 +76,7 @@ export function isListed({ part, value }: Reference, access: Access): boolean {
   if (part === 'gateResources') return listed?.includes(value) ?? false
   if (part === 'sshHosts')
     return listed?.some((host) => isSameAddress(`https://${value}`, `https://${sshAddress(host)}`)) ?? false
-  if (part === 'kubeconfigs' || part === 'files')
+  if (part === 'kubeconfigs' || part === 'files' || part === 'tasks')
     return listed?.some((path) => value === path || value.startsWith(`${path}/`)) ?? false
   return listed?.some((address) => isSameAddress(value, address)) ?? false
 }

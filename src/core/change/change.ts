@@ -7,7 +7,7 @@ import type { Disturbed } from '../workloads/ledger.js'
 import type { MachineKey } from './machine-key.js'
 
 /** An undo and a release of hosts are changes of the kind `settings`. */
-export type ChangeKind = 'settings' | 'reboot' | 'replace'
+export type ChangeKind = 'settings' | 'reboot' | 'replace' | 'task'
 
 /**
  * What a change of one pool has touched, and what it has not proven yet. A rollout is one attempt at it. The ConfigMap
@@ -30,7 +30,7 @@ export interface Change {
   readonly isUndone: boolean
   /** What others decide: the release of a host, or the image of a group. Another value is another change. */
   readonly sources: Readonly<Record<string, string>>
-  /** For a reboot or a replacement: the machines that need it, each with the key of its old boot id. */
+  /** For a reboot or a replacement: the machines that need it, each with the key of its old boot id. For a task: their progress. */
   readonly due: Readonly<Record<MachineKey, string>>
 
   /** The machines whose change has begun, and the new machines that have passed their verification. */

@@ -5,7 +5,7 @@ import { type Change, type ChangeKind, isExhausted } from './change.js'
 import { hasTraces } from './reach.js'
 
 export function sayKind({ kind, pool }: Pick<Change, 'kind' | 'pool'>): string {
-  return `the ${{ settings: 'change', reboot: 'reboot', replace: 'replacement' }[kind]} of pool ${pool}`
+  return `the ${{ settings: 'change', reboot: 'reboot', replace: 'replacement', task: 'task' }[kind]} of pool ${pool}`
 }
 
 function needsApproval({ rules, stage }: Change): boolean {
@@ -58,12 +58,13 @@ export function* otherChangeRefusals(
   kind: ChangeKind,
   { only }: JobSpec,
 ): Iterable<string> {
-  for (const change of changes.filter((one) => one.kind !== kind && isRolled(only, one.pool))) {
+  for (const change of changes.filter((one) => one.kind !== kind && one.kind !== 'task' && isRolled(only, one.pool))) {
     const isInTheWay =
       change.kind === 'settings' && (kind === 'replace' ? !isPastItsStages(change) : change.provenAt === null)
     const other = change.failure?.of === kind ? { ...change, failure: null } : change
     const why = other.failure !== null || isInTheWay ? whyReserved(other) : null
-    if (why !== null) yield `reboot: ${sayKind(change)} ${why}; end it first. noderoll status shows the ways on`
+    const field = kind === 'task' ? 'task' : 'reboot'
+    if (why !== null) yield `${field}: ${sayKind(change)} ${why}; end it first. noderoll status shows the ways on`
   }
 }
 

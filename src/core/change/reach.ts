@@ -1,6 +1,7 @@
 import type { Machine } from '../model/machine.js'
 import { baselineBootId } from '../model/marks.js'
 import { bootIdOf, isOutOfDate, type Member, type PooledMachine, type Reach } from '../model/member.js'
+import { isOpen, progressOf } from '../tasks/progress.js'
 import type { Change } from './change.js'
 import { keyOf } from './machine-key.js'
 
@@ -32,6 +33,7 @@ export function reachedBy<M extends PooledMachine>(change: Change, members: read
 export function isLeft(change: Change, member: Member): boolean {
   if (member.pool !== change.pool) return false
   if (change.kind === 'settings') return isOutOfDate(member)
+  if (change.kind === 'task') return isOpen(progressOf(change, member.machine.id))
   return keyOf(member.machine.id) in change.due && (change.kind === 'replace' || !hasRebooted(change, member))
 }
 

@@ -6,6 +6,7 @@ import type { PoolSettings, PoolSpec } from '../model/pool.js'
 import type { EffectivePool, PooledNodes } from '../pools/settings.js'
 import type { ClusterRecord } from '../record.js'
 import type { Job, JobSpec, RolloutSpec } from '../spec.js'
+import type { TaskFacts } from '../tasks/task.js'
 
 export interface GoalFacts<M extends PooledMachine = Member> extends PooledNodes<M> {
   readonly record: { readonly value: ClusterRecord }
@@ -15,6 +16,8 @@ export interface GoalFacts<M extends PooledMachine = Member> extends PooledNodes
   readonly nowMs: number
   /** By host name. noderoll reads them only before a reboot with `ifRequired` begins. */
   readonly signals: ReadonlyMap<string, RebootSignal>
+  /** noderoll reads them only before a task begins. */
+  readonly task?: TaskFacts
 }
 
 export type GoalSpec = JobSpec & Pick<RolloutSpec, 'pools'>

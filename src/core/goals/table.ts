@@ -2,10 +2,11 @@ import type { JobSpec } from '../spec.js'
 import type { Goal } from './goal.js'
 import { reboot } from './reboot.js'
 import { settings } from './settings.js'
+import { task } from './task.js'
 import { undo } from './undo.js'
 
 /** The first goal that a job asks for applies. */
-const GOALS: readonly Goal[] = [undo, reboot, settings]
+const GOALS: readonly Goal[] = [undo, reboot, task, settings]
 
 export function goalOf({ job = {} }: Pick<JobSpec, 'job'>): Goal {
   return GOALS.find((goal) => goal.isAskedBy(job)) ?? settings

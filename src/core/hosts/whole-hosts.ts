@@ -2,7 +2,7 @@ import type { Machine, StrategyName } from '../model/machine.js'
 import type { ClusterNodes, PooledMachine } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 
-const FOR_WHOLE_HOSTS: readonly StrategyName[] = ['reboot']
+const FOR_WHOLE_HOSTS: readonly StrategyName[] = ['reboot', 'task']
 
 /** True if the strategy stops all roles of a host at once. Its goal must then use `asWholeHosts`. */
 export function stopsWholeHost({ strategy }: { readonly strategy?: StrategyName }): boolean {

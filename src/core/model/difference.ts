@@ -3,7 +3,7 @@ export type Difference =
   | SettingDifference
   /** The machine has not run the bootstrap data in the model of its group. */
   | { readonly kind: 'bootstrap'; readonly hash: string }
-  | { readonly kind: 'service'; readonly name: string; readonly why: string }
+  | { readonly kind: 'service' | 'task'; readonly name: string; readonly why: string }
   | { readonly kind: 'reboot' | 'replacement' }
 
 /** Each `kind` is the name of a field of `PoolSettings`. */
@@ -28,6 +28,8 @@ export function sayDifference(difference: Difference): string {
       return `bootstrap data → ${difference.hash}`
     case 'service':
       return `${difference.name}: ${difference.why}`
+    case 'task':
+      return `task ${difference.name} (${difference.why})`
     case 'reboot':
     case 'replacement':
       return difference.kind
@@ -47,6 +49,7 @@ const CAUSES: Readonly<Record<Difference['kind'], string>> = {
   affinityGroups: MODEL,
   bootstrap: MODEL,
   service: 'these services must change:',
+  task: 'the spec asks for',
   reboot: 'the spec asks for a',
   replacement: 'the spec asks for a',
 }

@@ -16,7 +16,7 @@ export interface AffinityGroup {
 }
 
 /** How noderoll brings a node up to date. `core/strategies` and `workflows/strategies` contain the code. */
-export type StrategyName = 'restart' | 'reimage' | 'replace' | 'services' | 'powerCycle' | 'reboot'
+export type StrategyName = 'restart' | 'reimage' | 'replace' | 'services' | 'powerCycle' | 'reboot' | 'task'
 
 /** A VM or one role of a host, as its provider reports it. What a rollout wants from it is in a `Need`. */
 export interface Machine extends Size {

@@ -35,6 +35,8 @@ function whyLeftCordoned(node: NodeRecord, machine: Machine | null, startupTaint
   if (failure !== null) return `the step "${failure.step}" failed: ${failure.reason}`
   // noderoll could not drain this node. It stays in quarantine until a later rollout drains it.
   if (quarantine !== null) return sayQuarantine(quarantine)
+  // A restart proves nothing about a task: it may have interrupted the program.
+  if (acting?.act === 'task') return 'a rollout began a task on its host, but did not finish it; run that task again'
   if (acting !== null && machine !== null && !usualRules(machine).showsChange)
     return `a rollout began to ${acting.act} its machine, but did not finish the change`
   const hasRestarted = bootedSince(node)

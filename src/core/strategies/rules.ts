@@ -10,6 +10,7 @@ import { replace } from './replace.js'
 import { restart } from './restart.js'
 import { services } from './services.js'
 import type { StrategyRules } from './strategy.js'
+import { task } from './task.js'
 
 /** To add a strategy, add a line here and in `src/workflows/strategies/table.ts`. */
 const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = {
@@ -19,6 +20,7 @@ const STRATEGIES: Readonly<Record<StrategyName, StrategyRules>> = {
   services,
   powerCycle,
   reboot,
+  task,
 }
 
 /** The default is `restart`, because a `BatchNode` can lack `strategy`. */

@@ -13,6 +13,7 @@ import type {
 } from '../../ports/machines.js'
 import type { CheckedService, HostService, Services } from '../../ports/services.js'
 import type { Shell } from '../../ports/shell.js'
+import type { Tasks } from '../../ports/tasks.js'
 import type { SshEnvironment } from './environment.js'
 import type { FoundService } from './found-service.js'
 import { machineOf } from './host-machine.js'
@@ -26,6 +27,7 @@ import { Release } from './release.js'
 import { shellOf } from './shells.js'
 import { SshClient } from './ssh-client.js'
 import { byUpdateOrder } from './standard-services.js'
+import { SshTasks } from './tasks/tasks.js'
 import { ACCEPT, CONFIRM, FINISH_REVERT, REVERT, UPDATE } from './update-scripts.js'
 import type { WantedService } from './wanted-service.js'
 
@@ -37,6 +39,7 @@ const COPIES_AT_ONCE = 10
 export class SshMachines implements Machines, Services, OperatingSystem {
   readonly services: Services = this
   readonly os: OperatingSystem = this
+  readonly tasks: Tasks
   readonly #options: SshOptions
   readonly #ssh: SshClient
   readonly #hosts: Hosts
@@ -47,6 +50,7 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     this.#options = options
     this.#ssh = new SshClient(environment)
     this.#hosts = new Hosts(this.#ssh)
+    this.tasks = new SshTasks(this.#ssh, (id) => this.#mustHaveHost(id))
   }
 
   async list(signal: Deadline): Promise<Listing> {

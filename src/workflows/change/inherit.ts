@@ -6,10 +6,11 @@ import type { HandedOver } from '../next-run.js'
 import { asStepOf, failureOf } from '../node/step-failed.js'
 import type { Ending } from '../outcome.js'
 import { step } from '../steps.js'
+import { withCheckTime } from '../task-steps.js'
 
 /** Opens the changes of a rollout, and takes over what earlier attempts have left. Returns the spec that applies. */
 export async function inherit(spec: RolloutSpec, rollout: RolloutId, control: Control): Promise<RolloutSpec> {
-  const opened = await step('openChanges', { summary: spec.target.cluster }, { spec, rollout })
+  const opened = await step('openChanges', withCheckTime(spec, spec.target.cluster), { spec, rollout })
   const { settling, steering, pods, accepted } = opened.inheritance
   const { approvals } = control.steering
   control.settling = settling

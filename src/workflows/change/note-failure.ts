@@ -9,7 +9,14 @@ const LONGEST_MESSAGE = 1_000
 /** A check has found damage. */
 const OF_CHECKS: readonly FailureType[] = ['VerifyFailed', 'WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
 /** The change of a machine had begun. */
-const AFTER_ACT: readonly BatchFailure['outcome'][] = ['failed', 'asBefore', 'unmarked', 'givenBack', 'hookOwed']
+const AFTER_ACT: readonly BatchFailure['outcome'][] = [
+  'failed',
+  'asBefore',
+  'healthy',
+  'unmarked',
+  'givenBack',
+  'hookOwed',
+]
 
 /**
  * Tells the open changes that this rollout has failed, if they can be the cause. A blocked drain or a missing approval

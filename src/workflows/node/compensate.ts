@@ -23,8 +23,8 @@ export async function compensate(node: RollingNode, strategy: Strategy, error: u
   for (let round = 1; round <= MOST_ROUNDS; round++) {
     const notBack = await returnAsBefore(node, strategy, failed)
     node.enter('failed')
-    if (notBack === null) {
-      rollout.fail({ ...failed, outcome: 'asBefore' })
+    if (typeof notBack === 'string') {
+      rollout.fail({ ...failed, outcome: notBack })
       break
     }
     // This step waits until the provider responds again.
@@ -34,8 +34,12 @@ export async function compensate(node: RollingNode, strategy: Strategy, error: u
   return 'failed'
 }
 
-/** Only a node that passes all checks with its old settings returns to service. Returns null if it has. */
-async function returnAsBefore(node: RollingNode, strategy: Strategy, failed: FailedStep): Promise<NotBack | null> {
+/** Only a node that passes all checks with its old settings returns to service. Returns its outcome if it has. */
+async function returnAsBefore(
+  node: RollingNode,
+  strategy: Strategy,
+  failed: FailedStep,
+): Promise<NotBack | 'asBefore' | 'healthy'> {
   const compensated = await strategy.compensate(node, failed).catch((error: unknown) => {
     const { type, message } = failureOf(error)
     return { kind: 'broken' as const, why: message, isOpen: type === 'Unreachable' || type === 'OutcomeUnknown' }
@@ -44,10 +48,11 @@ async function returnAsBefore(node: RollingNode, strategy: Strategy, failed: Fai
   try {
     await verify(node, [compensated.check])
     await uncordon(node)
-    return null
+    return compensated.kind
   } catch (error) {
     const { message } = failureOf(error)
-    return { why: `the machine runs again with the old settings, but its node did not pass the checks: ${message}` }
+    const state = compensated.kind === 'asBefore' ? 'again with the old settings' : 'with the change'
+    return { why: `the machine runs ${state}, but its node did not pass the checks: ${message}` }
   }
 }
 

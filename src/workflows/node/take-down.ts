@@ -12,6 +12,7 @@ const WORDS = {
   stopMachine: { at: 'stop', done: 'stopped' },
   removeMachine: { at: 'removeMachine', done: 'deleted' },
   installServices: { at: 'update', done: 'updated' },
+  startTask: { at: 'task', done: 'changed' },
   rebootHost: { at: 'reboot', done: 'rebooted' },
 } as const
 

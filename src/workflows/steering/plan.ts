@@ -5,9 +5,10 @@ import { bounded } from '../../core/progress.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { Control } from '../control.js'
 import { step } from '../steps.js'
+import { withCheckTime } from '../task-steps.js'
 
 export function planSteering(spec: RolloutSpec): ReturnType<SteeringActivities['planSteering']> {
-  return step('planSteering', { summary: 'stages, windows, gates and hooks' }, { spec, nowMs: Date.now() })
+  return step('planSteering', withCheckTime(spec, 'stages, windows, gates and hooks'), { spec, nowMs: Date.now() })
 }
 
 /** Throws `SettingsRefused` if a gate, a hook or the windows cannot work. */

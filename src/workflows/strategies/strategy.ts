@@ -5,7 +5,10 @@ import type { FailedStep } from '../outcome.js'
 /** The state of a machine after the way back (K2). */
 export type Compensated =
   /** The machine runs as before the change. The node returns to service if it passes `check`. */
-  { readonly kind: 'asBefore'; readonly check: VerifyJob } | { readonly kind: 'broken'; readonly why: string }
+  | { readonly kind: 'asBefore'; readonly check: VerifyJob }
+  /** The machine keeps a change that has not reached its aim. The node returns to service if it passes `check`. */
+  | { readonly kind: 'healthy'; readonly check: VerifyJob }
+  | { readonly kind: 'broken'; readonly why: string }
 
 /** The parts of `rollNode` that differ between the ways to change a node. Each part throws `StepFailed`. */
 export interface Strategy {

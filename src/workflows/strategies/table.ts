@@ -6,9 +6,18 @@ import { replace } from './replace.js'
 import { restart } from './restart.js'
 import { services } from './services.js'
 import type { Strategy } from './strategy.js'
+import { task } from './task.js'
 
 /** To add a strategy, add a line here and in `src/core/strategies/rules.ts`. */
-const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = { restart, reimage, replace, services, powerCycle, reboot }
+const STRATEGIES: Readonly<Record<StrategyName, Strategy>> = {
+  restart,
+  reimage,
+  replace,
+  services,
+  powerCycle,
+  reboot,
+  task,
+}
 
 const nothing = async (): Promise<void> => undefined
 

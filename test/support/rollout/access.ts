@@ -10,4 +10,5 @@ export const TEST_ACCESS: Access = {
   etcd: HERE,
   files: [tmpdir()],
   urls: HERE,
+  tasks: ['patch', 'kubeadm', tmpdir()],
 }

@@ -99,7 +99,10 @@ export class StubWorker {
     return Object.fromEntries(entries) as RolloutActivities
   }
 
-  private steps(): Omit<RolloutActivities, keyof SteeringActivities> {
+  private steps(): Omit<
+    RolloutActivities,
+    keyof SteeringActivities | 'checkTask' | 'storeTask' | 'readTaskPlan' | 'chooseTaskNodes'
+  > {
     const nothing = async () => undefined
     return {
       checkSpec: async ({ spec }) => {
@@ -132,6 +135,11 @@ export class StubWorker {
       storeSettings: nothing,
       storeJob: async () => ({ prepares: false }),
       rebootHost: async () => ({ kind: 'stopped' }),
+      startTask: async () => ({ kind: 'stopped' }),
+      awaitTask: async () => ({ rebootFrom: null }),
+      awaitVersions: nothing,
+      confirmTask: async () => ({ lacks: null }),
+      prepareTask: async () => ({ warnings: [] }),
       checkRebootSignal: nothing,
       recordReboot: nothing,
       prepareHosts: nothing,

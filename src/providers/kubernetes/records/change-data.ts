@@ -13,7 +13,7 @@ export const SETTINGS = z.object({
 })
 export const SETTINGS_CHANGE = z.object({ from: SETTINGS, to: SETTINGS })
 
-const KIND = z.enum(['settings', 'reboot', 'replace'])
+const KIND = z.enum(['settings', 'reboot', 'replace', 'task'])
 const METRIC_GATE = z.object({
   name: z.string(),
   endpoint: z.string(),

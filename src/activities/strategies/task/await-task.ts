@@ -1,0 +1,34 @@
+import { failure } from '../../../api/failures.js'
+import { taskOf } from '../../../core/goals/task.js'
+import { capabilityOf } from '../../../ports/machines.js'
+import { defineStep } from '../../run/define-step.js'
+import { taskCalls } from '../../tasks/task-call.js'
+import { untilEnded } from './until-ended.js'
+
+/** Waits for the program `apply`. Does not need Kubernetes, because the task may restart the API server. */
+export const awaitTask = defineStep<'awaitTask'>(
+  {
+    does: 'finish the task on',
+    refusedAs: 'MachineFailed',
+    logAs: 'task',
+    events: { failedAs: 'NoderollTaskFailed' },
+  },
+  async ({ spec, node, token }, step) => {
+    const task = taskOf(spec)
+    const bootId = await untilEnded(step, {
+      call: taskCalls(step, task, '')(node),
+      run: { program: 'apply', id: token },
+      host: node.machineName,
+      timeoutSeconds: task.timeoutSeconds,
+      sinceSeconds: 0,
+      failsAs: 'MachineFailed',
+      start: async () => {
+        throw failure('MachineFailed', 'the host has no record of the start of apply; check its disk and its journal')
+      },
+    })
+    if (task.reboot !== 'ifRequired') return { rebootFrom: task.reboot === 'always' ? bootId : null }
+    const signal = await capabilityOf(step.connections.machines, 'os').rebootSignal(node.machineId, step.attempt.signal)
+    // The node is drained now. A needless reboot costs less than a kernel that stays old.
+    return { rebootFrom: signal.kind === 'no' ? null : bootId }
+  },
+)

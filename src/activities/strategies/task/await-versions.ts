@@ -1,0 +1,36 @@
+import { serverName } from '../../../core/choice/batch.js'
+import { taskOf } from '../../../core/goals/task.js'
+import { plainVersion } from '../../../core/tasks/versions.js'
+import { defineStep } from '../../run/define-step.js'
+import { timeLimit, waitFor } from '../../run/wait.js'
+
+/** An exit code proves no upgrade. Only the versions that the running programs report do. */
+export const awaitVersions = defineStep<'awaitVersions'>(
+  { does: 'verify', refusedAs: 'VerifyFailed', events: { failedAs: 'NoderollVerifyFailed' } },
+  async ({ spec, node }, { connections: { cluster, controlPlane }, attempt }) => {
+    const wanted = taskOf(spec).kubernetesVersion
+    const lacking = (what: string, text: string | null | undefined): string[] => {
+      const version = plainVersion(text)
+      return version === wanted ? [] : [`${what} reports ${version ?? 'no version'}`]
+    }
+    const ofKubelet = async (): Promise<string[]> =>
+      node.node === null ? [] : lacking('the kubelet', (await cluster.node(node.node, attempt.signal))?.kubeletVersion)
+    const ofApiServer = async (): Promise<string[]> =>
+      node.type !== 'control' || controlPlane?.apiServerVersion === undefined
+        ? []
+        : lacking('its API server', await controlPlane.apiServerVersion(serverName(node), attempt.signal))
+    await waitFor<true>(attempt, {
+      slowestSeconds: 2,
+      limit: timeLimit(
+        spec.limits.verifySeconds,
+        'verify.timeout',
+        'VerifyFailed',
+        `the host did not run Kubernetes ${wanted}`,
+      ),
+      look: async () => {
+        const why = (await Promise.all([ofKubelet(), ofApiServer()])).flat()
+        return why.length === 0 ? { done: true } : { why }
+      },
+    })
+  },
+)

@@ -1,0 +1,36 @@
+import { failure } from '../../../api/failures.js'
+import type { TaskJob } from '../../../api/tasks.js'
+import { taskOf } from '../../../core/goals/task.js'
+import { DONE, kubeletBefore } from '../../../core/tasks/progress.js'
+import { capabilityOf } from '../../../ports/machines.js'
+import { defineStep, type Step } from '../../run/define-step.js'
+import { readCall, writeProgress } from '../../tasks/task-call.js'
+
+export const confirmTask = defineStep<'confirmTask'>(
+  { does: 'confirm the task on', refusedAs: 'VerifyFailed', events: { failedAs: 'NoderollTaskFailed' } },
+  async (input, step) => {
+    const { machines } = step.connections
+    const { signal } = step.attempt
+    const { name, reboot } = taskOf(input.spec)
+    const { call, progress } = await readCall(step, input)
+    if (progress === DONE) return { lacks: null }
+    await mustKeepKubelet(step, input, kubeletBefore(progress))
+    const { kind, why } = await capabilityOf(machines, 'tasks').check(call, signal)
+    if (kind === 'unknown') throw failure('VerifyFailed', why)
+    if (kind !== 'current') return { lacks: `apply of task ${name} succeeded, but check then said "${kind}: ${why}"` }
+    // Otherwise, each later rollout would reboot all hosts in vain.
+    if (reboot !== 'never' && (await capabilityOf(machines, 'os').rebootSignal(call.machineId, signal)).kind === 'yes')
+      return { lacks: 'the host still asks for a reboot; check which kernel its boot loader starts' }
+    await writeProgress(step, input, DONE)
+    return { lacks: null }
+  },
+)
+
+async function mustKeepKubelet({ connections, attempt }: Step, job: TaskJob, before: string | null): Promise<void> {
+  const { name, kubernetesVersion } = taskOf(job.spec)
+  if (kubernetesVersion !== null || before === null || job.node.node === null) return
+  const now = (await connections.cluster.node(job.node.node, attempt.signal))?.kubeletVersion ?? before
+  if (now === before) return
+  const fix = `Install ${before} again and hold its packages, or set task.kubernetesVersion`
+  throw failure('VerifyFailed', `task ${name} changed the kubelet from ${before} to ${now}. ${fix}`)
+}

@@ -1,0 +1,57 @@
+import { ApplicationFailure } from '@temporalio/common'
+import { failure } from '../../../api/failures.js'
+import { outOfDate } from '../../../core/choice/work.js'
+import { taskOf } from '../../../core/goals/task.js'
+import { bounded, sayReasons } from '../../../core/progress.js'
+import { cannotLoseANode } from '../../../core/safety/quorum.js'
+import type { TaskHost } from '../../../core/tasks/task.js'
+import { inParallel } from '../../../ports/in-parallel.js'
+import { capabilityOf } from '../../../ports/machines.js'
+import { readFacts } from '../../cluster/facts.js'
+import { defineStep } from '../../run/define-step.js'
+import { asTaskHosts, taskCalls } from '../../tasks/task-call.js'
+import { runningChanges } from '../../workloads/changed-facts.js'
+import { untilEnded } from './until-ended.js'
+
+/** Each host downloads packages or images, often from the same server. */
+const HOSTS_AT_ONCE = 20
+
+/** Runs the program `prepare` on all hosts that are due, before the first drain. After a failure, it starts no more. */
+export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
+  { does: 'prepare the hosts of', refusedAs: 'SettingsRefused' },
+  async ({ spec, rollout }, step) => {
+    const { attempt } = step
+    const task = taskOf(spec)
+    const tasks = capabilityOf(step.connections.machines, 'tasks')
+    const facts = await readFacts(step, spec.pools, 'recent')
+    const due = outOfDate({ ...facts, only: spec.only }).filter(
+      ({ type }) => type === 'worker' || cannotLoseANode(type, facts) === null,
+    )
+    const unfinished = new Set(due.filter(({ isBroken }) => isBroken).map(({ machine }) => machine.id))
+    const callOf = taskCalls(step, task, runningChanges(facts)[0]?.sources.id ?? '')
+    const run = { program: 'prepare', id: rollout.firstRunId } as const
+    const failures: string[] = []
+    const warnings: string[] = []
+    const prepare = async (host: TaskHost): Promise<void> => {
+      const call = callOf(host)
+      const start = async (): Promise<void> => {
+        await step.mustHoldLease()
+        attempt.mayStillAct()
+        await tasks.start(call, run, attempt.signal)
+      }
+      const times = { timeoutSeconds: task.timeoutSeconds, sinceSeconds: attempt.sinceScheduledMs() / 1000 }
+      await untilEnded(step, { call, run, start, ...times, host: host.machineName, failsAs: 'SettingsRefused' })
+    }
+    await inParallel(asTaskHosts(due, facts), HOSTS_AT_ONCE, async (host) => {
+      if (failures.length > 0) return
+      await prepare(host).catch((error: unknown) => {
+        if (!(error instanceof ApplicationFailure) || error.type !== 'SettingsRefused') throw error
+        // The damage of an unfinished `apply` can be the cause, and only `apply` repairs it.
+        const list = unfinished.has(host.machineId) ? warnings : failures
+        list.push(error.message)
+      })
+    })
+    if (failures.length > 0) throw failure('SettingsRefused', `${sayReasons(failures)}. No node was drained`)
+    return { warnings: bounded(warnings) }
+  },
+)

@@ -1,0 +1,80 @@
+import type { GoalFacts } from '../../core/goals/goal.js'
+import { assessJob } from '../../core/goals/job.js'
+import { wrongHosts } from '../../core/hosts/host-problems.js'
+import { asWholeHosts } from '../../core/hosts/whole-hosts.js'
+import type { PooledMachine } from '../../core/model/member.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import { isIncluded } from '../../core/spec.js'
+import { changeIdIn } from '../../core/tasks/progress.js'
+import { isSuspect, roundOf } from '../../core/tasks/round.js'
+import type { HostAnswer, TaskFacts, TaskHost } from '../../core/tasks/task.js'
+import { PortError } from '../../ports/errors.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { capabilityOf, type Machines } from '../../ports/machines.js'
+import type { TaskCall } from '../../ports/tasks.js'
+import type { Step } from '../run/define-step.js'
+import { readApiVersions } from './api-versions.js'
+import { asTaskHosts, taskCalls } from './task-call.js'
+
+const HOSTS_AT_ONCE = 50
+
+/** A check can take minutes, and several steps at the start of a rollout need it. So the latest rollout asks once. */
+const remembered = new WeakMap<Machines, { readonly holder: string; readonly answers: Map<string, HostAnswer> }>()
+
+/** Runs the program `check` on the selected hosts. Returns nothing unless a task is about to begin. */
+export async function readTaskFacts(
+  step: Step,
+  facts: GoalFacts<PooledMachine> & { readonly nodes: readonly NodeRecord[] },
+): Promise<{ task?: TaskFacts }> {
+  const { spec, attempt, connections } = step
+  const { limit: _, ...job } = spec?.job ?? {}
+  const { task } = job
+  if (task === undefined || job.hasBegun || connections.machines.tasks === undefined) return {}
+  const tasks = capabilityOf(connections.machines, 'tasks')
+  const cluster = assessJob(facts, { ...spec, job })
+  // noderoll refuses this rollout, and must run nothing on a host of another cluster.
+  if (wrongHosts({ ...facts, ...cluster }).length > 0) return {}
+  const readable = cluster.members.filter(
+    (one) => isIncluded(spec?.only, one) && one.machine.host?.bootId !== undefined,
+  )
+  const { leads } = asWholeHosts(cluster)
+  const leaders = readable.filter(({ machine }) => leads(machine))
+  const round = roundOf(facts, job)
+  const [inChange, afresh] = [taskCalls(step, task, changeIdIn(round, task)), taskCalls(step, task, '')]
+  // A task can tie its answer to the id of the change. It would then not see the repair for the damage that it has done.
+  const suspects = leaders.filter((member) => round.some((change) => isSuspect(change, member)))
+  const callOf = (host: TaskHost): TaskCall =>
+    suspects.some(({ machine }) => machine.id === host.machineId) ? afresh(host) : inChange(host)
+  const known = answersOf(step)
+  const ask = async (host: TaskHost): Promise<HostAnswer> => {
+    const answer = await tasks.check(callOf(host), attempt.signal)
+    if (task.reboot === 'never') return answer
+    return {
+      ...answer,
+      reboot: await capabilityOf(connections.machines, 'os').rebootSignal(host.machineId, attempt.signal),
+    }
+  }
+  const answers = await inParallel(asTaskHosts(leaders, cluster), HOSTS_AT_ONCE, async (host) => {
+    const answer = known.get(host.machineName) ?? (await ask(host).catch(asUnknown))
+    if (answer.kind !== 'unknown') known.set(host.machineName, answer)
+    return [host.machineName, answer] as const
+  })
+  const apiServers =
+    task.kubernetesVersion === null ? { own: new Map(), any: null } : await readApiVersions(step, cluster)
+  return { task: { answers: new Map(answers), apiServers } }
+}
+
+function answersOf({ connections: { machines }, holder }: Step): Map<string, HostAnswer> {
+  const last = remembered.get(machines)
+  if (last?.holder === holder) return last.answers
+  const answers = new Map<string, HostAnswer>()
+  // A plan has no holder.
+  if (holder !== '') remembered.set(machines, { holder, answers })
+  return answers
+}
+
+/** Temporal repeats the step after a temporary error. A refusal belongs into the plan. */
+function asUnknown(error: unknown): HostAnswer {
+  if (!(error instanceof PortError) || error.kind !== 'refused') throw error
+  return { kind: 'unknown', why: error.message }
+}

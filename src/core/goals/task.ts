@@ -1,0 +1,123 @@
+import type { Change } from '../change/change.js'
+import { keyOf } from '../change/machine-key.js'
+import { otherChangeRefusals } from '../change/other-specs.js'
+import { asWholeHosts } from '../hosts/whole-hosts.js'
+import type { Difference } from '../model/difference.js'
+import { isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
+import { NO_SETTINGS } from '../model/pool.js'
+import { poolWarnings } from '../pools/pool-scope.js'
+import { poolsToStore } from '../pools/settings.js'
+import { sayNames } from '../progress.js'
+import { isIncluded, type JobSpec } from '../spec.js'
+import { BEGUN, changeIdIn, DONE, DUE, isBegun, isOpen, progressOf, sourcesOfTask } from '../tasks/progress.js'
+import { byReason, hostRefusals } from '../tasks/refusals.js'
+import { isSuspect, roundOf } from '../tasks/round.js'
+import type { Task, TaskFacts } from '../tasks/task.js'
+import { otherVersions } from '../tasks/versions.js'
+import type { Goal, GoalFacts } from './goal.js'
+import { EXCLUDE_KEY, leftOutWarnings, removalRefusals, selectionRefusals } from './selection.js'
+
+/** Runs a task on hosts. Their answers at the start decide who is due. After that, only the open change does. */
+export const task: Goal = {
+  isAskedBy: (job) => job.task !== undefined,
+  kind: () => 'task',
+  does: () => 'run a task on',
+  appliesSpecSettings: false,
+  carriesOtherPools: true,
+  installsRelease: false,
+  askedPools: (pools) => pools.map((pool) => ({ ...pool, asked: NO_SETTINGS })),
+  assess: (facts, spec) => {
+    const { members, outsiders, leads } = asWholeHosts(facts)
+    const round = roundOf(facts, spec.job ?? {})
+    const withNeed = (member: PooledMachine): Member => {
+      const change = round.find(({ pool }) => pool === member.pool)
+      const due = leads(member.machine) ? dueOf(member, change, spec, facts.task) : null
+      const behind: Difference[] = due === null ? [] : [{ kind: 'task', name: taskOf(spec).name, why: due.why }]
+      // With an empty `oldBoot`, nothing on the machine proves the change.
+      const wants = { ...NO_SETTINGS, anyModel: true as const, oldBoot: '' }
+      const need = { strategy: 'task' as const, wants, behind, differences: behind, drains: true }
+      return { ...member, need, ...(due?.goesFirst && { isBroken: true }) }
+    }
+    const pools = facts.pools.map((pool) => ({ ...pool, settings: NO_SETTINGS }))
+    return { pools, outsiders, members: members.map(withNeed) }
+  },
+  *refusals(facts, spec) {
+    yield* selectionRefusals(facts, spec)
+    if (spec.job?.nodes === undefined && !facts.members.some((member) => isIncluded(spec.only, member)))
+      yield `task: selects no node; check only (--pool), skipNodes and ${EXCLUDE_KEY}`
+    yield* removalRefusals(facts, spec)
+    yield* hostRefusals(facts, spec, taskOf(spec))
+    yield* otherChangeRefusals(facts.changes, 'task', spec)
+  },
+  *warnings(facts, spec) {
+    for (const pool of spec.pools) yield* poolWarnings(facts, pool)
+    yield* leftOutWarnings(facts, spec, null)
+    yield* taskWarnings(facts, spec)
+  },
+  wanted: (facts, spec, { name }) => {
+    const round = roundOf(facts, spec.job ?? {})
+    const change = round.find(({ pool }) => pool === name)
+    const id = changeIdIn(round, taskOf(spec)) || new Date(facts.nowMs).toISOString().replace(/\W/g, '')
+    const due = facts.members.flatMap((member) => {
+      const progress = member.pool === name ? progressAtStart(member, change, facts.task) : undefined
+      return progress === undefined ? [] : [[keyOf(member.machine.id), progress] as const]
+    })
+    // What another task has left unproven must still pass its checks.
+    const isUnproven = facts.changes.some((one) => one.kind === 'task' && one.pool === name && one.provenAt === null)
+    return {
+      settings: null,
+      models: {},
+      due: Object.fromEntries(due),
+      sources: sourcesOfTask(taskOf(spec), id),
+      beginsAgain: change === undefined && !isUnproven,
+    }
+  },
+  modelSettings: () => [],
+  recordAtStart: ({ pools }) => poolsToStore(pools.map((pool) => ({ ...pool, settings: pool.previous }))),
+}
+
+export function taskOf({ job }: Pick<JobSpec, 'job'>): Task {
+  if (job?.task === undefined) throw new Error('this rollout has no task')
+  return job.task
+}
+
+/** Returns why a host gets the task, or null. */
+function dueOf(
+  member: PooledMachine,
+  change: Change | undefined,
+  spec: JobSpec,
+  read: TaskFacts | undefined,
+): { readonly why: string; readonly goesFirst?: boolean } | null {
+  const { reboot, kubernetesVersion, hash } = taskOf(spec)
+  const progress = progressOf(change, member.machine.id)
+  const answer = read?.answers.get(member.machine.name)
+  if (isBegun(progress) || answer?.isUnfinished) return { why: 'an earlier attempt is not finished', goesFirst: true }
+  if (read === undefined || answer === undefined) return isOpen(progress) ? { why: 'outdated' } : null
+  if (answer.kind === 'outdated') return { why: answer.why }
+  if (progress === DONE && member.node?.marks.failure) return { why: 'the node has failed after the task' }
+  if (isSuspect(change, member) && change?.sources.files !== hash)
+    return { why: 'its files have changed since the failure' }
+  const old = kubernetesVersion === null ? [] : otherVersions(member, read.apiServers, kubernetesVersion)
+  if (old.length > 0) return { why: `${old.join(', ')} → ${kubernetesVersion}` }
+  return reboot !== 'never' && answer.reboot?.kind === 'yes' ? { why: 'the host asks for a reboot' } : null
+}
+
+function progressAtStart(member: Member, change: Change | undefined, read: TaskFacts | undefined): string | undefined {
+  const stored = progressOf(change, member.machine.id)
+  if (!isOutOfDate(member)) return stored === DONE ? DONE : undefined
+  if (isBegun(stored)) return stored
+  return read?.answers.get(member.machine.name)?.isUnfinished ? BEGUN : DUE
+}
+
+function* taskWarnings({ members, task: read }: GoalFacts, spec: JobSpec): Iterable<string> {
+  const { name, reboot, kubernetesVersion } = taskOf(spec)
+  const answers = [...(read?.answers ?? [])].map(([host, answer]) => ({ ...answer, name: host }))
+  for (const { names, why } of byReason(answers.filter((one) => one.kind === 'current' && one.why !== '')))
+    yield `task ${name} on ${names}: ${why}`
+  const due = members.filter((member) => isIncluded(spec.only, member) && isOutOfDate(member))
+  if (kubernetesVersion !== null && due.length > 0)
+    yield `the upgrade to Kubernetes ${kubernetesVersion} cannot be undone`
+  const unsure = due.filter(({ machine }) => read?.answers.get(machine.name)?.reboot?.kind === 'unknown')
+  if (reboot === 'ifRequired' && unsure.length > 0)
+    yield `noderoll will reboot ${sayNames(unsure.map(nameOf))}, because no program there reports whether that is needed; to avoid this, install needrestart or the dnf plugins, or set task.reboot`
+}

@@ -1,0 +1,21 @@
+import { sayDifferences } from '../model/difference.js'
+import { reboot } from './reboot.js'
+import type { StrategyRules } from './strategy.js'
+
+/** Runs the program `apply` on a host, and reboots the host if necessary. Control nodes go one at a time. */
+export const task: StrategyRules = {
+  ...reboot,
+  act: 'task',
+  showsChange: false,
+  // The workflow asks for a new boot id only after a reboot.
+  whyUnchanged: () => null,
+  recoveryOf: (member, options) => {
+    // The task may be the repair of a service that its last attempt has stopped.
+    if (options.differs && member.isBroken && member.machine.power === 'running' && member.machine.operation !== null)
+      return { kind: 'do', how: 'roll', why: sayDifferences(member.need.differences) }
+    const need = reboot.recoveryOf(member, options)
+    return need.kind === 'do' && need.how === 'return'
+      ? { ...need, why: 'left cordoned by an earlier rollout, but does not need the task' }
+      : need
+  },
+}

@@ -1,0 +1,91 @@
+import { createHash } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { printableLine } from '../../../core/printable.js'
+import { answerIn } from '../../../core/tasks/answer.js'
+import type { HostAnswer } from '../../../core/tasks/task.js'
+import type { Deadline } from '../../../ports/deadline.js'
+import { PortError } from '../../../ports/errors.js'
+import type { RunState, TaskCall, TaskRun, Tasks } from '../../../ports/tasks.js'
+import type { Host } from '../inventory.js'
+import { quoted } from '../shell.js'
+import type { SshClient } from '../ssh-client.js'
+import { CHECK, INSTALL, START, STATE, TASKS } from './scripts.js'
+
+const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin'
+
+/** Runs `prepare` and `apply` as transient systemd units, which keep their results on the disk of the host. */
+export class SshTasks implements Tasks {
+  readonly #ssh: SshClient
+  readonly #hostOf: (machineId: string) => Promise<Host>
+
+  constructor(ssh: SshClient, hostOf: (machineId: string) => Promise<Host>) {
+    this.#ssh = ssh
+    this.#hostOf = hostOf
+  }
+
+  async check(call: TaskCall, signal: Deadline): Promise<HostAnswer> {
+    const output = await this.#withFiles(call, CHECK, [environmentOf(call)], signal)
+    const busy = whyBusy(output)
+    if (busy !== null) return { kind: 'unknown', why: busy }
+    const [, unfinished, code, said = ''] = /^(unfinished\n)?exit (\d+)\nsaid (.*)$/s.exec(output) ?? []
+    const answer = answerIn(Number(code), said, `${TASKS}/${call.name}/check.log`)
+    return { ...answer, isUnfinished: unfinished !== undefined }
+  }
+
+  async start(call: TaskCall, run: TaskRun, signal: Deadline): Promise<void> {
+    const args = [idOf(run), unitOf(run), run.program, environmentOf(call)]
+    const busy = whyBusy(await this.#withFiles(call, START, args, signal))
+    if (busy !== null) throw new PortError('refused', busy)
+  }
+
+  async stateOf(call: TaskCall, run: TaskRun, signal: Deadline): Promise<RunState> {
+    const output = await this.#run(call, STATE, [idOf(run), unitOf(run)], signal)
+    const [word, code, bootId = ''] = output.trim().split(' ')
+    const log = `${TASKS}/${call.name}/runs/${idOf(run)}/log`
+    if (word === 'notStarted') return { kind: word }
+    if (word === 'running') return { kind: word, log, unit: unitOf(run) }
+    if (word === 'ended') return { kind: word, log, exitCode: Number(code), bootId }
+    if (word === 'killed' || word === 'rebooted') return { kind: 'interrupted', log, hasRebooted: word === 'rebooted' }
+    throw new PortError('unreachable', `the host did not report the state of ${run.program}`)
+  }
+
+  async #withFiles(call: TaskCall, script: string, args: readonly string[], signal: Deadline): Promise<string> {
+    const output = await this.#run(call, script, args, signal)
+    if (output !== 'missing\n') return output
+    const { files } = await call.folder()
+    const all = Buffer.concat(files.map(({ content }) => content))
+    const sum = createHash('sha256').update(all).digest('hex')
+    const list = files.flatMap(({ path, content }) => [String(content.length), path])
+    const host = await this.#hostOf(call.machineId)
+    await this.#ssh.run(host, INSTALL, [call.name, call.hash, sum, ...list], signal, Readable.from([all]))
+    const again = await this.#run(call, script, args, signal)
+    if (again === 'missing\n') throw new PortError('conflict', `${host.name}: another client removed the task's files`)
+    return again
+  }
+
+  async #run(call: TaskCall, script: string, args: readonly string[], signal: Deadline): Promise<string> {
+    return this.#ssh.read(await this.#hostOf(call.machineId), script, [call.name, call.hash, ...args], signal)
+  }
+}
+
+/** Each program gets the same variables, whatever SSH, sudo and systemd would set. */
+function environmentOf({ name, variables }: TaskCall): string {
+  const all = { ...variables, NODEROLL_STATE: `${TASKS}/${name}/state`, HOME: '/root', PATH }
+  return `env -i ${Object.entries(all)
+    .map(([variable, value]) => quoted(`${variable}=${value}`))
+    .join(' ')}`
+}
+
+function idOf({ program, id }: TaskRun): string {
+  return `${program}-${id.replace(/\W/g, '').slice(-12)}`
+}
+
+function unitOf(run: TaskRun): string {
+  return `noderoll-task-${idOf(run)}.service`
+}
+
+function whyBusy(output: string): string | null {
+  const unit = /^busy (\S+)/.exec(output)?.[1]
+  if (unit === undefined) return null
+  return `a program of an earlier rollout is still running; wait for its end, or end it with: systemctl stop ${printableLine(unit)}`
+}

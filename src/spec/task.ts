@@ -1,0 +1,70 @@
+import { z } from 'zod'
+import type { Problem } from '../core/model/problem.js'
+import type { MachinesAccess } from '../core/spec.js'
+import { RECIPES, type Task } from '../core/tasks/task.js'
+import { duration } from './fields.js'
+
+const DEFAULT_TIMEOUT_SECONDS = 1_800
+const A_RECIPE = `must be ${RECIPES.join(' or ')}`
+const A_VERSION = 'must be a full version such as 1.34.3'
+
+const options = z.strictObject({
+  name: z.enum(RECIPES, A_RECIPE).optional().describe('a recipe that ships with noderoll'),
+  path: z.string().min(1).optional().describe('folder on the worker with the programs check and apply'),
+  reboot: z
+    .enum(['ifRequired', 'always', 'never'])
+    .optional()
+    .describe('whether noderoll reboots a host after apply. Default: ifRequired, but never for kubeadm'),
+  timeout: duration(1).optional().describe('time limit of prepare and of apply on one host. Default: 30m'),
+  kubernetesVersion: z
+    .string(A_VERSION)
+    .regex(/^v?[1-9]\d*\.\d+\.\d+$/, A_VERSION)
+    .optional()
+    .describe('the version that the task installs. Without it, the task must not change the version of a kubelet'),
+})
+
+export const taskField = z
+  .union([z.string().min(1), options])
+  .optional()
+  .describe(`run a task on each host: ${RECIPES.join(', ')}, or a folder with your own programs. See docs/tasks.md`)
+
+type Written = NonNullable<z.output<typeof taskField>>
+
+export function toTask(written: Written): Task {
+  const { name, path = null, reboot, timeout, kubernetesVersion } = asOptions(written)
+  return {
+    name: name ?? path?.split(/[\\/]/).findLast((part) => part !== '') ?? '',
+    path,
+    reboot: reboot ?? (name === 'kubeadm' ? 'never' : 'ifRequired'),
+    timeoutSeconds: timeout ?? DEFAULT_TIMEOUT_SECONDS,
+    kubernetesVersion: kubernetesVersion?.replace(/^v/, '') ?? null,
+  }
+}
+
+function asOptions(written: Written): z.output<typeof options> {
+  if (typeof written !== 'string') return written
+  const name = RECIPES.find((recipe) => recipe === written)
+  return name === undefined ? { path: written } : { name }
+}
+
+export function* taskProblems(written: Written, machines: MachinesAccess): Iterable<Problem> {
+  const { name, path, kubernetesVersion } = asOptions(written)
+  if ((name === undefined) === (path === undefined))
+    yield { where: 'task', what: 'must have either name or path', fix: 'write one of them' }
+  else if (typeof written === 'string' && name === undefined && !/[\\/]/.test(written))
+    yield {
+      where: 'task',
+      what: `"${written}" is not a recipe`,
+      fix: `write ${RECIPES.join(' or ')}, or ./${written} for a folder`,
+    }
+  else if (!/^\w[\w.-]{0,62}$/.test(toTask(written).name)) {
+    const what = 'must end with the name of the folder, which may have up to 63 letters, digits, dots and dashes'
+    yield { where: 'task.path', what, fix: 'correct the path, or rename the folder' }
+  }
+  if (name === 'kubeadm' && kubernetesVersion === undefined) {
+    const fix = 'write the version to install, or add --kubernetes-version X.Y.Z'
+    yield { where: 'task.kubernetesVersion', what: 'is missing, but required for kubeadm', fix }
+  }
+  if (machines.options.release !== undefined)
+    yield { where: 'task', what: 'cannot be used with machines.release', fix: 'remove one of them' }
+}

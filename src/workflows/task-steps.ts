@@ -1,0 +1,33 @@
+import type { RolloutId } from '../api/activities.js'
+import type { RolloutSpec } from '../core/spec.js'
+import { SLACK_SECONDS, type StepOptions, step } from './steps.js'
+
+/** An older worker would ignore the task, and roll out the settings. It cannot run an activity that it does not know. */
+const FOR_TASKS = {
+  checkSettings: 'checkTask',
+  storeJob: 'storeTask',
+  readPlan: 'readTaskPlan',
+  chooseNodes: 'chooseTaskNodes',
+} as const
+
+/** The hosts prepare in turns. Each has its own time limit, so this one only ends a step that hangs. */
+const ALL_TURNS_SECONDS = 24 * 3600
+
+export function activityFor<Name extends keyof typeof FOR_TASKS>(spec: RolloutSpec, name: Name): Name {
+  // Both names have the same signature.
+  return spec.job?.task === undefined ? name : (FOR_TASKS[name] as string as Name)
+}
+
+/** For a step that runs the program `check` on all hosts if the rollout has a task. */
+export function withCheckTime({ job, limits }: RolloutSpec, summary: string): StepOptions {
+  return job?.task === undefined ? { summary } : { summary, budgetSeconds: limits.machineSeconds + SLACK_SECONDS }
+}
+
+/** Returns the warnings. Does nothing without a task. */
+export async function prepareTask(spec: RolloutSpec, rollout: RolloutId): Promise<readonly string[]> {
+  const task = spec.job?.task
+  if (task === undefined) return []
+  const summary = `prepare task ${task.name} on the hosts of ${spec.target.cluster}`
+  const options = { summary, budgetSeconds: ALL_TURNS_SECONDS + task.timeoutSeconds }
+  return (await step('prepareTask', options, { spec, rollout })).warnings
+}

@@ -1,0 +1,64 @@
+import { resolve } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { type TaskOptions, withTaskOptions } from '../../../src/cli/input/task-options.js'
+import { type Request, request, specOf, wrongIn } from './requests.js'
+
+const withTask = (task: unknown, more: Request = {}): Request => request({ rollout: true, task, ...more })
+
+describe('the field task', () => {
+  it.each<[unknown, object]>([
+    ['patch', { name: 'patch', path: null, reboot: 'ifRequired', timeoutSeconds: 1_800, kubernetesVersion: null }],
+    [
+      { name: 'kubeadm', kubernetesVersion: 'v1.34.3' },
+      { reboot: 'never', kubernetesVersion: '1.34.3' },
+    ],
+    ['./tasks/own/', { name: 'own', path: './tasks/own/' }],
+    [
+      { path: 'C:\\tasks\\own', reboot: 'always', timeout: '1h' },
+      { name: 'own', reboot: 'always', timeoutSeconds: 3_600 },
+    ],
+  ])('reads %j', (task, read) => {
+    expect(specOf(withTask(task)).job?.task).toMatchObject(read)
+  })
+
+  it.each<[string, Request]>([
+    ['task', withTask('pach')],
+    ['task', withTask({})],
+    ['task', withTask({ name: 'patch', path: '/own' })],
+    ['task.path', withTask({ path: '/own/..' })],
+    ['task.command', withTask({ name: 'patch', command: 'id' })],
+    ['task.kubernetesVersion', withTask('kubeadm')],
+    ['task.kubernetesVersion', withTask({ name: 'kubeadm', kubernetesVersion: 1.34 })],
+    ['task.kubernetesVersion', withTask({ name: 'kubeadm', kubernetesVersion: '1.34' })],
+    ['task', withTask('patch', { rollout: false })],
+    ['task', withTask('patch', { reboot: true })],
+    ['task', withTask('patch', { undo: true })],
+    ['task', withTask('patch', { machines: { provider: 'ssh', nodes: ['w-1'], release: '/release' } })],
+    ['onSoakFailure', withTask('patch', { stages: [{ nodes: 1, soak: '1m' }], onSoakFailure: 'undo' })],
+  ])('finds a mistake in %s of %j', (where, given) => {
+    expect(wrongIn(given)).toEqual([where])
+  })
+})
+
+describe('the options for a task', () => {
+  const always = { name: 'patch', reboot: 'always' }
+  it.each<[string, unknown, TaskOptions, object]>([
+    ['turn the rollout on', undefined, { task: 'patch' }, { task: { name: 'patch' }, rollout: true }],
+    ['name a folder', undefined, { task: 'own' }, { task: { path: resolve('own') }, rollout: true }],
+    ['keep the fields for the same task', always, { task: 'patch' }, { task: always, rollout: true }],
+    ['drop the fields for another task', always, { task: '/own' }, { task: { path: '/own' }, rollout: true }],
+    [
+      'add a version',
+      'kubeadm',
+      { kubernetesVersion: '1.34.3' },
+      { task: { name: 'kubeadm', kubernetesVersion: '1.34.3' } },
+    ],
+    ['change nothing if they are missing', always, {}, {}],
+  ])('%s', (_, written, options, fields) => {
+    expect(withTaskOptions(written, options)).toEqual(fields)
+  })
+
+  it('refuse a version without a task', () => {
+    expect(() => withTaskOptions(undefined, { kubernetesVersion: '1.34.3' })).toThrow('needs a task')
+  })
+})
