@@ -46,6 +46,16 @@ describe('the printed open change', () => {
     ['a failed reboot', [{ ...FAILED_CHANGE, kind: 'reboot', canUndo: false }], ['accept prod 5f3a9c1e']],
     ['an unfinished undo', [{ ...OPEN_CHANGE, isUndone: true }], []],
     ['one failure in two pools', [FAILED_CHANGE, FAILED_CHANGE], ['undo --file', 'accept prod 5f3a9c1e']],
+    [
+      'a failed reboot beside open settings',
+      [OPEN_CHANGE, { ...FAILED_CHANGE, kind: 'reboot', canUndo: false }],
+      ['accept prod 5f3a9c1e'],
+    ],
+    [
+      'a failed task beside open settings',
+      [OPEN_CHANGE, { ...FAILED_CHANGE, kind: 'task', canUndo: false }],
+      ['accept prod 5f3a9c1e'],
+    ],
     ['two failures', [FAILED_CHANGE, otherFailure], ['undo --file', 'accept prod 5f3a9c1e', 'accept prod 00c0ffee']],
   ])('offers only the commands that can work: %s', (_, changes, commands) => {
     const offered = waysOn('prod', changes).flatMap((line) => /noderoll (.*?)( SPEC| --reason)/.exec(line)?.[1] ?? [])

@@ -21,6 +21,7 @@ describe('the options of a job', () => {
     ['--reboot --limit 2', {}, { reboot: true, limit: 2 }],
     ['--reboot-if-required --node a,b --node c', { nodes: ['d'] }, { reboot: 'ifRequired', nodes: ['a', 'b', 'c'] }],
     ['--replace --skip-node a', { skipNodes: ['b'] }, { reboot: 'replace', skipNodes: ['b', 'a'] }],
+    ['--task kubeadm --kubernetes-version 1.34.3', {}, { task: { name: 'kubeadm', kubernetesVersion: '1.34.3' } }],
     ['--undo', { nodes: ['a'], limit: 1, removePools: ['old'] }, { undo: true }],
   ])('%s changes the spec', async (line, written, sent) => {
     expect(await requestOf(line, written)).toEqual({ ...TARGET, rollout: true, ...sent })
@@ -30,6 +31,8 @@ describe('the options of a job', () => {
     ['--limit 0', {}, 'at least 1'],
     ['--reboot --undo', {}, 'cannot be used with'],
     ['--reboot', { undo: true }, 'cannot be used with undo'],
+    ['--task patch --reboot', {}, 'cannot be used with'],
+    ['--undo', { task: 'patch' }, 'cannot be used with undo'],
     ['--node a', {}, 'has no effect with rollout: false'],
     ['', { rollout: true, nodes: [] }, 'nodes'],
     ['', { rollout: true, nodes: null }, 'nodes'],

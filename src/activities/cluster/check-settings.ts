@@ -5,6 +5,7 @@ import { cannotProve, type SettingsVerdict } from '../../core/pools/check-settin
 import { scopeRefusals } from '../../core/pools/pool-scope.js'
 import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
 import type { RolloutSpec } from '../../core/spec.js'
+import { openTaskRefusals } from '../../core/tasks/refusals.js'
 import { dataRefusals } from '../data/data-loss.js'
 import { startFirstRefusals } from '../drain/check-start-first.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -49,6 +50,7 @@ export async function allRefusals(
     ...versionRefusals(await step.connections.cluster.serverVersion(step.attempt.signal)),
     ...notThisCluster(spec.target, facts),
     ...jobRefusals(facts, spec, step.holder),
+    ...openTaskRefusals(facts, spec),
     ...scopeRefusals(facts, facts.record.value, spec),
     ...verdict.problems.map(sayProblem),
     ...withoutEtcd(spec.target, facts),

@@ -40,7 +40,7 @@ function whyNoTask({ machine, node, reach }: Member, facts: GoalFacts): string |
  * or bring the task to a further host.
  */
 export function* openTaskRefusals({ changes, members }: GoalFacts, spec: JobSpec): Iterable<string> {
-  if (spec.rollout === false) return
+  if (spec.rollout === false || spec.job?.hasBegun) return
   for (const change of changes.filter(({ kind }) => kind === 'task')) {
     const { failure, pool, sources } = change
     const isSameTask = sources.task === spec.job?.task?.name

@@ -1,0 +1,253 @@
+import { describe, expect, it } from 'vitest'
+import { type Change, type ChangeFailure, newChange } from '../../../../src/core/change/change.js'
+import { keyOf } from '../../../../src/core/change/machine-key.js'
+import { START_POSITION } from '../../../../src/core/choice/batch.js'
+import { planRollout } from '../../../../src/core/choice/plan.js'
+import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+import type { GoalFacts } from '../../../../src/core/goals/goal.js'
+import { assessJob, jobRefusals, jobWarnings } from '../../../../src/core/goals/job.js'
+import { task as goal } from '../../../../src/core/goals/task.js'
+import type { MachineType } from '../../../../src/core/model/machine.js'
+import { type Member, nameOf } from '../../../../src/core/model/member.js'
+import { releaseDecision } from '../../../../src/core/safety/release.js'
+import type { Job, JobSpec } from '../../../../src/core/spec.js'
+import { begun, kubeletBefore, sourcesOfTask } from '../../../../src/core/tasks/progress.js'
+import { openTaskRefusals } from '../../../../src/core/tasks/refusals.js'
+import type { HostAnswer, Task } from '../../../../src/core/tasks/task.js'
+import { ACTED, aMachine, aNode, aRecord, aWorker, onHost, someFacts, withNeed } from '../../../support/builders.js'
+
+const TASK: Task = {
+  name: 'own',
+  path: '/own',
+  reboot: 'ifRequired',
+  timeoutSeconds: 60,
+  kubernetesVersion: null,
+  hash: 'a',
+}
+const CURRENT: HostAnswer = { kind: 'current', why: '' }
+const OUTDATED: HostAnswer = { kind: 'outdated', why: 'old' }
+const DAY_MS = 86_400_000
+const FAILURE: ChangeFailure = {
+  id: 'f1',
+  type: 'SoakFailed',
+  message: '',
+  at: '',
+  of: 'task',
+  nodes: [],
+  soakSeconds: null,
+  gates: [],
+}
+
+function aHost(name: string, kubelet = '1.33.4'): Member {
+  const role: MachineType = name.startsWith('c') ? 'control' : 'worker'
+  const machine = aMachine(name, { id: `${role}/${name}`, host: onHost({ address: name, bootId: name, role }) })
+  const node = aNode(name, { bootId: name, controlPlane: role === 'control', kubeletVersion: `v${kubelet}` })
+  return withNeed({ pool: role, type: role, machine, node })
+}
+
+function anOpenTask(progress: Readonly<Record<string, string>>, more: Partial<Change> = {}): Change {
+  const due = Object.entries(progress).map(([name, word]) => [keyOf(`worker/${name}`), word] as const)
+  const touched = due.flatMap(([key, word]) => (word === 'due' ? [] : key))
+  return {
+    ...newChange('worker', 'task', ''),
+    sources: sourcesOfTask(TASK, 'id-1'),
+    due: Object.fromEntries(due),
+    touched,
+    ...more,
+  }
+}
+
+interface Situation {
+  readonly members?: readonly Member[]
+  readonly answers?: Readonly<Record<string, HostAnswer>>
+  readonly apiServers?: Readonly<Record<string, string>>
+  readonly change?: Change
+  readonly task?: Partial<Task>
+  readonly job?: Job
+  readonly only?: readonly string[]
+  readonly withoutTask?: true
+}
+
+function seen(situation: Situation): { facts: GoalFacts & RolloutFacts; spec: JobSpec } {
+  const { members = [aHost('w-1'), aHost('w-2')], answers = {}, apiServers = {}, change, only } = situation
+  const job = { ...(!situation.withoutTask && { task: { ...TASK, ...situation.task } }), ...situation.job }
+  const read = {
+    answers: new Map(members.map(({ machine: { name } }) => [name, answers[name] ?? CURRENT])),
+    apiServers: { own: new Map(Object.entries(apiServers)), any: 'v1.33.4' },
+  }
+  const facts = {
+    ...someFacts(members, { only }),
+    record: { value: aRecord() },
+    signals: new Map(),
+    changes: change ? [change] : [],
+    machineGroups: [],
+    nowMs: 30 * DAY_MS,
+    ...(!job.hasBegun && { task: read }),
+  }
+  return { facts: { ...facts, ...assessJob(facts, { job, only }) }, spec: { job, only } }
+}
+
+function refusals(situation: Situation): string {
+  const { facts, spec } = seen(situation)
+  return [...jobRefusals(facts, spec, ''), ...openTaskRefusals(facts, spec)].join('\n')
+}
+
+describe('the hosts that get a task', () => {
+  const asks = { ...CURRENT, reboot: { kind: 'yes' } } as const
+  const failed = anOpenTask({ 'w-1': 'done' }, { failure: FAILURE })
+  it.each<[string, Situation, string[]]>([
+    ['none if all are current', {}, []],
+    ['an outdated one', { answers: { 'w-2': OUTDATED } }, ['w-2']],
+    ['one that asks for a reboot', { answers: { 'w-1': asks } }, ['w-1']],
+    ['not such a host with reboot: never', { answers: { 'w-1': asks }, task: { reboot: 'never' } }, []],
+    [
+      'a begun one first, although it is current',
+      { answers: { 'w-1': OUTDATED }, change: anOpenTask({ 'w-2': 'begun' }) },
+      ['w-2', 'w-1'],
+    ],
+    [
+      'one that only the host knows as unfinished',
+      { answers: { 'w-1': OUTDATED, 'w-2': { ...CURRENT, isUnfinished: true } } },
+      ['w-2', 'w-1'],
+    ],
+    ['not one that another tool has updated since', { change: anOpenTask({ 'w-1': 'done', 'w-2': 'due' }) }, []],
+    [
+      'only the stored ones after the start',
+      { job: { hasBegun: true }, change: anOpenTask({ 'w-1': 'done', 'w-2': 'due' }) },
+      ['w-2'],
+    ],
+    ['not a finished one after a failed soak', { change: failed }, []],
+    ['such a host after an edit', { change: failed, task: { hash: 'b' } }, ['w-1']],
+    [
+      'not a finished one after an edit for another host',
+      {
+        change: anOpenTask({ 'w-1': 'done', 'w-2': 'begun' }, { failure: { ...FAILURE, nodes: ['w-2'] } }),
+        task: { hash: 'b' },
+      },
+      ['w-2'],
+    ],
+    [
+      'one with another version, although it is current',
+      { members: [aHost('w-1'), aHost('w-2', '1.33.1')], task: { kubernetesVersion: '1.33.4' } },
+      ['w-2'],
+    ],
+  ])('%s', (_, situation, names) => {
+    const { groups } = planRollout(seen(situation).facts, START_POSITION)
+
+    expect(groups.flatMap(({ works }) => works.map(({ member }) => nameOf(member)))).toEqual(names)
+  })
+})
+
+describe('the id of the change', () => {
+  const provenAt = (day: number): Change =>
+    anOpenTask({ 'w-1': 'done' }, { provenAt: new Date(day * DAY_MS).toISOString() })
+  it.each<[string, Situation, boolean]>([
+    ['stays in a retry with edited files', { change: anOpenTask({ 'w-1': 'begun' }), task: { hash: 'b' } }, true],
+    ['stays after a recent trial', { change: provenAt(28) }, true],
+    ['is new after an old trial', { change: provenAt(2) }, false],
+    ['is new if no host was touched', { change: anOpenTask({ 'w-1': 'due' }) }, false],
+    ['is new for another task', { change: provenAt(28), task: { name: 'other' } }, false],
+    ['is new for another version', { change: provenAt(28), task: { kubernetesVersion: '1.33.5' } }, false],
+  ])('%s', (_, situation, isKept) => {
+    const { facts, spec } = seen(situation)
+    const ids = facts.pools.map((pool) => goal.wanted(facts, spec, pool)?.sources?.id)
+
+    expect(new Set(ids)).toEqual(new Set([isKept ? 'id-1' : '19700131T000000000Z']))
+  })
+})
+
+describe('an open task', () => {
+  const unfinished = anOpenTask({ 'w-1': 'begun' })
+  const failed = { ...unfinished, failure: FAILURE }
+  const accepted = { ...unfinished, accepted: { failures: [], gates: [], machines: [keyOf('worker/w-1')] } }
+  it.each<[string, Situation, RegExp]>([
+    ['lets the same task continue', { change: failed }, /^$/],
+    [
+      'refuses a rollout for other nodes',
+      { change: unfinished, job: { nodes: ['w-2'] } },
+      /not finished on w-1; include/,
+    ],
+    ['refuses a rollout for other pools', { change: failed, only: ['control'] }, /has failed .* on w-1/],
+    ['lets the operator skip a host that has not failed', { change: unfinished, job: { skipNodes: ['w-1'] } }, /^$/],
+    ['refuses to skip a failed host', { change: failed, job: { skipNodes: ['w-1'] } }, /noderoll accept/],
+    ['refuses another task', { change: failed, task: { name: 'other' } }, /run that task again/],
+    ['refuses a reboot', { change: failed, withoutTask: true, job: { reboot: 'always' } }, /run that task again/],
+    ['refuses a release', { change: unfinished, withoutTask: true }, /run that task again/],
+    ['refuses nothing after its failure was accepted', { change: accepted, task: { name: 'other' } }, /^$/],
+    ['refuses nothing after a trial', { change: anOpenTask({ 'w-1': 'done', 'w-2': 'due' }), withoutTask: true }, /^$/],
+  ])('%s', (_, situation, text) => {
+    expect(refusals(situation)).toMatch(text)
+  })
+
+  it('keeps its node cordoned after a power cut, although the node is Ready with a new boot id', () => {
+    const marks = { ...ACTED, acting: { act: 'task', at: '', rollout: '', token: '' } }
+
+    expect(releaseDecision(aNode('w-1', { bootId: 'b2', marks }), aHost('w-1').machine).kind).toBe('leave')
+  })
+
+  it("remembers the kubelet's first version in a retry", () => {
+    expect(kubeletBefore(begun(begun('due', 'v1.33.4'), 'v1.34.3'))).toBe('v1.33.4')
+  })
+})
+
+describe('a task that installs a version of Kubernetes', () => {
+  const cluster = (control: string, worker: string): Member[] => [
+    ...['c-1', 'c-2', 'c-3'].map((name) => aHost(name, control)),
+    aHost('w-1', worker),
+  ]
+  const to = (kubernetesVersion: string, more: Situation = {}): Situation => ({
+    members: cluster('1.33.4', '1.33.4'),
+    task: { kubernetesVersion },
+    ...more,
+  })
+  const FIRST = /worker must not get 1\.34\.3 while an API server has 1\.33\.4/
+  it.each<[string, Situation, RegExp]>([
+    ['may go to the next minor version', to('1.34.3'), /^$/],
+    ['may go to a later patch version', to('1.33.10'), /^$/],
+    ['may begin with one control node', to('1.34.3', { job: { limit: 1 } }), /^$/],
+    ['may change only the control nodes', to('1.34.3', { only: ['control'] }), /^$/],
+    [
+      'may change the workers afterwards',
+      to('1.34.3', { members: cluster('1.34.3', '1.32.1'), only: ['worker'] }),
+      /^$/,
+    ],
+    ['must not skip a minor version', to('1.35.0'), /c-1, c-2, c-3: .*upgrade to 1\.34 first/],
+    ['must not go back', to('1.33.3'), /downgrade/],
+    [
+      'must not go back after a half-done upgrade',
+      to('1.33.4', { apiServers: { 'c-1': 'v1.34.3' } }),
+      /c-1: .*downgrade/,
+    ],
+    ['must not begin with the pool of workers', to('1.34.3', { only: ['worker'] }), FIRST],
+    ['must not begin with a named worker', to('1.34.3', { job: { nodes: ['c-1', 'w-1'] } }), FIRST],
+    ['must not skip a control node', to('1.34.3', { job: { skipNodes: ['c-2'] } }), FIRST],
+    ['must not go past the only control node', to('1.34.3', { members: [aHost('c-1'), aHost('w-1')] }), FIRST],
+    ['must not go past a control plane that others manage', to('1.34.3', { members: [aHost('w-1')] }), FIRST],
+    [
+      "trusts a control node's API server more than its kubelet",
+      to('1.34.3', { members: cluster('1.34.3', '1.33.4'), only: ['worker'], apiServers: { 'c-3': 'v1.33.4' } }),
+      FIRST,
+    ],
+    [
+      'must not leave a kubelet behind',
+      to('1.34.3', { members: cluster('1.33.4', '1.30.9') }),
+      /w-1: .*to 1\.31 first/,
+    ],
+  ])('%s', (_, situation, text) => {
+    expect(refusals(situation)).toMatch(text)
+  })
+
+  it('takes the control nodes first and alone, and says that it cannot be undone', () => {
+    const { facts, spec } = seen(to('1.34.3'))
+
+    expect(planRollout(facts, START_POSITION).groups).toMatchObject([
+      { pool: 'control', atOnce: 1 },
+      { pool: 'worker' },
+    ])
+    expect(jobWarnings(facts, { ...spec, pools: [] }).join()).toContain('cannot be undone')
+  })
+})
+
+it('refuses a task for the machines of a cloud', () => {
+  expect(refusals({ members: [aWorker('w-1')] })).toContain('use the provider ssh')
+})
