@@ -34,6 +34,8 @@ export interface KubeletScript {
   cannotStartPods: boolean
   /** Pods with one of these values in their label `app` start on this node, but fail their readiness probes. */
   failingApps: readonly string[]
+  /** The version that the kubelet reports. */
+  kubeletVersion: string
   /**
    * The extended resources that the node reports. Without a driver, the amount is 0, and the node is still Ready.
    * Source: https://github.com/NVIDIA/k8s-device-plugin/issues/100.
@@ -57,6 +59,7 @@ export const NO_ODDITIES: Readonly<KubeletScript> = {
   cannotReachApiServer: false,
   cannotStartPods: false,
   failingApps: [],
+  kubeletVersion: 'v1.36.0',
   devices: {},
   lostStaticPods: [],
 }

@@ -274,6 +274,7 @@ export class Kubelet {
       address: this.machine.ip,
       ...this.#host,
       offering: this.#world.offering(this.script.keepsSize ? this.#offering : this.machine.offering),
+      kubeletVersion: this.script.kubeletVersion,
       rootFsGiB: this.#rootFsGiB,
       pods: this.#world.podsPerNode,
       devices: this.script.devices,

@@ -10,7 +10,7 @@ export interface NodeObject extends KubeObject {
   }
   readonly status: {
     readonly conditions?: readonly NodeCondition[]
-    readonly nodeInfo?: { readonly bootID: string }
+    readonly nodeInfo?: { readonly bootID: string; readonly kubeletVersion?: string }
     readonly capacity?: Readonly<Record<string, string>>
   }
 }
@@ -37,6 +37,7 @@ export interface NodeReport {
   readonly machineId: string
   readonly address: string
   readonly offering: SimulatedOffering
+  readonly kubeletVersion: string
   readonly rootFsGiB: number
   readonly pods: number
   readonly devices: Readonly<Record<string, number>>
@@ -78,8 +79,8 @@ export function nodeLabels(machine: SimulatedMachine): Record<string, string> {
 }
 
 /**
- * Builds a merge patch for the status of a running node. Returns null if the Ready condition, the boot id and the
- * capacity are unchanged.
+ * Builds a merge patch for the status of a running node. Returns null if the Ready condition, the boot id, the version
+ * and the capacity are unchanged.
  */
 export function statusPatch(node: NodeObject, machine: SimulatedMachine, report: NodeReport): unknown {
   const wanted = statusOf(report, node.status.conditions ?? [])
@@ -87,6 +88,7 @@ export function statusPatch(node: NodeObject, machine: SimulatedMachine, report:
   const same =
     readyOf(conditions)?.status === report.ready.status &&
     nodeInfo?.bootID === report.bootId &&
+    nodeInfo.kubeletVersion === report.kubeletVersion &&
     Object.entries(wanted.capacity).every(([name, quantity]) => sameQuantity(capacity[name], quantity))
   if (same) return null
   return {
@@ -142,7 +144,7 @@ function statusOf(report: NodeReport, before: readonly NodeCondition[]) {
     },
     nodeInfo: {
       bootID: report.bootId,
-      kubeletVersion: 'v1.36.0',
+      kubeletVersion: report.kubeletVersion,
       machineID: report.machineId,
       systemUUID: report.systemUuid,
       kernelVersion: '6.1.0-simulated',
