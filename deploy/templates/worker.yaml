@@ -54,6 +54,10 @@ spec:
         - name: {{ . }}
         {{- end }}
       {{- end }}
+      {{- /* ssh does not wait for its process for a jump host, and Node.js as process 1 would leave it as a zombie. */}}
+      {{- if $ssh }}
+      shareProcessNamespace: true
+      {{- end }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

@@ -9,10 +9,13 @@ const MANIFESTS = '/etc/kubernetes/manifests /var/lib/rancher/rke2/agent/pod-man
  * A process named etcd would prove nothing, because workloads run their own.
  */
 export const IDENTITY = `
-echo "id bootId $(cat /proc/sys/kernel/random/boot_id)"
-echo "id osId $(cat /etc/machine-id 2>/dev/null || cat /var/lib/dbus/machine-id 2>/dev/null)"
-echo "id systemUuid $(cat /sys/class/dmi/id/product_uuid 2>/dev/null)"
-ls ${MANIFESTS} 2>/dev/null | sed -En 's/^(etcd|kube-apiserver)\\.(ya?ml|json|manifest)$/pod \\1/p'
+print_id() { [ -r "$2" ] && { value=; read -r value < "$2" || :; echo "id $1 $value"; }; }
+print_id bootId /proc/sys/kernel/random/boot_id || :
+print_id osId /etc/machine-id || print_id osId /var/lib/dbus/machine-id || :
+print_id systemUuid /sys/class/dmi/id/product_uuid || :
+for folder in ${MANIFESTS}; do for name in etcd kube-apiserver; do for type in yaml yml json manifest; do
+  [ ! -e "$folder/$name.$type" ] || echo "pod $name"
+done; done; done
 `
 
 export type HostIdentity = Pick<HostFacts, 'bootId' | 'osId' | 'systemUuid' | 'servers'>

@@ -39,12 +39,11 @@ run_of() { systemctl show -p InvocationID --value "$1.service" || exit ${BUSY}; 
 
 /**
  * Arguments: units, `--`, and paths. The script adds the services that an earlier rollout prepared. Prints what
- * noderoll has stored on the host, and the state of the units, their processes and the files.
+ * noderoll has stored on the host, and the state of the units, their processes and the files. It starts few processes,
+ * because noderoll runs it on all hosts before each node.
  */
 export const READ = `
 export LC_ALL=C
-systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
-[ "\${systemd:-0}" -ge 232 ] || { echo "noderoll needs systemd 232 or newer, but found \${systemd:-none}; upgrade the host" >&2; exit ${UNSUPPORTED}; }
 ${IDENTITY}
 units= paths=
 if [ -d ${STATE} ]; then
@@ -56,24 +55,33 @@ if [ -d ${STATE} ]; then
     { read -r json; while read -r sum mode owner path; do paths="$paths $path"; done; } < "$manifest" || :
     printf 'manifest %s\\n' "$json"
     for mark in trial unconfirmed removed; do [ ! -f "$name/$mark" ] || echo "$mark $name"; done
-    for note in started job; do [ ! -f "$name/$note" ] || echo "$note $name $(cat "$name/$note")"; done
+    for note in started job; do [ ! -f "$name/$note" ] || { read -r text < "$name/$note" || :; echo "$note $name $text"; }; done
   done
-  ls files | sed 's/^/stored /'
+  for file in files/*; do [ ! -f "$file" ] || echo "stored \${file#files/}"; done
 fi
 echo
 while [ "$1" != -- ]; do case "$units " in *" $1 "*) ;; *) units="$units $1"; esac; shift; done; shift
 properties=Id,LoadState,ActiveState,SubState,InvocationID,NeedDaemonReload,MainPID,ExecMainStartTimestamp,FragmentPath,DropInPaths,ExecStart
-shown=$(TZ=UTC systemctl show -p "$properties" $units)
-printf '%s\\n' "$shown" | while read -r line; do
-  printf '%s\\n' "$line"
+code=0; shown=$(TZ=UTC systemctl show -p "$properties" $units) || code=$?
+case $shown in *InvocationID=*) ;; *)
+  systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
+  [ "\${systemd:-0}" -ge 232 ] || { echo "noderoll needs systemd 232 or newer, but found \${systemd:-none}; upgrade the host" >&2; exit ${UNSUPPORTED}; }
+esac
+[ $code = 0 ] || exit $code
+used=
+printf '%s\\n\\n' "$shown" | while read -r line; do
   case $line in
     MainPID=[1-9]*)
-      program=$(readlink "/proc/\${line#*=}/exe" 2>/dev/null) || continue
-      printf 'Program=%s\\n' "$program"
-      if [ "/proc/\${line#*=}/exe" -ef "$program" ]; then stat -Lc 'uses %d:%i' -- "$program"; else echo ProgramReplaced=yes; fi;;
-    ExecStart=*path=*) program=\${line#*path=}; stat -Lc 'uses %d:%i' -- "\${program%% *}" 2>/dev/null || :;;
-    FragmentPath=?*|DropInPaths=?*) stat -Lc 'uses %d:%i' -- \${line#*=} 2>/dev/null || :
+      exe=/proc/\${line#*=}/exe
+      if program=$(readlink "$exe" 2>/dev/null); then
+        printf 'Program=%s\\n' "$program"
+        if [ "$exe" -ef "$program" ]; then used="$used $exe"; else echo ProgramReplaced=yes; fi
+      fi;;
+    ExecStart=*path=*) program=\${line#*path=}; used="$used \${program%% *}";;
+    FragmentPath=?*|DropInPaths=?*) used="$used \${line#*=}";;
+    '') [ -z "$used" ] || stat -Lc 'uses %d:%i' -- $used 2>/dev/null || :; used=
   esac
+  printf '%s\\n' "$line"
 done
 stat -Lc 'file %n %d:%i:%s:%.Z %a %U:%G %u:%g' -- "$@" $paths 2>/dev/null || :
 `

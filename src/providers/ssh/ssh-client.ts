@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream'
 import { printableLine } from '../../core/printable.js'
 import { type Deadline, unlessAborted } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
+import { isTemporary, PortError } from '../../ports/errors.js'
 import type { Address } from './address.js'
 import type { SshEnvironment, SshKeys } from './environment.js'
 import { BUSY, UNSUPPORTED } from './host-scripts.js'
@@ -13,8 +13,9 @@ export type { Address }
 const IDLE_MS = 30_000
 /**
  * Minimum time between a failed connection and the next attempt. Until then, all requests to the host fail immediately.
+ * A host that reboots is out of service, so noderoll tries it again sooner than a host that has refused the login.
  */
-const REST_MS = 2_000
+const REST_MS = { refused: 2_000, unreachable: 500 }
 
 /** The output of a script follows this line. Text before it comes from the login, for example from `.bashrc`. */
 const OUTPUT_BEGINS = '--- noderoll ---'
@@ -91,7 +92,7 @@ export class SshClient {
     }
     const opening = this.#connect(host, forget)
     this.#connections.set(key, opening)
-    opening.catch(() => setTimeout(forget, REST_MS).unref())
+    opening.catch((error) => setTimeout(forget, isTemporary(error) ? REST_MS.unreachable : REST_MS.refused).unref())
     return opening
   }
 
