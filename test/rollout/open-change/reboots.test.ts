@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { failure } from '../../../src/api/failures.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -44,6 +45,18 @@ describeRollout('a reboot after an unfinished one', { keepsWorker: true }, (bed)
 
     expect([first, end].map(outcomeOf)).toEqual(['cancelled', 'done'])
     expect(stopped(bed)).toEqual(['w-1', 'w-2'])
+  })
+
+  it('counts the remaining nodes if it stops before it chooses one', async () => {
+    await startCluster()
+    await bed.roll({ ...REBOOT, limit: 1 })
+    bed.beforeStep = async (step) => {
+      if (step === 'chooseNodes') throw failure('PreflightFailed', 'the cluster was not ready')
+    }
+
+    const end = await bed.roll(REBOOT)
+
+    expect(sayEnd(end)).toContain('Still out of date: 1 node in pool worker')
   })
 
   it('replaces no instance twice although a reboot ran in between', async () => {

@@ -9,7 +9,7 @@ import {
   type VerifyFacts,
   whyNotBack,
 } from '../../../../src/core/safety/verify.js'
-import { aMachine, aNode, aVoter, etcdOf, LARGE, someSettings } from '../../../support/builders.js'
+import { aMachine, aNode, aVoter, etcdOf, LARGE, onHost, someSettings } from '../../../support/builders.js'
 
 const WORKER: Expected = { bootId: 'b1', settings: LARGE, needsNode: true, name: 'n' }
 const CONTROL = WORKER
@@ -36,6 +36,12 @@ describe('the check of a node after its restart', () => {
       WORKER,
       { machine: null },
       ['the provider does not list its machine'],
+    ],
+    [
+      'the Node has restarted, but on another host',
+      WORKER,
+      machine({ host: onHost({ bootId: 'b3' }) }),
+      ['the node does not report the boot id of its host'],
     ],
     ['CKS-18 the machine is stopped', WORKER, machine({ power: 'stopped' }), ['its machine is stopped']],
     ['CKS-18 the machine is starting', WORKER, machine({ power: 'starting' }), ['its machine is starting']],
