@@ -78,7 +78,8 @@ export function resultOf(
   released: Released | null,
 ): RolloutResult {
   const found = released?.pools ?? control.view.counts.map((counts) => ({ ...counts, settings: null }))
-  const counted = job?.reboot || job?.task ? found.map((pool) => withOpenReboots(pool, control.view.counts)) : found
+  const counted =
+    job?.reboot || job?.task ? found.map((pool) => withOpenReboots(pool, control.view.counts, released)) : found
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
   const warnings = ending.kind === 'done' ? withoutPassedBudgets(control.warnings) : control.warnings
   const { accepted } = control
@@ -102,8 +103,14 @@ export function resultOf(
 }
 
 /** The final cleanup compares only settings, so it does not know which machines still need their reboot or task. */
-function withOpenReboots<Pool extends PoolCounts>(pool: Pool, counts: readonly PoolCounts[]): Pool {
-  const open = counts.find((one) => one.pool === pool.pool)?.outOfDate ?? 0
+function withOpenReboots<Pool extends PoolCounts>(
+  pool: Pool,
+  counts: readonly PoolCounts[],
+  released: Released | null,
+): Pool {
+  // A rollout has no counts of its own before its first choice.
+  const stored = released?.openChanges?.flatMap((one) => (one.pool === pool.pool ? (one.remaining ?? 0) : [])) ?? []
+  const open = counts.find((one) => one.pool === pool.pool)?.outOfDate ?? Math.max(0, ...stored)
   return { ...pool, outOfDate: Math.max(pool.outOfDate, open) }
 }
 

@@ -16,6 +16,8 @@ export interface OpenChange {
   readonly isUndone: boolean
   /** The nodes that it has changed or added. At most 100 names. */
   readonly changed: { readonly count: number; readonly names: readonly string[] }
+  /** How many machines still need it. Missing for settings, because the pools count those machines. */
+  readonly remaining?: number
   /** What it needs before it is closed, as sentences. */
   readonly lacks: readonly string[]
   /** True if `noderoll undo` has settings to return to. */
@@ -40,6 +42,7 @@ function shown(change: Change, members: readonly Member[]): OpenChange {
     since,
     isUndone,
     changed: { count: names.length, names: bounded(names) },
+    ...(kind !== 'settings' && { remaining: members.filter((member) => isLeft(change, member)).length }),
     lacks: bounded([...lacksOf(change, members)]),
     canUndo: hasWayBack(change),
     ...(failure && { failure: { id: failure.id, type: failure.type, message: failure.message, at: failure.at } }),

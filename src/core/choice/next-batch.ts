@@ -119,6 +119,9 @@ function toBatchNode(facts: RolloutFacts, work: Work): BatchNode {
   const { member, how, why, surge } = work
   const { machine, node, need } = member
   const { group } = machine
+  // A new boot stops all roles of a host, whatever the strategy is.
+  const stops =
+    need.wants.oldBoot === undefined ? [member] : facts.members.filter((one) => one.machine.name === machine.name)
   return {
     node: node?.name ?? null,
     machineId: machine.id,
@@ -127,7 +130,7 @@ function toBatchNode(facts: RolloutFacts, work: Work): BatchNode {
     pool: member.pool,
     type: member.type,
     how,
-    etcdMember: runsEtcd(member, hasDedicatedEtcd(facts)),
+    etcdMember: stops.some((one) => runsEtcd(one, hasDedicatedEtcd(facts))),
     why,
     was: settingsOfMachine(machine),
     wants: wantsOf(facts, work),
