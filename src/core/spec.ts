@@ -128,7 +128,7 @@ export interface Job {
   readonly hasBegun?: true
 }
 
-export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones' | 'settles'> &
+export type JobSpec = Pick<RolloutSpec, 'job' | 'only' | 'zones' | 'settles' | 'acceptApiDowntime'> &
   Partial<Pick<RolloutSpec, 'pools' | 'rollout'>>
 
 /** A valid request, with all defaults filled in. */
@@ -148,6 +148,8 @@ export interface RolloutSpec {
   readonly tolerateUnready: number
   /** If set, nodes of several zones may be out of service at the same time. */
   readonly zones?: 'together' | undefined
+  /** If set, noderoll may stop the only control-plane node. */
+  readonly acceptApiDowntime?: true
   readonly acceptDataLoss?: AcceptedLoss | undefined
   readonly drain: DrainPolicy
   /** Missing means the defaults. */

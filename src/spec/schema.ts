@@ -135,6 +135,12 @@ export const rolloutSchema = z.strictObject({
     .describe(
       'oneAtATime: finish the nodes of one zone before the next zone of the pool begins. together: ignore zones',
     ),
+  acceptApiDowntime: z
+    .boolean()
+    .optional()
+    .describe(
+      'true: also change the only control node of a cluster. The Kubernetes API is down while it restarts. Default: false',
+    ),
   acceptDataLoss: acceptDataLoss
     .optional()
     .describe('data that noderoll may erase when it replaces or reimages machines. See docs/data.md'),

@@ -200,3 +200,21 @@ it.each(['constructor', 'toString', '__proto__', 'nimbus'])(
     await expect(world.connect(asked)).rejects.toEqual(portError('refused', /is not a valid provider/))
   },
 )
+
+describe('the SSH addresses in the section etcd', () => {
+  const options = { hosts: ['c-1=gateway.test:2222', 'c-2=[fd00::2]', 'c-3'], jump: 'admin@jump.test' }
+  const listed = target({ etcd: { provider: 'ssh', options } })
+
+  it('InvalidSpec must be in the access file', () => {
+    const line = 'sshHosts: [gateway.test:2222, "[fd00::2]:22", c-3:22, jump.test:22]'
+
+    expect(open({}).checkTarget(listed)).toMatchObject([
+      { where: 'etcd.hosts, etcd.jump', fix: expect.stringContaining(line) },
+    ])
+    expect(open(parse(line)).checkTarget(listed)).toEqual([])
+  })
+
+  it('need no entry if noderoll takes them from the Nodes', () => {
+    expect(open({}).checkTarget(target({ etcd: { provider: 'ssh', options: { user: 'cloud' } } }))).toEqual([])
+  })
+})

@@ -7,6 +7,7 @@ import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, isOutOfDate, type Member, nameOf } from '../model/member.js'
 import type { EffectivePool } from '../pools/settings.js'
 import type { ClusterRecord } from '../record.js'
+import { ACCEPT_DOWNTIME, wouldConsentHelp } from '../safety/api-downtime.js'
 import { cannotLoseANode } from '../safety/quorum.js'
 import { sayQuarantine } from '../safety/recovery.js'
 import { isIncluded, isRolled, type RolloutSpec } from '../spec.js'
@@ -69,7 +70,8 @@ export function openWork(facts: RolloutFacts, position: Position) {
       continue
     const how = toRecover.kind === 'do' ? toRecover.how : 'roll'
     const stays = how === 'roll' ? cannotLoseANode(member.type, facts) : null
-    if (stays !== null) skip(`noderoll must not stop ${stays}`)
+    if (stays !== null)
+      skip(`noderoll must not stop ${stays}${wouldConsentHelp(member.type, facts) ? `; ${ACCEPT_DOWNTIME}` : ''}`)
     else if (how === 'roll' && poolSkipped !== undefined) skip(poolSkipped)
     else if (how === 'roll' && isOurQuarantine(facts, member)) {
       if (position.retried?.includes(member.machine.id)) blocked.push(...inQuarantine([member]))

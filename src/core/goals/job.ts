@@ -8,6 +8,7 @@ import { withHostRules } from '../hosts/host-rules.js'
 import type { PooledMachine } from '../model/member.js'
 import type { PooledNodes } from '../pools/settings.js'
 import type { ClusterRecord } from '../record.js'
+import { withApiDowntime } from '../safety/api-downtime.js'
 import type { Job, JobSpec } from '../spec.js'
 import type { GoalFacts, GoalSpec } from './goal.js'
 import { withLimit, withSelection } from './selection.js'
@@ -20,7 +21,7 @@ export function withoutRemovedPools(record: ClusterRecord, { removePools = [] }:
 /** Selects the machines of a job, and gives each machine the need that the goal of the job sees. */
 export function assessJob(facts: GoalFacts<PooledMachine>, spec: JobSpec): PooledNodes {
   const goal = goalOf(spec)
-  const assessed = goal.assess({ ...facts, members: withSelection(facts, spec.job ?? {}) }, spec)
+  const assessed = goal.assess({ ...facts, members: withApiDowntime(withSelection(facts, spec.job ?? {}), spec) }, spec)
   const cluster = { ...assessed, members: withHostRules(assessed) }
   const changes = changesOfGoal(facts, spec).map((change) => {
     const pool = cluster.pools.find(({ name }) => name === change.pool)

@@ -19,6 +19,8 @@ export interface PooledMachine {
   readonly isUnselected?: true
   /** True if the node is not Ready or was never verified, and has settings that this rollout takes back. */
   readonly isBroken?: true
+  /** True if the operator accepts that the API is down while the only control-plane node restarts. */
+  readonly mayStopApi?: true
   /** Missing if no open change has reached the machine. */
   readonly reach?: Reach | undefined
 }

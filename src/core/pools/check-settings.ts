@@ -5,6 +5,7 @@ import { nameOf } from '../model/member.js'
 import type { PoolSettings } from '../model/pool.js'
 import type { Problem } from '../model/problem.js'
 import { sayNames } from '../progress.js'
+import { ACCEPT_DOWNTIME, wouldConsentHelp } from '../safety/api-downtime.js'
 import { cannotLoseANode } from '../safety/quorum.js'
 import { isIncluded, isRolled, type RolloutSpec } from '../spec.js'
 import { rulesOfPool } from '../strategies/rules.js'
@@ -153,7 +154,8 @@ function losesTheOnlyOne(pool: EffectivePool, members: readonly Member[], nodes:
   )
   if (why === null || lost.length === 0) return []
   const what = `these settings need a restart of ${sayNames(lost.map(nameOf))}, but noderoll must not stop ${why}`
-  const fix = `keep the current settings of pool ${name}, or add ${type} nodes first`
+  const more = wouldConsentHelp(type, nodes) ? `, or ${ACCEPT_DOWNTIME}` : ''
+  const fix = `keep the current settings of pool ${name}, or add ${type} nodes first${more}`
   return [{ where: `pools.${name}`, what, fix }]
 }
 

@@ -42,7 +42,8 @@ export function successionOf(view: EtcdView, name: string): Succession {
   if (view.kind === 'unknown') return { kind: 'cannot', why: view.why }
   const leader = leaderIn(view)
   if (leader === null) return { kind: 'cannot', why: 'no etcd member reports that it is the leader' }
-  if (leader !== name) return { kind: 'notLeading' }
+  // The only member has no successor, and causes no election.
+  if (leader !== name || view.members.length === 1) return { kind: 'notLeading' }
   const heir = view.members.find((member) => member.name !== name && whyDown(member) === null)
   return heir === undefined
     ? { kind: 'cannot', why: 'no other etcd member is healthy and caught up' }

@@ -6,7 +6,7 @@ import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.
 import { isIncluded, type RolloutSpec } from '../spec.js'
 import { rulesOf } from '../strategies/rules.js'
 import { sayReadiness, whyNotReady } from './health.js'
-import { controlNodes, expectedVoters, hasDedicatedEtcd, whyNoQuorum } from './quorum.js'
+import { acceptsApiDowntime, allVoters, controlNodes, expectedVoters, hasDedicatedEtcd, whyNoQuorum } from './quorum.js'
 
 export interface PreflightFacts extends ClusterNodes {
   /** Missing if the batch contains only workers, because they need no etcd check. */
@@ -74,8 +74,11 @@ export function quorumHoldups(nodes: readonly BatchNode[], facts: PreflightFacts
   const voters = expectedVoters(facts)
   const holdsEtcd = first.type === 'etcd' || !isDedicated || leaving.some(({ etcdMember }) => etcdMember)
   const { etcd = NO_RESULT, etcdReady = NO_RESULT } = facts
+  const isAccepted = acceptsApiDowntime(facts)
   if (holdsEtcd) {
-    const lost = whyNoQuorum(voters, etcd, names)
+    // The only member goes down with the API. It must be healthy now, because no other member has its data.
+    const isOnly = isAccepted && etcd.kind === 'members' && allVoters(voters, etcd).length === 1
+    const lost = whyNoQuorum(voters, etcd, isOnly ? [] : names)
     if (lost !== null) why.push(lost)
     if (etcd.kind === 'members' && !isDedicated) why.push(...withoutNode(etcd.members, voters))
   }
@@ -86,7 +89,7 @@ export function quorumHoldups(nodes: readonly BatchNode[], facts: PreflightFacts
   const alike = new Set([...control, ...(holdsEtcd ? voters : [])])
   for (const name of names) alike.delete(name)
   why.push(...goingDownElsewhere(alike, facts))
-  if (first.type === 'control') why.push(...apiHoldups(names, facts))
+  if (first.type === 'control' && !isAccepted) why.push(...apiHoldups(names, facts))
   return why
 }
 

@@ -111,11 +111,18 @@ function serverNameOf(member: Member): string {
   return member.machine.host === undefined ? nameOf(member) : member.machine.name
 }
 
+/** True if the cluster has one control-plane node, and the operator accepts that the API is down while it restarts. */
+export function acceptsApiDowntime(nodes: ClusterNodes): boolean {
+  return nodes.members.some(({ mayStopApi }) => mayStopApi) && controlNodes(nodes).length === 1
+}
+
 /** Returns why the cluster cannot lose a node of this type, such as "the only etcd member", or null (CKS-14). */
 export function cannotLoseANode(type: MachineType, nodes: ClusterNodes): string | null {
   if (type === 'worker') return null
-  if (type === 'control' && controlNodes(nodes).length < 2) return 'the only control-plane node'
+  const isAccepted = acceptsApiDowntime(nodes)
+  if (type === 'control' && controlNodes(nodes).length < 2 && !isAccepted) return 'the only control-plane node'
   const voters = expectedVoters(nodes)
+  if (isAccepted && voters.length === 1) return null
   const isDedicated = hasDedicatedEtcd(nodes)
   const holdsEtcd = nodes.members.some((member) => member.type === type && runsEtcd(member, isDedicated))
   if (!holdsEtcd || voters.length - 1 >= quorumOf(voters.length)) return null

@@ -5,7 +5,7 @@ import { counted, sayNames } from '../../core/progress.js'
 import type { Survey, SurveyedPool } from './survey.js'
 
 /** Writes a spec with comments. It describes the machines as they are, so it changes none until the user edits it. */
-export function specText({ cluster, kubernetes, machines, pools, mayStartFirst }: Survey): string {
+export function specText({ cluster, kubernetes, machines, pools, mayStartFirst, hasOneControlNode }: Survey): string {
   const hasPools = pools.some(({ isSuggestion }) => !isSuggestion)
   const sections = [
     [
@@ -16,6 +16,12 @@ export function specText({ cluster, kubernetes, machines, pools, mayStartFirst }
     [...comments(machines.advice), ...fields({ machines: { provider: machines.provider, ...machines.options } })],
     pools.length === 0 ? [] : [hasPools ? 'pools:' : '# pools:', ...indented(pools.flatMap(poolLines))],
     etcdLines(pools.filter(({ type }) => type !== 'worker')),
+    hasOneControlNode
+      ? comments([
+          'Also change the only control node. The API is then down while it restarts.',
+          ...fields({ acceptApiDowntime: true }),
+        ])
+      : [],
     drainLines(mayStartFirst),
     [...comments(['With false, noderoll only stores the settings.']), ...fields({ rollout: true })],
   ]
@@ -81,7 +87,9 @@ function etcdLines(pools: readonly SurveyedPool[]): string[] {
   if (pools.length === 0) return []
   const lines = fields({ etcd: { provider: pools.some(({ type }) => type === 'etcd') ? 'etcd' : 'etcd-api-server' } })
   return [
-    ...comments(['How noderoll checks the quorum. Compare this section with docs/control-planes.md.']),
+    ...comments([
+      'How noderoll checks the quorum. With provider ssh, it asks on the machines (docs/control-planes.md).',
+    ]),
     ...(pools.every(({ isSuggestion }) => isSuggestion) ? comments(lines) : lines),
   ]
 }

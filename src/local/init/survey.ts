@@ -5,6 +5,7 @@ import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { guessWorkerPools, isWorkerNode } from '../../core/pools/guess-pools.js'
 import { poolsInForce } from '../../core/pools/settings.js'
+import { ACCEPT_DOWNTIME } from '../../core/safety/api-downtime.js'
 import type { KubernetesAccess } from '../../core/spec.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
@@ -20,6 +21,7 @@ import { readCluster } from './read-cluster.js'
 const MOST_WARNINGS = 5
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const NO_CLOUD = 'the nodes belong neither to Azure nor to a cluster of CloudStack, so the spec uses the provider ssh'
+const ONE_CONTROL_NODE = `rollouts skip the only control-plane node; to include it, ${ACCEPT_DOWNTIME}`
 const TO_START_FIRST: readonly Permission[] = [
   { verb: 'patch', group: '', resource: 'pods' },
   { verb: 'get', group: 'apps', resource: 'deployments' },
@@ -41,6 +43,8 @@ export interface Survey {
   readonly pools: readonly SurveyedPool[]
   /** True if the user has the permissions for `drain.startFirst` in all namespaces. */
   readonly mayStartFirst: boolean
+  /** True if the API is down while a control node restarts. */
+  readonly hasOneControlNode: boolean
   readonly warnings: readonly string[]
 }
 
@@ -70,13 +74,15 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
       cluster: record.cluster ?? clusterNameOf(currentContext),
       kubernetes: { context: currentContext, ...(kubeconfig === undefined ? {} : { kubeconfig }) },
       mayStartFirst: answers.every((isAllowed) => isAllowed === true),
+      hasOneControlNode: nodes.filter(({ controlPlane }) => controlPlane).length === 1,
     }
     const workers = nodes.filter(isWorkerNode)
     const samples = workers.length > 0 ? workers : nodes
     const cloud = ssh ? null : await recognizeCloud(samples, signal)
     if (cloud === null) {
       const { machines, warnings } = asSshHosts(nodes, await etcdServers(cluster, signal))
-      return { ...named, machines, pools: [], warnings: [...(ssh ? [] : [NO_CLOUD]), ...warnings] }
+      const all = [...(ssh ? [] : [NO_CLOUD]), ...warnings, ...(named.hasOneControlNode ? [ONE_CONTROL_NODE] : [])]
+      return { ...named, machines, pools: [], warnings: all }
     }
 
     const { machines, failure } = await listMachines(cloud, cluster, signal)

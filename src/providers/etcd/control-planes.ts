@@ -12,8 +12,9 @@ import { fromWorker, HttpClient } from './ask.js'
 import { clientMembers } from './client-members.js'
 import { metricsMembers } from './metrics-members.js'
 import { controlHosts } from './on-hosts/control-hosts.js'
-import { readyzOn, throughHosts } from './on-hosts/through-hosts.js'
-import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions } from './schema.js'
+import { askApiServer, throughHosts } from './on-hosts/through-hosts.js'
+import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions, versionAnswer } from './schema.js'
+import { jsonIn } from './transport.js'
 
 type Access = Pick<MachinesAccess, 'options'>
 
@@ -46,8 +47,15 @@ export function openEtcdOverSsh(
 ): ControlPlane {
   const hosts = controlHosts(etcdSshOptions.parse(access.options), cluster, machines, openShells)
   const apiServer: ControlPlane['apiServer'] = async (name, signal) =>
-    readinessOf(name, await readyzOn(hosts, name, signal))
-  return controlPlane(apiServer, clientMembers(throughHosts(hosts)))
+    readinessOf(name, await askApiServer(hosts, name, '/readyz?verbose', signal))
+  return {
+    ...controlPlane(apiServer, clientMembers(throughHosts(hosts))),
+    apiServerVersion: async (name, signal) => {
+      const asked = askApiServer(hosts, name, '/version', signal).then((response) => jsonIn(versionAnswer, response))
+      const found = await orWhy('unknown', signal, asked)
+      return 'gitVersion' in found ? found.gitVersion : null
+    },
+  }
 }
 
 /** `provider: etcd-metrics` reads health, role and lag from the etcd metrics URLs. It cannot move the leadership. */

@@ -114,3 +114,5 @@ export const alarmsAnswer = z.object({
 })
 
 export const healthAnswer = z.object({ health: z.string() })
+
+export const versionAnswer = z.object({ gitVersion: z.string().regex(/^[\w.+-]{1,80}$/) })

@@ -45,6 +45,8 @@ export class SshMachines implements Machines, Services, OperatingSystem {
   readonly #hosts: Hosts
   /** The hosts that `list` returned last. `together` checks their services. */
   #last: readonly FoundHost[] = []
+  /** The hosts on which noderoll has found etcd or an API server. They stay here while they are off. */
+  readonly #withServers = new Set<string>()
 
   constructor(options: SshOptions, environment: SshEnvironment) {
     this.#options = options
@@ -93,9 +95,11 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     return null
   }
 
-  async controlShells(): Promise<readonly Shell[]> {
-    const hosts = await readHosts(this.#options)
-    return hosts.filter(({ roles }) => roles.some((role) => role !== 'worker')).map((host) => shellOf(this.#ssh, host))
+  async controlShells(signal: Deadline): Promise<readonly Shell[]> {
+    if (this.#last.length === 0) await this.list(signal)
+    const mayServe = ({ name, roles }: Host): boolean =>
+      this.#withServers.has(name) || roles.some((role) => role !== 'worker')
+    return (await readHosts(this.#options)).filter(mayServe).map((host) => shellOf(this.#ssh, host))
   }
 
   async operation(): Promise<OperationState> {
@@ -209,7 +213,9 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     let wanted: readonly WantedService[] | null = null
     try {
       wanted = release && (await release.wanted(host))
-      return await this.#hosts.read(host, wanted, signal)
+      const found = await this.#hosts.read(host, wanted, signal)
+      if (Object.keys(found.identity?.servers ?? {}).length > 0) this.#withServers.add(host.name)
+      return found
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof PortError)) throw error

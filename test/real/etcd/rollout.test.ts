@@ -251,11 +251,24 @@ describe.each([
 
     expect(end).toMatchObject({ kind: 'completed', result: { done: { names: ['w-1'] } } })
     const lastError = (await bed.record())?.lastError
-    for (let n = 1; n <= members; n++) expect(lastError).toContain(`c-${n} (noderoll must not stop ${why})`)
+    for (let n = 1; n <= members; n++) expect(lastError).toContain(`c-${n} (noderoll must not stop ${why}`)
     expect(stops()).toEqual(['stop w-1'])
     expect(acknowledged.length).toBeGreaterThan(0)
     expect(await client.missing(acknowledged)).toEqual([])
   }, 120_000)
+
+  it('CKS-14 resizes a control node with acceptApiDowntime only if it is the only one', async () => {
+    await bed.startCluster({ control: members, workers: 1, delays: DELAYS })
+    kube.liveOn(bed.cluster)
+    await bed.startWorker()
+
+    const end = await roll({ acceptApiDowntime: true, verify: { timeout: '180s', settle: 0 } })
+
+    const done = { kind: 'completed', result: { done: { names: ['c-1'] }, state: 'Running' } }
+    expect(end, JSON.stringify(end)).toMatchObject(members === 1 ? done : { kind: 'failed', type: 'SettingsRefused' })
+    expect(stops()).toEqual(members === 1 ? ['stop c-1'] : [])
+    for (const node of await bed.nodes()) expect([marksOf(node), isCordoned(node)]).toEqual([[], false])
+  }, 300_000)
 })
 
 describe('a rollout of three real etcd members on dedicated machines', () => {

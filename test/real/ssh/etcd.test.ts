@@ -1,5 +1,8 @@
-import { copyFile } from 'node:fs/promises'
+import { once } from 'node:events'
+import { appendFile, copyFile, readFile } from 'node:fs/promises'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ensureControlPlane } from '../../../scripts/control-plane.mjs'
 import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
@@ -88,20 +91,28 @@ async function startApiServer(host: SimulatedHost): Promise<void> {
   await startService(host, 'api', `Restart=always\nExecStart=/usr/local/bin/kube-apiserver ${flags(options)}`)
 }
 
-const entryOf = (name: string, host = name): string => `${name}=${hosts.host(host).address}`
+const entryOf = (name: string): string => `${name}=${hosts.host(name).address}`
 
-/** With `masters`, the machines are hosts over SSH. Without it, they belong to another provider. */
-async function open(options: Record<string, string[]> = {}, masters?: string[]): Promise<ControlPlane> {
+/** Forwards a port of this machine to the SSH server of a host, as the router of CloudStack does. */
+async function forwardedPort({ address }: SimulatedHost): Promise<string> {
+  const server = createServer((client) => pipeline(client, connect(22, address), client, () => undefined))
+  await once(server.listen(0, '127.0.0.1').unref(), 'listening')
+  const { port } = server.address() as AddressInfo
+  const known = (await readFile(hosts.knownHostsFile, 'utf8'))
+    .split('\n')
+    .find((line) => line.startsWith(`${address} `))
+  await appendFile(hosts.knownHostsFile, `${known?.replace(address, `[127.0.0.1]:${port}`)}\n`)
+  return `127.0.0.1:${port}`
+}
+
+/** With `listed`, the machines are hosts over SSH. Without it, they belong to another provider. */
+async function open(options: Record<string, string[]> = {}, listed?: Record<string, string[]>): Promise<ControlPlane> {
   const cluster = { recentNodes: async () => nodes } as unknown as Cluster
-  const machines = masters && (await PROVIDERS.machines.ssh.load())({ provider: 'ssh', options: { masters } }, cluster)
+  const machines = listed && (await PROVIDERS.machines.ssh.load())({ provider: 'ssh', options: listed }, cluster)
   return (await PROVIDERS.etcd.ssh.load())({ provider: 'ssh', options }, cluster, machines)
 }
 
-const ofMachines = (names = NAMES): Promise<ControlPlane> =>
-  open(
-    {},
-    names.map((name) => entryOf(name)),
-  )
+const ofMachines = (names = NAMES): Promise<ControlPlane> => open({}, { masters: names.map(entryOf) })
 
 /** Waits until exactly these members are up, and returns why each member is down. */
 function whenUp(plane: ControlPlane, names: readonly string[]): Promise<Record<string, string | null>> {
@@ -170,6 +181,8 @@ describe('etcd and the API servers, asked through SSH', () => {
     const plane = await ofMachines()
 
     await expect.poll(() => plane.apiServer('cp-1', deadline()), { timeout: 120_000 }).toEqual({ kind: 'ok' })
+    expect(await plane.apiServerVersion?.('cp-1', deadline())).toMatch(/^v1\.\d+\.\d+/)
+    expect(await plane.apiServerVersion?.('cp-2', deadline())).toBeNull()
     expect(await plane.apiServer('cp-2', deadline())).toEqual({
       kind: 'unknown',
       why: 'no kube-apiserver runs on cp-2',
@@ -192,17 +205,26 @@ describe('etcd and the API servers, asked through SSH', () => {
     }
   })
 
+  it('CKS-13 also asks a member whose host is listed only as a worker', async () => {
+    const plane = await open({}, { masters: [entryOf('cp-1'), entryOf('cp-2')], nodes: [entryOf('cp-3')] })
+
+    expect(await whenUp(plane, NAMES)).toEqual({ 'cp-1': null, 'cp-2': null, 'cp-3': null })
+  })
+
   it('CKS-13 finds the hosts of another provider by their Nodes', async () => {
     expect(await whenUp(await open(), NAMES)).toEqual({ 'cp-1': null, 'cp-2': null, 'cp-3': null })
   })
 
-  it('CKS-13 takes no answer from a host that is another node', async () => {
-    const plane = await open({ hosts: [entryOf('cp-1'), entryOf('cp-2'), `${entryOf('cp-3', 'cp-1')}:22`] })
+  it('CKS-13 asks through forwarded ports, and takes no answer from a host that is another node', async () => {
+    const [first, second, third] = await Promise.all(hosts.hosts.map(forwardedPort))
+    const right = await open({ hosts: [`cp-1=${first}`, `cp-2=${second}`, `cp-3=${third}`] })
+    const wrong = await open({ hosts: [`cp-1=${first}`, `cp-2=${second}`, `cp-3=${first}`] })
 
-    const down = await whenUp(plane, ['cp-1', 'cp-2'])
+    await whenUp(right, NAMES)
+    const down = await whenUp(wrong, ['cp-1', 'cp-2'])
 
     expect(down['cp-3']).toContain('the SSH address of cp-3 leads to the node cp-1; correct its address and port')
-    expect(await plane.apiServer('cp-3', deadline())).toMatchObject({ kind: 'unknown' })
+    expect(await wrong.apiServer('cp-3', deadline())).toMatchObject({ kind: 'unknown' })
   })
 
   it('CKS-13 says what is missing: a host in the spec, or curl on a host', async () => {

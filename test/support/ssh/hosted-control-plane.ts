@@ -13,8 +13,11 @@ import { kubeconfigText } from '../kubernetes/kubeconfig.js'
 import { FILES, HEALTH, ROLES, type Role, type Service, UNITS } from './hosted-units.js'
 import { startHosts } from './start-hosts.js'
 
-/** The names of the hosts in each role. Two hosts run both etcd and an API server. */
-const HOSTS: Readonly<Record<Role, readonly string[]>> = {
+/** The names of the hosts in each role. */
+type Layout = Readonly<Record<Role, readonly string[]>>
+
+/** Two hosts run both etcd and an API server. */
+const SIX_HOSTS: Layout = {
   etcd: ['cp-1', 'cp-2', 'cp-3'],
   masters: ['cp-1', 'cp-2'],
   nodes: ['w-1', 'w-2', 'w-3'],
@@ -38,40 +41,43 @@ export class HostedControlPlane extends ControlPlaneClient {
   /** The folder with the inventory and the release. */
   readonly folder: string
   readonly #programs: string
+  readonly #layout: Layout
 
-  private constructor(access: ControlPlaneAccess, hosts: SimulatedHosts, programs: string) {
+  private constructor(access: ControlPlaneAccess, hosts: SimulatedHosts, programs: string, layout: Layout) {
     super(access)
+    this.#layout = layout
     this.hosts = hosts
     this.folder = access.folder
     this.#programs = programs
   }
 
-  static async start(): Promise<HostedControlPlane> {
-    const names = [...new Set(Object.values(HOSTS).flat())]
+  static async start(layout = SIX_HOSTS): Promise<HostedControlPlane> {
+    const names = [...new Set(Object.values(layout).flat())]
     const [{ dir, version }, hosts, folder] = await Promise.all([
       ensureControlPlane(),
       startHosts(names),
       mkdtemp(join(tmpdir(), 'noderoll-hosted-')),
     ])
-    const addressesOf = (role: Role) => HOSTS[role].map((name) => hosts.host(name).address)
+    const addressesOf = (role: Role) => layout[role].map((name) => hosts.host(name).address)
     const users = [{ name: 'kubelet', groups: ['system:masters'] }, 'noderoll']
     const files = await writeFiles(folder, users, addressesOf('masters'))
     const manager = { server: 'https://127.0.0.1:6443', ca: files.ca, user: CONTROLLER_MANAGER }
     const token = files.tokens[CONTROLLER_MANAGER] ?? ''
     await writeFile(join(folder, 'controller-manager.kubeconfig'), kubeconfigText({ ...manager, token }))
     const variables = {
-      etcd_cluster: HOSTS.etcd.map((name) => `${name}=http://${hosts.host(name).address}:2380`).join(','),
+      etcd_cluster: layout.etcd.map((name) => `${name}=http://${hosts.host(name).address}:2380`).join(','),
       etcd_servers: addressesOf('etcd')
         .map((address) => `http://${address}:2379`)
         .join(','),
     }
-    await writeFile(join(folder, 'hosts.ini'), inventory(hosts.hosts, variables))
+    await writeFile(join(folder, 'hosts.ini'), inventory(hosts.hosts, layout, variables))
     const urls = addressesOf('masters').map((address) => `https://${address}:6443`)
     const access = { name: 'hosted', url: urls[0] ?? '', urls, ca: files.ca, tokens: files.tokens, folder, version }
     const plane = new HostedControlPlane(
       { ...access, auditLog: files.auditLog, kubectl: join(dir, 'kubectl') },
       hosts,
       dir,
+      layout,
     )
     await Promise.all(hosts.hosts.map((host) => plane.#install(host, variables)))
     await Promise.all(urls.map((url) => apiServerReady(plane.apiOf('admin', url))))
@@ -83,13 +89,13 @@ export class HostedControlPlane extends ControlPlaneClient {
   }
 
   addressesOf(role: Role): string[] {
-    return HOSTS[role].map((name) => this.hosts.host(name).address)
+    return this.#layout[role].map((name) => this.hosts.host(name).address)
   }
 
   /** Returns the `etcd` section of a spec. */
   etcdAccess() {
     const named = (role: Role, url: (address: string) => string) =>
-      HOSTS[role].map((name) => `${name}=${url(this.hosts.host(name).address)}`)
+      this.#layout[role].map((name) => `${name}=${url(this.hosts.host(name).address)}`)
     return {
       provider: 'etcd',
       members: named('etcd', (address) => `http://${address}:2379`),
@@ -147,7 +153,7 @@ export class HostedControlPlane extends ControlPlaneClient {
 
   /** Installs and starts the services of a host without noderoll. */
   async #install(host: SimulatedHost, variables: Readonly<Record<string, string>>): Promise<void> {
-    const roles = (Object.keys(ROLES) as Role[]).filter((role) => HOSTS[role].includes(host.name))
+    const roles = (Object.keys(ROLES) as Role[]).filter((role) => this.#layout[role].includes(host.name))
     const services = roles.flatMap((role) => ROLES[role])
     await cp(this.folder, join(host.root, FILES), { recursive: true })
     for (const name of services) {
@@ -175,10 +181,14 @@ export class HostedControlPlane extends ControlPlaneClient {
   }
 }
 
-function inventory(hosts: readonly SimulatedHost[], variables: Readonly<Record<string, string>>): string {
+function inventory(
+  hosts: readonly SimulatedHost[],
+  layout: Layout,
+  variables: Readonly<Record<string, string>>,
+): string {
   return [
     ...hosts.map(({ name, address }) => `${name} ansible_host=${address}`),
-    ...Object.entries(HOSTS).flatMap(([role, names]) => [`[${role}]`, ...names]),
+    ...Object.entries(layout).flatMap(([role, names]) => [`[${role}]`, ...names]),
     '[all:vars]',
     ...Object.entries(variables).map(([name, value]) => `${name}=${value}`),
   ].join('\n')

@@ -46,8 +46,13 @@ export function throughHosts(hosts: ControlHosts): Transport {
   }
 }
 
-/** Reads `/readyz` of the API server on a host. */
-export async function readyzOn(hosts: ControlHosts, name: string, signal: Deadline): Promise<Response> {
+/** Reads a path that needs no permission from the API server on a host. */
+export async function askApiServer(
+  hosts: ControlHosts,
+  name: string,
+  path: string,
+  signal: Deadline,
+): Promise<Response> {
   const all = await hosts(signal)
   const host = all.find((one) => one.name === name)
   if (host === undefined)
@@ -58,11 +63,11 @@ export async function readyzOn(hosts: ControlHosts, name: string, signal: Deadli
   const endpoint = apiServerEndpoint((await provenReport(host, signal)).processes)
   if (endpoint === undefined) throw new PortError('unreachable', `no kube-apiserver runs on ${name}`)
   const ask = async (certFile: string | undefined): Promise<Response> => {
-    const [response] = await Promise.all(curl(host, { ...endpoint, certFile }, [{ path: '/readyz?verbose' }], signal))
+    const [response] = await Promise.all(curl(host, { ...endpoint, certFile }, [{ path }], signal))
     return response as Response
   }
   const anonymous = await ask(undefined)
-  // With --anonymous-auth=false, every known user may still read /readyz.
+  // With --anonymous-auth=false, every known user may still read these paths.
   return [401, 403].includes(anonymous.status) && endpoint.certFile ? ask(endpoint.certFile) : anonymous
 }
 

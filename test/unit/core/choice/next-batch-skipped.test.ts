@@ -17,7 +17,8 @@ import {
 import { cordonedByUs, next, skips, stopped, upToDate } from './next-batch-words.js'
 
 describe('a node type that cannot lose a node', () => {
-  const only = 'noderoll must not stop the only control-plane node'
+  const only =
+    'noderoll must not stop the only control-plane node; set acceptApiDowntime: true to accept that the Kubernetes API is down meanwhile'
 
   it.each<[string, Member[], string, string[]]>([
     [

@@ -1,0 +1,59 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import type { PlanReport } from '../../../src/api/activities.js'
+import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.js'
+import { marksOf, RolloutBed } from '../../support/rollout/rollout-bed.js'
+import { HostedControlPlane, LowestCount } from '../../support/ssh/hosted-control-plane.js'
+
+let kube: HostedControlPlane
+let bed: RolloutBed
+
+describe('a cluster over SSH with one control node, and a spec without the section etcd', () => {
+  beforeAll(async () => {
+    kube = await HostedControlPlane.start({ etcd: ['c-1'], masters: ['c-1'], nodes: ['w-1'] })
+    bed = await RolloutBed.open({ controlPlane: kube })
+    Object.assign(process.env, kube.hosts.environment)
+  })
+  afterEach(() => bed.clean())
+  afterAll(async () => {
+    await bed.close()
+    await kube.stop()
+  })
+
+  async function start(changes: Partial<RolloutRequest>): Promise<RolloutRequest> {
+    await bed.startCluster({ control: 1, workers: 1, kubelets: { leaseRenewMs: 1_000 } })
+    await bed.cluster.kubelets.runOn(kube.hosts.hosts)
+    await bed.startWorker()
+    const listed = (name: string): string[] => [`${name}=${kube.hosts.host(name).address}`]
+    const machines = { provider: 'ssh', masters: listed('c-1'), nodes: listed('w-1') }
+    const limits = { machineTimeout: '180s', batchTimeout: '300s', verify: { timeout: '240s', settle: 0 } }
+    const { etcd: _, ...spec } = bed.spec({ machines, nodes: ['c-1'], ...limits, ...changes })
+    return spec
+  }
+
+  const planOf = async (spec: RolloutRequest): Promise<PlanReport> =>
+    (await bed.startType('planRollout', spec)).result()
+
+  it('CKS-14 reboots this node only with acceptApiDowntime', async () => {
+    const careful = await start({ reboot: true })
+    const spec = { ...careful, acceptApiDowntime: true }
+    const host = kube.hosts.host('c-1')
+    const boots = host.boots
+
+    expect(await planOf(careful)).toMatchObject({
+      nodeCount: 0,
+      skipped: [{ name: 'c-1', why: expect.stringContaining('set acceptApiDowntime: true') }],
+    })
+    expect((await planOf(spec)).warnings).toContainEqual(expect.stringContaining('API is down while c-1 restarts'))
+    const apiServers = new LowestCount([host.address], 6443)
+    const end = await bed.endOf(await bed.start(spec))
+
+    expect(await apiServers.stop()).toBe(0)
+    expect(end, JSON.stringify(end)).toMatchObject({
+      kind: 'completed',
+      result: { done: { names: ['c-1'] }, state: 'Running' },
+    })
+    expect(host.boots).toBe(boots + 1)
+    for (const node of await bed.nodes()) expect([marksOf(node), isCordoned(node)]).toEqual([[], false])
+  }, 600_000)
+})
