@@ -44,7 +44,7 @@ pending_packages() {
 
 # dnf 4 calls it `all`, and dnf 5 `*`.
 newer_packages() {
-  frozen_dnf -q --setopt='disable_excludes=all,*' repoquery --upgrades --queryformat '%{name}\n' | awk NF
+  frozen_dnf -q --setopt='disable_excludes=all,*' repoquery --upgrades --queryformat '%{name}\n' | awk 'NF == 1'
 }
 
 download_updates() {
@@ -69,12 +69,13 @@ install_updates() {
 # Prints the packages that earlier attempts have installed, with their versions.
 installed_since_begin() {
   # shellcheck disable=SC2086
-  [ -z "$broken" ] || without "$(cat "$BEFORE")" "$(rpm -qa $broken)"
+  [ -z "$broken" ] || rpm -qa $broken | grep -vxF -f "$BEFORE" || :
 }
 
 # rpm first installs all new versions, and then removes the old ones. An interruption leaves both.
 remove_replaced_versions() {
-  duplicates=$(frozen_dnf -q repoquery --duplicates --latest-limit=-1 --queryformat '%{name} %{version}-%{release}.%{arch}\n')
+  format='%{name} %{version}-%{release}.%{arch}\n'
+  duplicates=$(frozen_dnf -q repoquery --duplicates --latest-limit=-1 --queryformat "$format")
   old=$(echo "$duplicates" | awk 'NR == FNR { begun[$1]; next } $1 in begun { print $1 "-" $2 }' "$BEGUN" -)
   # shellcheck disable=SC2086
   [ -z "$old" ] || rpm --erase --nodeps $old
