@@ -1,0 +1,98 @@
+import { expect, it, onTestFinished } from 'vitest'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
+import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { type PackageManager, startRepository } from '../../support/ssh/start-repository.js'
+import { waitUntil } from '../../support/wait.js'
+
+const DONE = { kind: 'completed', result: { outcome: 'done' } }
+const LIMITS = { machineTimeout: '240s', batchTimeout: '400s', verify: { timeout: '120s', settle: 0 } }
+/** The SSH server has one child process for each connection. */
+const END_CONNECTIONS = 'kill -KILL $(pgrep -P "$(systemctl show -p MainPID --value ssh)")'
+
+describeRollout('the recipe patch', {}, (bed) => {
+  const ssh = new HostsBed(bed)
+
+  async function startWith(manager: PackageManager, ...packages: ExamplePackage[]) {
+    await ssh.start({ nodes: ['w-1', 'w-2'] })
+    const { hosts } = ssh.hosts
+    const repository = await startRepository(ssh.hosts, manager)
+    onTestFinished(() => repository.close())
+    await repository.publish(packages)
+    const names = packages.map(({ name }) => name)
+    await Promise.all(hosts.map((host) => repository.installOn(host, names).then(() => host.run(`: >${SCRIPT_LOG}`))))
+    const nodes = hosts.map(({ name, address }) => `${name}=${address}`)
+    const spec = bed.spec({ machines: { provider: 'ssh', nodes }, task: 'patch', ...LIMITS })
+    return {
+      repository,
+      first: ssh.hosts.host('w-1'),
+      second: ssh.hosts.host('w-2'),
+      roll: async () => bed.endOf(await bed.start(spec)),
+    }
+  }
+
+  async function cordoned(): Promise<string[]> {
+    return (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
+  }
+
+  it.each(['apt', 'dnf'] as const)(
+    'survives a killed worker, a lost connection and a power cut during an installation with %s',
+    async (manager) => {
+      const { repository, first, second, roll } = await startWith(manager, aPackage('glibc', 1), aPackage('kubelet', 1))
+      const barrier = new Barrier('glibc')
+      const after = `${barrier.script}; touch /run/reboot-required`
+      await repository.publish([aPackage('glibc', 2, { after }), aPackage('kubelet', 2)])
+      await Promise.all([barrier.close(first), barrier.close(second)])
+      const worker = await bed.startWorkerProcess()
+      const ended = roll()
+
+      await barrier.reached(first)
+      worker.kill()
+      await bed.startWorker()
+      await waitUntil(() => first.run(END_CONNECTIONS), { for: 'the connection of the next worker' })
+      await barrier.open(first)
+      await barrier.reached(second)
+      await second.cutPower()
+      await second.boot()
+
+      expect(await ended).toMatchObject({ kind: 'failed', message: expect.stringMatching(/w-2.*interrupted/s) })
+      expect(await cordoned()).toEqual(['w-2'])
+
+      await barrier.open(second)
+      expect(await roll()).toMatchObject(DONE)
+
+      for (const host of [first, second]) {
+        expect(await repository.installedOn(host)).toBe('glibc=2 kubelet=1')
+        expect(await host.run(`cat ${SCRIPT_LOG}`)).toBe('glibc=2')
+      }
+      expect([first.boots, second.boots]).toEqual([2, 3])
+      expect(await cordoned()).toEqual([])
+    },
+  )
+
+  it.each(['apt', 'dnf'] as const)(
+    'keeps a bad package at the first node over retries, until the repository of %s is repaired',
+    async (manager) => {
+      const { repository, first, second, roll } = await startWith(manager, aPackage('openssl', 1))
+      await repository.publish([aPackage('openssl', 2, { after: 'exit 1' })])
+      await bed.startWorker()
+
+      for (const _ of ['rollout', 'retry', 'second retry']) {
+        expect(await roll()).toMatchObject({ kind: 'failed', message: expect.stringContaining('w-1') })
+        expect(await cordoned()).toEqual(['w-1'])
+        expect(await repository.installedOn(second)).toBe('openssl=1')
+      }
+
+      await repository.publish([aPackage('openssl', 3)])
+      expect(await roll()).toMatchObject(DONE)
+
+      for (const host of [first, second]) {
+        expect(await repository.installedOn(host)).toBe('openssl=3')
+        expect(await host.run(`cat ${SCRIPT_LOG}`)).toBe('openssl=3')
+      }
+      expect(await cordoned()).toEqual([])
+    },
+  )
+})
