@@ -15,6 +15,8 @@ export interface DemoArguments {
   readonly provider: DemoProvider
   /** Show the drain of an instance that another client deletes, instead of a rollout. */
   readonly notice: boolean
+  /** Run this recipe on the hosts, instead of a release. */
+  readonly task: 'patch' | null
   readonly help: boolean
 }
 
@@ -31,6 +33,7 @@ export const USAGE = `npm run demo -- [OPTION ...]
              cloudstack     noderoll's CloudStack client, against a stand-in for CloudStack
              ssh            services on hosts with a real systemd; needs root on Linux
   --notice                  with azure-vmss: drain an instance that another client deletes
+  --task patch              with ssh: install the updates of a real apt, and reboot
   --kubernetes embedded     a small Kubernetes API in this process (unless told)
                real         etcd, API server, controllers: built from source the
                             first time, some five minutes on two cores
@@ -48,6 +51,7 @@ export function demoArguments(args: readonly string[]): DemoArguments {
       kubernetes: { type: 'string', default: 'embedded' },
       provider: { type: 'string', default: 'simulated' },
       notice: { type: 'boolean', default: false },
+      task: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   })
@@ -67,5 +71,8 @@ export function demoArguments(args: readonly string[]): DemoArguments {
   if (values.notice && (provider !== 'azure-vmss' || fail !== undefined)) {
     throw new Error('--notice goes with --provider azure-vmss, and without --fail')
   }
-  return { keep: values.keep, notice: values.notice, fail: fail ?? null, kubernetes, provider, help: values.help }
+  const { task = null, keep, notice, help } = values
+  if (task !== null && task !== 'patch') throw new Error(`--task takes patch; not ${task}`)
+  if (task !== null && provider !== 'ssh') throw new Error('--task goes with --provider ssh')
+  return { keep, notice, task, fail: fail ?? null, kubernetes, provider, help }
 }

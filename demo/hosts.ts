@@ -1,5 +1,6 @@
 import { startSimulatedCluster } from '../simulation/cluster.js'
 import { ExampleRelease, type ExampleServices } from '../simulation/hosts/example-release.js'
+import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.js'
 import { startHosts } from '../test/support/ssh/start-hosts.js'
 import type { DemoMachines, DemoMachinesOptions } from './machines.js'
 
@@ -14,11 +15,6 @@ const HEALTH = { delay: 0.2, interval: 0.2, period: 0.5 }
 export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachines> {
   const machines = await startSimulatedCluster({ ...options, kubelets: { leaseRenewMs: 1_000 } })
   const names = machines.machines.map(({ name }) => name)
-  const roles = {
-    etcd: names.filter(isControl),
-    masters: names.filter(isControl),
-    nodes: names.filter((name) => !isControl(name)),
-  }
   const [hosts, release] = await Promise.all([startHosts(names), ExampleRelease.create()])
   await machines.kubelets.runOn(hosts.hosts)
   await release.install(servicesOf('1'))
@@ -28,15 +24,11 @@ export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachin
   await Promise.all(started)
   await release.install(servicesOf('2'))
   Object.assign(process.env, hosts.environment)
-  const lists = Object.entries(roles).map(([role, list]) => [
-    role,
-    list.map((name) => `${name}=${hosts.host(name).address}`),
-  ])
   return {
     url: machines.access.url,
     files: [release.folder],
     spec: {
-      machines: { provider: 'ssh', ...Object.fromEntries(lists), release: release.folder, serial_nodes: 2 },
+      machines: { provider: 'ssh', ...inventoryOf(hosts), release: release.folder, serial_nodes: 2 },
       etcd: { provider: 'simulated', ...machines.access },
     },
     close: async () => {
@@ -44,6 +36,11 @@ export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachin
       await machines.close()
     },
   }
+}
+
+export function inventoryOf({ hosts }: SimulatedHosts): Readonly<Record<keyof typeof SERVICES, string[]>> {
+  const all = hosts.map(({ name, address }) => `${name}=${address}`)
+  return { etcd: all.filter(isControl), masters: all.filter(isControl), nodes: all.filter((one) => !isControl(one)) }
 }
 
 function isControl(name: string): boolean {

@@ -27,6 +27,8 @@ export interface DemoMachines {
   readonly url: string
   /** Folders that the worker must be allowed to read. */
   readonly files?: readonly string[]
+  /** Tasks that the worker must be allowed to run. */
+  readonly tasks?: readonly string[]
   readonly arm?: ArmCluster['arm']
   close(): Promise<unknown>
 }

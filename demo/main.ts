@@ -18,11 +18,12 @@ import { CLUSTER, type DemoWorld, startDemoWorld } from './world.js'
 
 const TASK_QUEUE = 'noderoll'
 
-/** What the rollout changes. A provider without an entry changes the same as `simulated`. */
-const CHANGES: Readonly<Partial<Record<DemoArguments['provider'], string>>> = {
+/** What the rollout changes. A demo without an entry changes the same as `simulated`. */
+const CHANGES: Readonly<Partial<Record<DemoArguments['provider'] | 'patch', string>>> = {
   simulated: 'another size for all nodes, a bigger disk for workers',
   'azure-vmss': 'new workers of another size',
   ssh: 'a new version of etcd, the control plane, containerd and the kubelets',
+  patch: 'a new kernel and openssl from apt, but not the new kubelet',
 }
 
 /** Starts Temporal, a cluster and a worker, then runs a rollout. Returns the exit code of the rollout. */
@@ -69,7 +70,7 @@ async function main({ keep, ...size }: DemoArguments): Promise<number> {
       if (keep) await keepRunning(temporal.address, world, uiUrl)
       return code
     }
-    const change = size.fail === 'canary' ? 'a bad size for the workers, one node first' : CHANGES[size.provider]
+    const change = size.fail === 'canary' ? 'a bad size for the workers, one node first' : CHANGES[size.task ?? size.provider]
     say(`The worker is ready. The rollout brings ${change ?? CHANGES.simulated}`)
 
     const noderoll = new NoderollClient({ client: new Client({ connection }), taskQueue: TASK_QUEUE })

@@ -10,6 +10,7 @@ import { embeddedApi, realApi } from './api.js'
 import type { DemoArguments } from './arguments.js'
 import { sshHosts } from './hosts.js'
 import { azureMachines, cloudStackMachines, scaleSetMachines, simulatedMachines } from './machines.js'
+import { hostsToPatch } from './patch.js'
 
 export const CLUSTER = 'demo'
 
@@ -35,6 +36,7 @@ export interface DemoWorld {
 
 export interface DemoSize extends Pick<DemoArguments, 'fail' | 'kubernetes' | 'provider'> {
   readonly notice?: boolean
+  readonly task?: DemoArguments['task']
   readonly control: number
   readonly workers: number
 }
@@ -44,7 +46,8 @@ export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
   const { fail, kubernetes, provider } = size
   const folder = await mkdtemp(join(tmpdir(), 'noderoll-demo-'))
   const api = await (kubernetes === 'real' ? realApi() : embeddedApi(folder))
-  const machines = await MACHINES[provider]({ ...size, kubernetes: api.access, cluster: CLUSTER, folder })
+  const start = size.task === 'patch' ? hostsToPatch : MACHINES[provider]
+  const machines = await start({ ...size, kubernetes: api.access, cluster: CLUSTER, folder })
   const client = new KubeApi(api.access)
   await createWorkloads({ kubernetes: api.access, gracePeriodSeconds: 1 })
   await workloadsReady(client)
@@ -56,7 +59,7 @@ export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
     kubeconfigFile: api.kubeconfigFile,
     kubernetes: api.access,
     arm: machines.arm,
-    access: { kubeconfigs: [api.kubeconfigFile], urls: [machines.url], files: machines.files },
+    access: { kubeconfigs: [api.kubeconfigFile], urls: [machines.url], files: machines.files, tasks: machines.tasks },
     spec: {
       cluster: CLUSTER,
       kubernetes: { kubeconfig: api.kubeconfigFile },

@@ -127,6 +127,7 @@ export const DEMOS = [
   '--provider azure-vmss --notice',
   '--provider cloudstack',
   '--provider ssh',
+  '--provider ssh --task patch',
   '--kubernetes real',
   '--fail drain',
   '--fail start',

@@ -1,0 +1,44 @@
+import { startSimulatedCluster } from '../simulation/cluster.js'
+import type { ExamplePackage } from '../simulation/hosts/packages/package-format.js'
+import { startHosts } from '../test/support/ssh/start-hosts.js'
+import { startRepository } from '../test/support/ssh/start-repository.js'
+import { inventoryOf } from './hosts.js'
+import type { DemoMachines, DemoMachinesOptions } from './machines.js'
+
+const INSTALLED: readonly ExamplePackage[] = [
+  { name: 'linux-image-generic', version: '6.1.1' },
+  { name: 'openssl', version: '3.0.1' },
+  { name: 'kubelet', version: '1.33.4' },
+]
+
+const UPDATES: readonly ExamplePackage[] = [
+  { name: 'linux-image-generic', version: '6.1.2', after: 'touch /run/reboot-required' },
+  { name: 'openssl', version: '3.0.2' },
+  { name: 'kubelet', version: '1.34.3' },
+]
+
+/** Starts hosts with a real systemd and a real apt. Their repository has updates, which are empty packages. */
+export async function hostsToPatch(options: DemoMachinesOptions): Promise<DemoMachines> {
+  const machines = await startSimulatedCluster({ ...options, kubelets: { leaseRenewMs: 1_000 } })
+  const hosts = await startHosts(machines.machines.map(({ name }) => name))
+  await machines.kubelets.runOn(hosts.hosts)
+  const repository = await startRepository(hosts, 'apt')
+  await repository.publish(INSTALLED)
+  const names = INSTALLED.map(({ name }) => name)
+  await Promise.all(hosts.hosts.map((host) => repository.installOn(host, names)))
+  await repository.publish(UPDATES)
+  Object.assign(process.env, hosts.environment)
+  return {
+    url: machines.access.url,
+    tasks: ['patch'],
+    spec: {
+      machines: { provider: 'ssh', ...inventoryOf(hosts), serial_nodes: 2 },
+      etcd: { provider: 'simulated', ...machines.access },
+      task: 'patch',
+    },
+    close: async () => {
+      await Promise.all([repository.close(), hosts.close()])
+      await machines.close()
+    },
+  }
+}
