@@ -22,7 +22,7 @@ export interface DemoMachinesOptions {
 
 /** Running machines, and the parts of a rollout spec that refer to them. */
 export interface DemoMachines {
-  readonly spec: Pick<RolloutRequest, 'machines' | 'etcd' | 'pools'>
+  readonly spec: Pick<RolloutRequest, 'machines' | 'etcd' | 'pools' | 'task'>
   /** URL of the simulated cloud. The access settings of the worker must allow this URL. */
   readonly url: string
   /** Folders that the worker must be allowed to read. */

@@ -70,7 +70,8 @@ async function main({ keep, ...size }: DemoArguments): Promise<number> {
       if (keep) await keepRunning(temporal.address, world, uiUrl)
       return code
     }
-    const change = size.fail === 'canary' ? 'a bad size for the workers, one node first' : CHANGES[size.task ?? size.provider]
+    const change =
+      size.fail === 'canary' ? 'a bad size for the workers, one node first' : CHANGES[size.task ?? size.provider]
     say(`The worker is ready. The rollout brings ${change ?? CHANGES.simulated}`)
 
     const noderoll = new NoderollClient({ client: new Client({ connection }), taskQueue: TASK_QUEUE })
