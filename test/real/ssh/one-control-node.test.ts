@@ -1,3 +1,5 @@
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
@@ -23,6 +25,7 @@ describe('a cluster over SSH with one control node, and a spec without the secti
   async function start(changes: Partial<RolloutRequest>): Promise<RolloutRequest> {
     await bed.startCluster({ control: 1, workers: 1, kubelets: { leaseRenewMs: 1_000 } })
     await bed.cluster.kubelets.runOn(kube.hosts.hosts)
+    bed.access = { ...bed.access, tasks: [kube.folder] }
     await bed.startWorker()
     const listed = (name: string): string[] => [`${name}=${kube.hosts.host(name).address}`]
     const machines = { provider: 'ssh', masters: listed('c-1'), nodes: listed('w-1') }
@@ -34,8 +37,12 @@ describe('a cluster over SSH with one control node, and a spec without the secti
   const planOf = async (spec: RolloutRequest): Promise<PlanReport> =>
     (await bed.startType('planRollout', spec)).result()
 
-  it('CKS-14 reboots this node only with acceptApiDowntime', async () => {
-    const careful = await start({ reboot: true })
+  it('CKS-14 runs a task and a reboot on this node only with acceptApiDowntime', async () => {
+    const path = join(kube.folder, 'restart-api')
+    await mkdir(path)
+    await writeFile(join(path, 'check'), '#!/bin/sh\n[ -e /etc/wanted ] && echo current || echo "outdated: no file"\n')
+    await writeFile(join(path, 'apply'), '#!/bin/sh\nsystemctl restart etcd kube-apiserver && touch /etc/wanted\n')
+    const careful = await start({ task: { path, reboot: 'always' } })
     const spec = { ...careful, acceptApiDowntime: true }
     const host = kube.hosts.host('c-1')
     const boots = host.boots
@@ -53,7 +60,7 @@ describe('a cluster over SSH with one control node, and a spec without the secti
       kind: 'completed',
       result: { done: { names: ['c-1'] }, state: 'Running' },
     })
-    expect(host.boots).toBe(boots + 1)
+    expect([host.boots, await host.run('ls /etc/wanted')]).toEqual([boots + 1, '/etc/wanted'])
     for (const node of await bed.nodes()) expect([marksOf(node), isCordoned(node)]).toEqual([[], false])
   }, 600_000)
 })
