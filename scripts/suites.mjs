@@ -71,6 +71,7 @@ export const SUITES = {
     'test/faults/random/replace-without-surge.test.ts',
     'test/real/ssh/crash.test.ts',
     'test/real/ssh/kubeadm-programs.test.ts',
+    'test/real/ssh/one-control-node.test.ts',
     'test/real/ssh/random.test.ts',
     // CI runs the same upgrades for the last release.
     'test/compatibility/older-releases.test.ts',
