@@ -1,7 +1,7 @@
-import { copyFile, mkdtemp } from 'node:fs/promises'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { type BuildOptions, build } from 'esbuild'
+import { copyFile, cp, mkdtemp, readFile } from 'node:fs/promises'
+import { join, relative } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { type BuildOptions, build, type Plugin } from 'esbuild'
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url))
 
@@ -27,11 +27,13 @@ export async function compile(): Promise<CompiledAccess> {
     logLevel: 'warning',
   }
   await copyFile(join(ROOT, 'package.json'), join(folder, 'package.json'))
+  await cp(join(ROOT, 'recipes'), join(folder, 'recipes'), { recursive: true })
   await build({ ...common, entryPoints: ['src/**/*.ts'] })
   await build({
     ...common,
     entryPoints: ['test/support/rollout/worker-main.ts'],
     bundle: true,
+    plugins: [keepsPlace(folder)],
     // These packages load native modules, which cannot be bundled.
     external: ['@temporalio/*'],
     // Bundled CommonJS packages call `require`. ES modules do not have this function, so define it here.
@@ -40,4 +42,16 @@ export async function compile(): Promise<CompiledAccess> {
     },
   })
   return { folder }
+}
+
+/** The reader of tasks finds the recipes from its own place, which a bundle would lose. */
+function keepsPlace(folder: string): Plugin {
+  return {
+    name: 'keeps-place',
+    setup: (bundler) =>
+      bundler.onLoad({ filter: /tasks.folder\.ts$/ }, async ({ path }) => {
+        const url = JSON.stringify(pathToFileURL(join(folder, relative(ROOT, path))).href)
+        return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', url), loader: 'ts' }
+      }),
+  }
 }
