@@ -2,60 +2,53 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { pythonPackage, run } from '../scripts/cache.mjs'
-import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.js'
+import type { HostCluster } from './host-cluster.js'
 
 const ANSIBLE = '2.19.14'
 
-/** Settings that make Ansible faster, for a fair comparison. */
-const CONFIGURATION = `[defaults]
+/** Runs `ansible-playbook` on the hosts, whose groups are their roles. Returns the duration in seconds. */
+export async function play({ hosts, roles, bed }: HostCluster, plays: readonly object[]): Promise<number> {
+  const path = (name: string): string => join(hosts.folder, name)
+  const groups = Object.entries(roles).map(([role, names]) => [
+    role,
+    { hosts: Object.fromEntries(names.map((name) => [name, { ansible_host: hosts.host(name).address }])) },
+  ])
+  const vars = {
+    ansible_user: 'root',
+    ansible_python_interpreter: '/usr/bin/python3',
+    kubectl: `${bed.kube.access.kubectl} --kubeconfig ${await bed.kube.kubeconfigFile()} --cache-dir ${path('kube')}`,
+  }
+  await writeFile(path('hosts.yml'), stringify({ all: { vars, children: Object.fromEntries(groups) } }))
+  await writeFile(path('playbook.yml'), stringify(plays, { aliasDuplicateObjects: false }))
+  // These settings make Ansible faster, for a fair comparison. Like noderoll, it reads no SSH configuration.
+  const configuration = `[defaults]
 forks = 20
 gathering = explicit
-host_key_checking = false
 [ssh_connection]
 pipelining = true
+transfer_method = piped
+control_path_dir = ${path('sockets')}
+ssh_args = -F /dev/null -o ControlMaster=auto -o ControlPersist=60s -o IdentityAgent=none -i ${hosts.keyFile} -o UserKnownHostsFile=${hosts.knownHostsFile}
 `
-
-export type Services = Readonly<Record<string, readonly string[]>>
-
-/**
- * Updates the hosts with `ansible-playbook`: copies the files to several hosts in parallel, then restarts the services
- * of one host at a time. `release` contains the programs and the units. Returns the duration in seconds.
- */
-export async function updateWithAnsible(hosts: SimulatedHosts, release: string, roles: Services): Promise<number> {
-  const inventory = join(release, 'hosts.ini')
-  const groups = Object.keys(roles).flatMap((role) => [
-    `[${role}]`,
-    ...hosts.hosts
-      .filter(({ name }) => name.startsWith(role))
-      .map(({ name, address }) => `${name} ansible_host=${address}`),
-  ])
-  const variables = ['ansible_user=root', `ansible_ssh_private_key_file=${hosts.keyFile}`]
-  await writeFile(
-    inventory,
-    [...groups, '[all:vars]', ...variables, 'ansible_python_interpreter=/usr/bin/python3'].join('\n'),
-  )
-  const copy = Object.entries(roles).map(([role, services]) => ({
-    hosts: role,
-    tasks: services.flatMap((name) => [
-      { copy: { src: join(release, name), dest: `/usr/local/bin/${name}`, mode: '0755' } },
-      { copy: { src: join(release, `${name}.service`), dest: `/etc/systemd/system/${name}.service` } },
-    ]),
-  }))
-  const restart = Object.entries(roles).map(([role, services]) => ({
-    hosts: role,
-    serial: 1,
-    tasks: services.flatMap((name) => [
-      { systemd: { name, state: 'restarted', daemon_reload: true } },
-      { command: `systemctl is-active ${name}`, register: 'state', until: 'state.rc == 0', retries: 30, delay: 1 },
-    ]),
-  }))
-  const playbook = join(release, 'playbook.yml')
-  await writeFile(playbook, stringify([...copy, ...restart]))
-  await writeFile(join(release, 'ansible.cfg'), CONFIGURATION)
-  const env = await pythonPackage('ansible-core', ANSIBLE, console.error)
+  await writeFile(path('ansible.cfg'), configuration)
+  const env = { ...(await pythonPackage('ansible-core', ANSIBLE, console.error)), ANSIBLE_CONFIG: path('ansible.cfg') }
+  const args = ['-W', 'ignore', '-m', 'ansible', 'playbook', '-i', path('hosts.yml'), path('playbook.yml')]
   const startedAt = performance.now()
-  await run('python3', ['-W', 'ignore', '-m', 'ansible', 'playbook', '-i', inventory, playbook], {
-    env: { ...env, ANSIBLE_CONFIG: join(release, 'ansible.cfg') },
-  })
+  await run('python3', args, { env })
   return (performance.now() - startedAt) / 1000
+}
+
+/** Returns a task that runs kubectl on this machine. */
+export function kubectl(args: string): object {
+  return { command: `{{ kubectl }} ${args}`, delegate_to: 'localhost' }
+}
+
+/** Returns the tasks that drain the node of a host, change the host, wait for Ready, and uncordon the node. */
+export function whileDrained(change: readonly object[]): object[] {
+  return [
+    kubectl('drain {{ inventory_hostname }} --ignore-daemonsets --delete-emptydir-data'),
+    ...change,
+    kubectl('wait --for=condition=Ready node/{{ inventory_hostname }} --timeout=5m'),
+    kubectl('uncordon {{ inventory_hostname }}'),
+  ]
 }

@@ -1,25 +1,27 @@
+import { join } from 'node:path'
 import { ExampleRelease, type ExampleServices } from '../simulation/hosts/example-release.js'
-import { startHosts } from '../test/support/ssh/start-hosts.js'
-import { type Services, updateWithAnsible } from './ansible.js'
-import { BenchBed } from './bed.js'
+import { play, whileDrained } from './ansible.js'
 import { figure } from './figure.js'
+import { HostCluster, type Role } from './host-cluster.js'
 import { sized } from './size.js'
 
 // Updates the services of nine hosts. At most one host of each role is down at the same time. Compares the duration
 // with the same update by `ansible-playbook`.
-const ALL_ROLES: Services = {
-  etcd: ['etcd'],
-  masters: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'],
-  nodes: ['containerd', 'kubelet', 'kube-proxy'],
-}
-const ROLES = sized<Services>({ full: ALL_ROLES, tiny: { nodes: ['kube-proxy'] } })
+const ALL_ROLES: [Role, string[]][] = [
+  ['etcd', ['etcd']],
+  ['masters', ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']],
+  ['nodes', ['containerd', 'kubelet', 'kube-proxy']],
+]
+const ROLES = sized<[Role, string[]][]>({ full: ALL_ROLES, tiny: [['nodes', ['kube-proxy']]] })
 /** Size of each program in bytes. The etcd program has about this size. */
 const BYTES = sized({ full: 20_000_000, tiny: 0 })
+/** The playbook also continues after the first successful check. */
 const HEALTH = { delay: 0, interval: 0.1, period: 0 }
 
-const names = Object.keys(ROLES).flatMap((role) => [1, 2, 3].map((number) => `${role}-${number}`))
-const hosts = await startHosts(names)
-Object.assign(process.env, hosts.environment)
+const cluster = await HostCluster.start(
+  sized({ full: { etcd: 3, masters: 3, nodes: 3 }, tiny: { etcd: 0, masters: 0, nodes: 2 } }),
+)
+const { hosts } = cluster
 const release = await ExampleRelease.create()
 
 async function install(version: string): Promise<void> {
@@ -27,7 +29,7 @@ async function install(version: string): Promise<void> {
     role,
     Object.fromEntries(list.map((name) => [name, { version, extraBytes: BYTES, health: HEALTH }])),
   ]
-  await release.install(Object.fromEntries(Object.entries(ROLES).map(services)))
+  await release.install(Object.fromEntries(ROLES.map(services)))
 }
 
 /** Returns the maximum number of hosts of one role that were down at the same time. Reads the journals of the hosts. */
@@ -39,7 +41,7 @@ async function mostDown(sinceMicroseconds: number): Promise<number> {
       const { MESSAGE, __MONOTONIC_TIMESTAMP: at } = JSON.parse(line)
       const [, what] = /^(Stopping|Started) (?:etcd|kube|containerd)/.exec(MESSAGE) ?? []
       if (what === undefined || Number(at) < sinceMicroseconds) continue
-      changes.push({ role: name.slice(0, -2), host: name, at: Number(at), isDown: what === 'Stopping' })
+      changes.push({ role: name.charAt(0), host: name, at: Number(at), isDown: what === 'Stopping' })
     }
   }
   const down = new Map<string, Set<string>>()
@@ -56,47 +58,40 @@ async function mostDown(sinceMicroseconds: number): Promise<number> {
 
 const now = () => Number(process.hrtime.bigint() / 1000n)
 
-const bed = await BenchBed.open('embedded')
-const cluster = await bed.startCluster({
-  workers: 3,
-  ...sized({ full: { etcd: 3, control: 3 }, tiny: {} }),
-  displayName: (name) => name,
-})
-await cluster.kubelets.runOn(hosts.hosts.map(({ name, ids, booted }) => ({ name: machineNameOf(name), ids, booted })))
-const lists = Object.keys(ROLES).map((role) => [
-  role,
-  hosts.hosts
-    .filter(({ name }) => name.startsWith(role))
-    .map(({ name, address }) => `${machineNameOf(name)}=${address}`),
-])
-
-/** Returns the name of the simulated machine, for example `w-1` for the host `nodes-1`. */
-function machineNameOf(name: string): string {
-  return name.replace('etcd', 'e').replace('masters', 'c').replace('nodes', 'w')
+/** Copies the files to the hosts of a role in parallel. Then restarts the services of one host at a time. */
+function playbook(): object[] {
+  const copy = ROLES.map(([role, services]) => ({
+    hosts: role,
+    tasks: services.flatMap((name) => [
+      { copy: { src: join(release.folder, name), dest: `/usr/local/bin/${name}`, mode: '0755' } },
+      { copy: { src: join(release.folder, `${name}.service`), dest: `/etc/systemd/system/${name}.service` } },
+    ]),
+  }))
+  const restart = ROLES.map(([role, services]) => {
+    const tasks = services.flatMap((name) => [
+      { systemd: { name, state: 'restarted', daemon_reload: true } },
+      { command: `systemctl is-active ${name}`, register: 'state', until: 'state.rc == 0', retries: 30, delay: 1 },
+    ])
+    return { hosts: role, serial: 1, tasks: role === 'etcd' ? tasks : whileDrained(tasks) }
+  })
+  return [...copy, ...restart]
 }
 
-const spec = await bed.specOf({
-  machines: { provider: 'ssh', ...Object.fromEntries(lists), release: release.folder },
-  etcd: { provider: 'simulated', ...cluster.access },
-})
+async function measure(name: string, version: string, tool: () => Promise<number>): Promise<number> {
+  await install(version)
+  const beganAt = now()
+  const { seconds } = await cluster.measure(tool)
+  figure('services', `${name}_seconds`, seconds, 's')
+  figure('services', `${name}_hosts_down_at_once`, await mostDown(beganAt), 'hosts')
+  return seconds
+}
 
 await install('1')
-await bed.roll(spec, 'first')
-await install('2')
-const beganAt = now()
-const { seconds, result } = await bed.roll(spec, 'second')
-if (result.done.count !== names.length) throw new Error(`${result.done.count} of ${names.length} hosts were updated`)
-figure('services', 'noderoll_seconds', seconds, 's')
-figure('services', 'noderoll_hosts_down_at_once', await mostDown(beganAt), 'hosts')
+for (const [role, services] of ROLES)
+  await Promise.all(cluster.roles[role].map((name) => release.startOn(hosts.host(name), services)))
+const noderoll = await measure('noderoll', '2', () => cluster.roll({ release: release.folder }))
+const ansible = await measure('ansible', '3', () => play(cluster, playbook()))
+figure('services', 'speedup', ansible / noderoll, 'ratio')
 
-await install('3')
-const ansibleAt = now()
-const ansible = await updateWithAnsible(hosts, release.folder, ROLES)
-figure('services', 'ansible_seconds', ansible, 's')
-figure('services', 'ansible_hosts_down_at_once', await mostDown(ansibleAt), 'hosts')
-figure('services', 'speedup', ansible / seconds, 'ratio')
-
-await cluster.close({ deleteNodes: true })
-await bed.close()
-await hosts.close()
+await cluster.close()
 await release.remove()

@@ -1,0 +1,98 @@
+import type { SimulatedCluster } from '../simulation/cluster.js'
+import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.js'
+import type { KubeObject } from '../simulation/kube-api.js'
+import { watchLoop } from '../simulation/kubelets/watch-loop.js'
+import type { RolloutRequest } from '../src/spec/schema.js'
+import { startHosts } from '../test/support/ssh/start-hosts.js'
+import { waitUntil } from '../test/support/wait.js'
+import { BenchBed } from './bed.js'
+import { DEPLOYMENTS, deploy } from './deployment.js'
+
+const PODS_PER_WORKER = 2
+const GRACE_SECONDS = 1
+const PREFIXES = { etcd: 'e', masters: 'c', nodes: 'w' } as const
+
+export type Role = keyof typeof PREFIXES
+
+export interface Measured {
+  readonly seconds: number
+  /** The mean time for which a node was cordoned. */
+  readonly outOfServiceSeconds: number
+}
+
+/** Hosts with a real systemd, whose simulated kubelets report to a real control plane. */
+export class HostCluster {
+  readonly bed: BenchBed
+  readonly hosts: SimulatedHosts
+  /** The names of the hosts, which are also those of their Nodes. */
+  readonly roles: Readonly<Record<Role, readonly string[]>>
+  readonly #cluster: SimulatedCluster
+
+  private constructor(bed: BenchBed, hosts: SimulatedHosts, roles: HostCluster['roles'], cluster: SimulatedCluster) {
+    this.bed = bed
+    this.hosts = hosts
+    this.roles = roles
+    this.#cluster = cluster
+  }
+
+  static async start(counts: Readonly<Record<Role, number>>): Promise<HostCluster> {
+    const namesOf = (role: Role): string[] =>
+      Array.from({ length: counts[role] }, (_, index) => `${PREFIXES[role]}-${index + 1}`)
+    const roles = { etcd: namesOf('etcd'), masters: namesOf('masters'), nodes: namesOf('nodes') }
+    const hosts = await startHosts(Object.values(roles).flat())
+    Object.assign(process.env, hosts.environment)
+    const bed = await BenchBed.open()
+    const { etcd, masters: control, nodes: workers } = counts
+    const cluster = await bed.startCluster({ etcd, control, workers, displayName: (name) => name })
+    await cluster.kubelets.runOn(hosts.hosts)
+    return new HostCluster(bed, hosts, roles, cluster)
+  }
+
+  /** Runs a rollout that must change all hosts. Returns the duration in seconds. */
+  async roll(options: Readonly<Record<string, string>>, job: Partial<RolloutRequest> = {}): Promise<number> {
+    const lists = Object.entries(this.roles)
+      .filter(([, names]) => names.length > 0)
+      .map(([role, names]) => [role, names.map((name) => `${name}=${this.hosts.host(name).address}`)])
+    const spec = await this.bed.specOf({
+      machines: { provider: 'ssh', ...Object.fromEntries(lists), ...options },
+      etcd: { provider: 'simulated', ...this.#cluster.access },
+      ...job,
+    })
+    const { seconds, result } = await this.bed.roll(spec, 'hosts')
+    const { length } = this.hosts.hosts
+    if (result.done.count !== length) throw new Error(`${result.done.count} of ${length} hosts were changed`)
+    return seconds
+  }
+
+  /** Runs a tool, which returns its duration. Each tool gets new pods, because a drain leaves them unevenly spread. */
+  async measure(tool: () => Promise<number>): Promise<Measured> {
+    const { api } = this.bed.kube
+    await deploy(api, 'bench', this.roles.nodes.length * PODS_PER_WORKER, {
+      terminationGracePeriodSeconds: GRACE_SECONDS,
+    })
+    const cordonedAt = new Map<string, number>()
+    const times: number[] = []
+    const onChange = (_: string, { metadata: { name }, spec }: KubeObject): void => {
+      const since = cordonedAt.get(name)
+      if (spec.unschedulable) cordonedAt.set(name, since ?? performance.now())
+      else if (since !== undefined && cordonedAt.delete(name)) times.push((performance.now() - since) / 1000)
+    }
+    const stop = new AbortController()
+    const watching = watchLoop(api, '/api/v1/nodes', {}, { onList: () => undefined, onChange }, stop.signal)
+    const seconds = await tool()
+    const nodes = this.roles.masters.length + this.roles.nodes.length
+    await waitUntil(() => times.length === nodes, { for: `one cordon and uncordon of each of ${nodes} nodes` })
+    stop.abort()
+    await watching
+    await api.ok('DELETE', `${DEPLOYMENTS}/bench`)
+    const pods = () => api.list('/api/v1/namespaces/default/pods')
+    await waitUntil(async () => (await pods()).length === 0, { for: 'the deletion of all pods' })
+    return { seconds, outOfServiceSeconds: times.reduce((sum, one) => sum + one) / nodes }
+  }
+
+  async close(): Promise<void> {
+    await this.#cluster.close({ deleteNodes: true })
+    await this.bed.close()
+    await this.hosts.close()
+  }
+}
