@@ -13,7 +13,7 @@ import { createWorld, type OpenWorld } from './world.js'
  * other target, because any client of the Temporal server can send it work.
  */
 export function worldOfOneTarget(executions: Executions, access: Access, only: Target): OpenWorld {
-  const world = createWorld(executions, { ...access, ...accessTo(only) })
+  const world = createWorld(executions, { ...access, ...accessTo(only) }, 'own')
   const refusal: Problem = {
     where: 'cluster, kubernetes, machines, etcd',
     what: `must equal the spec of ${only.cluster} for which this worker was started`,

@@ -10,7 +10,7 @@ import { KubernetesApi } from '../providers/kubernetes/client/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
 import { kubernetesObjects } from '../providers/kubernetes/gates/objects.js'
 import { kubernetesRecords } from '../providers/kubernetes/records/records.js'
-import type { Provider, Providers } from '../providers/provider.js'
+import type { Provider, Providers, Rights } from '../providers/provider.js'
 import { readTaskFolder } from '../providers/ssh/tasks/folder.js'
 import { CONTROL_PLANES, MACHINES } from '../providers/table.js'
 import { providerProblems } from '../spec/provider-problems.js'
@@ -30,7 +30,7 @@ export interface OpenWorld extends World {
  * Connects to clusters and providers. Activities with the same target share their clients. `connect` checks `access`
  * for each target, because any workflow in the Temporal namespace can run activities with any target.
  */
-export function createWorld(executions: Executions, access: Access): OpenWorld {
+export function createWorld(executions: Executions, access: Access, rights: Rights = 'shared'): OpenWorld {
   const known = new Map<string, Promise<Connections>>()
   const kubernetes = new Map<string, Kubernetes>()
   return {
@@ -42,7 +42,7 @@ export function createWorld(executions: Executions, access: Access): OpenWorld {
     readTask: readTaskFolder,
     connect: (target) => {
       const key = JSON.stringify(target)
-      const connections = known.get(key) ?? connect(target, access, kubernetes)
+      const connections = known.get(key) ?? connect(target, access, rights, kubernetes)
       known.set(key, connections)
       connections.catch(() => known.delete(key))
       return connections
@@ -73,7 +73,12 @@ function checkProvider<T>(where: string, access: MachinesAccess, providers: Prov
   return { problems: providerProblems(where, access, providers), naming: providerIn(providers, access)?.naming ?? {} }
 }
 
-async function connect(target: Target, access: Access, kubernetes: Map<string, Kubernetes>): Promise<Connections> {
+async function connect(
+  target: Target,
+  access: Access,
+  rights: Rights,
+  kubernetes: Map<string, Kubernetes>,
+): Promise<Connections> {
   const providers =
     target.machines.provider === NO_MACHINES.provider ? { [NO_MACHINES.provider]: noMachines } : MACHINES
   const problems = problemsOf(target, access, providers)
@@ -84,12 +89,12 @@ async function connect(target: Target, access: Access, kubernetes: Map<string, K
   const key = JSON.stringify(target.kubernetes)
   const clients = kubernetes.get(key) ?? connectKubernetes(target.kubernetes)
   kubernetes.set(key, clients)
-  const machines = await open(target.machines, providers, clients.cluster)
+  const machines = await open(target.machines, providers, rights, clients.cluster)
   const etcd = etcdAccessOf(target)
   return {
     ...clients,
     machines,
-    controlPlane: etcd === null ? null : await open(etcd, CONTROL_PLANES, clients.cluster, machines),
+    controlPlane: etcd === null ? null : await open(etcd, CONTROL_PLANES, rights, clients.cluster, machines),
   }
 }
 
@@ -105,12 +110,13 @@ function connectKubernetes(access: KubernetesAccess) {
 async function open<T>(
   access: MachinesAccess,
   providers: Providers<T>,
+  rights: Rights,
   cluster: KubernetesCluster,
   machines?: Machines,
 ): Promise<T> {
   const provider = providerIn(providers, access)
   if (provider === undefined) throw new PortError('refused', `${access.provider} is not a valid provider`)
-  return (await provider.load())(access, cluster, machines)
+  return (await provider.load(rights))(access, cluster, machines)
 }
 
 /** Checks for an own property, because every object inherits properties such as `constructor`. */

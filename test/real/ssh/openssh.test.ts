@@ -14,9 +14,12 @@ import { readHosts } from '../../../src/providers/ssh/inventory.js'
 import { sshOptions } from '../../../src/providers/ssh/options.js'
 import { SshClient } from '../../../src/providers/ssh/ssh-client.js'
 import { deadline } from '../../support/deadline.js'
+import { CommandBed } from '../../support/rollout/command.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
 import { startHosts } from '../../support/ssh/start-hosts.js'
 import { usersSetup } from '../../support/ssh/users-setup.js'
+import { workflowBundle } from '../../support/temporal/bundle.js'
 import { waitUntil } from '../../support/wait.js'
 
 const run = promisify(execFile)
@@ -283,5 +286,29 @@ describe('a login', () => {
     noderoll.kill('SIGKILL')
 
     await waitUntil(async () => !(await processes()) && (await folders()).length === 0, { for: 'the cleanup' })
+  })
+})
+
+describeRollout('noderoll run with the SSH configuration of its user', {}, (bed) => {
+  it('reboots a host with the spec of init, and without a variable', async () => {
+    await bed.startCluster({ workers: 1 })
+    const host = hosts.host('w-1')
+    await bed.cluster.kubelets.runOn([host])
+    const entry = `Host w-1\nHostName ${address}\nUser core\nIdentityFile ${hosts.keyFile}`
+    const commands = await CommandBed.open({
+      ...(await usersSetup(`${entry}\nUserKnownHostsFile ${hosts.knownHostsFile}`)),
+      KUBECONFIG: bed.target().kubernetes.kubeconfig ?? '',
+      TEMPORAL_ADDRESS: bed.address,
+      TEMPORAL_NAMESPACE: bed.namespace,
+      NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+    })
+    onTestFinished(() => commands.close())
+    const { boots } = host
+
+    await commands.run(['init', '--ssh'])
+    const { code, stderr } = await commands.run(['run', '--file', 'rollout.yaml', '--reboot', '--yes'])
+
+    expect(code, stderr).toBe(0)
+    expect(host.boots).toBe(boots + 1)
   })
 })
