@@ -12,7 +12,7 @@ import { isIncluded, type JobSpec } from '../spec.js'
 import { BEGUN, changeIdIn, DONE, DUE, isBegun, isOpen, progressOf, sourcesOfTask } from '../tasks/progress.js'
 import { byReason, hostRefusals } from '../tasks/refusals.js'
 import { isSuspect, roundOf } from '../tasks/round.js'
-import type { Task, TaskFacts } from '../tasks/task.js'
+import { type TaskFacts, taskOf } from '../tasks/task.js'
 import { otherVersions } from '../tasks/versions.js'
 import type { Goal, GoalFacts } from './goal.js'
 import { EXCLUDE_KEY, leftOutWarnings, removalRefusals, selectionRefusals } from './selection.js'
@@ -74,11 +74,6 @@ export const task: Goal = {
   },
   modelSettings: () => [],
   recordAtStart: ({ pools }) => poolsToStore(pools.map((pool) => ({ ...pool, settings: pool.previous }))),
-}
-
-export function taskOf({ job }: Pick<JobSpec, 'job'>): Task {
-  if (job?.task === undefined) throw new Error('this rollout has no task')
-  return job.task
 }
 
 /** Returns why a host gets the task, or null. */

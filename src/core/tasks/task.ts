@@ -55,6 +55,11 @@ export interface TaskHost {
   readonly etcdMember: boolean
 }
 
+export function taskOf({ job }: { readonly job?: { readonly task?: Task } | undefined }): Task {
+  if (job?.task === undefined) throw new Error('this rollout has no task')
+  return job.task
+}
+
 /** Returns the variables of the programs, except those that depend on paths of the host. */
 export function variablesOf(task: Task, host: TaskHost, changeId: string): Record<string, string> {
   const roles = [

@@ -1,5 +1,5 @@
 import { failure } from '../../../api/failures.js'
-import { taskOf } from '../../../core/goals/task.js'
+import { taskOf } from '../../../core/tasks/task.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { defineStep } from '../../run/define-step.js'
 import { taskCalls } from '../../tasks/task-call.js'

@@ -1,5 +1,5 @@
 import { serverName } from '../../../core/choice/batch.js'
-import { taskOf } from '../../../core/goals/task.js'
+import { taskOf } from '../../../core/tasks/task.js'
 import { plainVersion } from '../../../core/tasks/versions.js'
 import { defineStep } from '../../run/define-step.js'
 import { timeLimit, waitFor } from '../../run/wait.js'

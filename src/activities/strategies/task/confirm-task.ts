@@ -1,7 +1,7 @@
 import { failure } from '../../../api/failures.js'
 import type { TaskJob } from '../../../api/tasks.js'
-import { taskOf } from '../../../core/goals/task.js'
 import { DONE, kubeletBefore } from '../../../core/tasks/progress.js'
+import { taskOf } from '../../../core/tasks/task.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { defineStep, type Step } from '../../run/define-step.js'
 import { readCall, writeProgress } from '../../tasks/task-call.js'

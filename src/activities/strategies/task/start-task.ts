@@ -1,7 +1,7 @@
 import { failure } from '../../../api/failures.js'
 import type { TaskJob } from '../../../api/tasks.js'
-import { taskOf } from '../../../core/goals/task.js'
 import { begun } from '../../../core/tasks/progress.js'
+import { taskOf } from '../../../core/tasks/task.js'
 import { whyWorkersWait } from '../../../core/tasks/versions.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { readFacts } from '../../cluster/facts.js'
