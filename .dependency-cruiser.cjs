@@ -32,7 +32,6 @@ const PROVIDER_PACKAGES = {
   '@kubernetes/client-node': 'kubernetes',
   '@azure/': 'azure[a-z-]*',
   '@temporalio/': 'temporal',
-  ssh2: 'ssh',
 }
 
 /** The files that list all strategies. */
@@ -48,7 +47,7 @@ const CLI_WORKER = '^src/cli/worker\\.ts$'
 const PROVIDER_TABLE = '^src/providers/table\\.ts$'
 /** The files that the table of providers loads at once. The client loads them too, to check specs. */
 const PROVIDER_ENTRIES = [
-  '^src/providers/(table|provider|ssh/known-hosts)\\.ts$',
+  '^src/providers/(table|provider)\\.ts$',
   '^src/providers/[^/]+/(provider|options|schema|environment)\\.ts$',
 ]
 

@@ -52,15 +52,15 @@ describe.each(MANAGERS)('the programs of the recipe kubeadm, with $manager', (sy
       await buildRepository(format, join(host.root, folderOf(version)), version + system.revision, programs)
     }
     await format.setUp(host, `file://${folderOf('1.33.4')}`, ['kubeadm', 'kubelet'])
-    await host.run(`${system.hold}; mkdir -m 700 /root/state; systemctl daemon-reload; systemctl start kubelet`)
-    await cp(RECIPE, join(host.root, 'root/kubeadm'), { recursive: true })
+    await host.run(`${system.hold}; mkdir -m 700 /srv/state; systemctl daemon-reload; systemctl start kubelet`)
+    await cp(RECIPE, join(host.root, 'srv/kubeadm'), { recursive: true })
   })
   afterAll(() => hosts.close())
 
   function run(program: 'check' | 'prepare' | 'apply', version = '1.34.3'): Promise<string> {
-    const node = 'NODEROLL_NODE=w-1 NODEROLL_ROLES=worker NODEROLL_STATE=/root/state NODEROLL_CHANGE=1'
+    const node = 'NODEROLL_NODE=w-1 NODEROLL_ROLES=worker NODEROLL_STATE=/srv/state NODEROLL_CHANGE=1'
     const variables = `HOME=/root PATH=/usr/sbin:/usr/bin ${node} NODEROLL_KUBERNETES_VERSION=${version}`
-    return host.run(`cd /root/kubeadm && env -i ${variables} ./${program} </dev/null`)
+    return host.run(`cd /srv/kubeadm && env -i ${variables} ./${program} </dev/null`)
   }
 
   const runningKubelet = () => host.run('/proc/$(systemctl show -p MainPID --value kubelet)/exe --version')
@@ -82,12 +82,12 @@ describe.each(MANAGERS)('the programs of the recipe kubeadm, with $manager', (sy
     await run('prepare')
     expect(await host.run(`kubeadm; cat ${system.source}`)).toBe(`kubeadm 1.33.4 []\n${oldSource}`)
 
-    await host.write('/root/kubeadm-fails', '')
+    await host.write('/srv/kubeadm-fails', '')
     await expect(run('apply')).rejects.toThrow('kubeadm upgrade node failed')
     expect(await host.run('kubelet --version')).toBe('Kubernetes v1.33.4')
     expect(await run('check')).toMatch(/^outdated: the upgrade to 1.34.3 has begun/)
 
-    await host.run('rm /root/kubeadm-fails')
+    await host.run('rm /srv/kubeadm-fails')
     await run('prepare')
     expect(await run('apply')).toContain('kubeadm 1.34.3 [upgrade node]')
     expect(await runningKubelet()).toBe('Kubernetes v1.34.3')

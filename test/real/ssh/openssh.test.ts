@@ -85,8 +85,8 @@ async function hideHost(): Promise<void> {
 
 async function restrictKey(name: string, restriction: string): Promise<void> {
   const key = await readFile(`${hosts.keyFile}.pub`, 'utf8')
-  await hosts.host(name).write('/root/.ssh/authorized_keys', `${restriction} ${key}`, 0o600)
-  onTestFinished(() => hosts.host(name).write('/root/.ssh/authorized_keys', key, 0o600))
+  await hosts.host(name).write('root/.ssh/authorized_keys', `${restriction} ${key}`, 0o600)
+  onTestFinished(() => hosts.host(name).write('root/.ssh/authorized_keys', key, 0o600))
 }
 
 describe('a command with the rights of its user', () => {

@@ -20,7 +20,7 @@ describe.each(['apt', 'dnf'] as const)('the programs of the recipe patch, with %
   beforeAll(async () => {
     hosts = await startHosts(['w-1'])
     host = hosts.host('w-1')
-    await cp(RECIPE, join(host.root, 'root/patch'), { recursive: true })
+    await cp(RECIPE, join(host.root, 'srv/patch'), { recursive: true })
   })
   afterAll(() => hosts.close())
 
@@ -32,13 +32,13 @@ describe.each(['apt', 'dnf'] as const)('the programs of the recipe patch, with %
       host,
       packages.map(({ name }) => name),
     )
-    await host.run(`rm -rf /root/state; mkdir -m 700 /root/state; : >${SCRIPT_LOG}`)
+    await host.run(`rm -rf /srv/state; mkdir -m 700 /srv/state; : >${SCRIPT_LOG}`)
   }
 
   /** Returns the last line of the program's output. */
   async function run(program: 'check' | 'prepare' | 'apply', change = 'change-1'): Promise<string | undefined> {
-    const variables = `HOME=/root PATH=/usr/sbin:/usr/bin NODEROLL_STATE=/root/state NODEROLL_CHANGE=${change}`
-    const output = await host.run(`cd /root/patch && env -i ${variables} ./${program} </dev/null`)
+    const variables = `HOME=/root PATH=/usr/sbin:/usr/bin NODEROLL_STATE=/srv/state NODEROLL_CHANGE=${change}`
+    const output = await host.run(`cd /srv/patch && env -i ${variables} ./${program} </dev/null`)
     return output.split('\n').at(-1)
   }
 

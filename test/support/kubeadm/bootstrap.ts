@@ -63,6 +63,6 @@ function registrationOf({ address }: SimulatedHost): object {
 }
 
 async function kubeadm(host: SimulatedHost, command: string, documents: readonly object[]): Promise<void> {
-  await host.write('/root/kubeadm.yaml', documents.map((document) => stringify(document)).join('---\n'), 0o600)
-  await runAsRoot(host, `kubeadm ${command} --config /root/kubeadm.yaml`)
+  await host.write('/srv/kubeadm.yaml', documents.map((document) => stringify(document)).join('---\n'), 0o600)
+  await runAsRoot(host, `kubeadm ${command} --config /srv/kubeadm.yaml`)
 }

@@ -13,7 +13,7 @@ var version string
 func main() {
 	if filepath.Base(os.Args[0]) == "kubeadm" {
 		fmt.Println("kubeadm", version, os.Args[1:])
-		if _, err := os.Stat("/root/kubeadm-fails"); err == nil {
+		if _, err := os.Stat("/srv/kubeadm-fails"); err == nil {
 			os.Exit(1)
 		}
 	} else if len(os.Args) == 2 && os.Args[1] == "--version" {
