@@ -85,7 +85,7 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
     [
       'has the same boot id after the restart',
       { keepsBootId: true },
-      'the node has not restarted: its boot id is the same as before the stop',
+      'its kubelet has not reported a new boot id: the machine has not restarted, or the kubelet does not run',
     ],
   ])('CKS-18, K2 leaves a node cordoned with a failure mark if it %s', async (_situation, oddity, said) => {
     await bed.startCluster({ workers: 3 })
