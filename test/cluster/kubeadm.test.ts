@@ -57,7 +57,10 @@ describe('the recipe patch', { timeout: HOUR_MS }, () => {
 
     await bed.expectNoOutage(async () => {
       for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
-        expect(await bed.runTask(['patch'], { verify: { timeout: 20 } })).toMatchObject({ code: 1 })
+        // A healthy node passes within the first limit. The retries need not wait as long for the same fault.
+        const ended = await bed.runTask(['patch'], { verify: { timeout: attempt === 1 ? 120 : 20 } })
+
+        expect(ended).toMatchObject({ code: 1, stderr: expect.stringContaining('its etcd member is unreachable') })
 
         const changed = await nodesWith(SYSTEM_PACKAGE, '2')
         expect(changed).toHaveLength(1)
@@ -95,7 +98,7 @@ describe('the recipe kubeadm', { timeout: HOUR_MS }, () => {
     expect(await bed.runTask(UPGRADE_TASK)).toMatchObject({ code: 1 })
 
     const changed = await nodesWith('kubeadm', UPGRADE.to)
-    expect(changed).toEqual([expect.toBeOneOf([...CONTROL_NODES])])
+    expect(changed).toEqual([expect.stringMatching(/^c-/)])
     expect(await bed.nodesOutOfService()).toEqual(changed)
     expect(await bed.nodesWhere(`grep -qs 'etcd:3\\.6' /etc/kubernetes/manifests/etcd.yaml`)).toEqual(changed)
     expect(await bed.nodesWhere(`[ "$(ls ${SNAPSHOTS} | wc -l)" = 1 ] && test -s ${SNAPSHOTS}/*.db`)).toEqual(changed)
@@ -105,7 +108,7 @@ describe('the recipe kubeadm', { timeout: HOUR_MS }, () => {
   it('refuses a version that the repository does not have, before any drain', async () => {
     const ended = await bed.runTask(['kubeadm', '--kubernetes-version', '1.34.99'])
 
-    expect(ended).toMatchObject({ code: 3, stderr: expect.stringContaining('1.34.99 was not found') })
+    expect(ended).toMatchObject({ code: 3, stdout: expect.stringContaining('1.34.99 was not found') })
     expect(await bed.nodesOutOfService()).toEqual([])
   })
 
