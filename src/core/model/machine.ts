@@ -129,9 +129,11 @@ export function hasOffering({ offering, offeringId }: Machine, nameOrId: string)
 }
 
 /** Describes the power state of a machine, for example "machine w-1 is stopped". */
-export function sayPower(what: string, { power, whyUnknown }: Pick<Machine, 'power' | 'whyUnknown'>): string {
+export function sayPower(what: string, machine: Pick<Machine, 'power' | 'whyUnknown' | 'host'>): string {
+  const { power, whyUnknown, host } = machine
   if (power !== 'unknown') return `${what} is ${power}`
   const why = whyUnknown === undefined ? '' : `: ${whyUnknown}`
+  if (host !== undefined) return `noderoll cannot read ${what}${why}`
   return `the provider does not report whether ${what} is running${why}`
 }
 

@@ -46,6 +46,12 @@ describe('the check of a node after its restart', () => {
     ['CKS-18 the machine is stopped', WORKER, machine({ power: 'stopped' }), ['its machine is stopped']],
     ['CKS-18 the machine is starting', WORKER, machine({ power: 'starting' }), ['its machine is starting']],
     [
+      'the host is still booting',
+      WORKER,
+      machine({ power: 'unknown', whyUnknown: 'Connection refused', host: onHost({ bootId: 'b2' }) }),
+      ['noderoll cannot read its machine: Connection refused'],
+    ],
+    [
       'CKS-18 the power state of the machine is unknown',
       WORKER,
       machine({ power: 'unknown' }),
