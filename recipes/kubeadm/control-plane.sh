@@ -35,7 +35,7 @@ read_configmap() { CLUSTER_CONFIGURATION=$(ask_cluster get configmap kubeadm-con
 # The mirror pods in the API can be minutes old. `label --local` only picks the fields, because a host need not have jq.
 pods_of_kubelet() {
   container='.status.containerStatuses[0]'
-  ask_own_server "/api/v1/nodes/$NODEROLL_NODE/proxy/pods" | kube label --local --overwrite -f - read=yes -o \
+  ask_own_server "/api/v1/nodes/$NODEROLL_NODE/proxy/pods" | kubectl label --local --overwrite -f - read=yes -o \
     "jsonpath={.metadata.name}|{.spec.containers[0].image}|{$container.ready}|{$container.restartCount}|{$container.state.running.startedAt}{'\\n'}"
 }
 
@@ -43,8 +43,10 @@ pods_of_kubelet() {
 static_pods_run() {
   PODS= PROBLEM='its API server is not ready'
   ask_own_server /readyz >/dev/null 2>&1 || return 1
-  PROBLEM='its kubelet does not list its pods'
-  listed=$(pods_of_kubelet 2>/dev/null) || return 1
+  if ! listed=$(pods_of_kubelet 2>&1); then
+    PROBLEM="its kubelet does not list its pods ($(echo "$listed" | grep -v '|' | head -n 1))"
+    return 1
+  fi
   PROBLEM=
   for component in $(components); do
     pod=$(echo "$listed" | awk -F '|' -v name="$component-$NODEROLL_NODE" '$1 == name')
@@ -68,7 +70,7 @@ prove_control_plane() {
       fail "the manifest of $component does not have the version $VERSION after kubeadm. Check the patches of kubeadm"
   done
   echo "waiting until the static pods have been Ready for $STEADY_SECONDS s"
-  end=$(($(now) + PROOF_SECONDS)) first= steady= since=
+  end=$(($(now) + PROOF_SECONDS)) first= steady= since= said=
   while :; do
     if static_pods_run; then
       [ "$PODS" = "$steady" ] || steady=$PODS since=$(now)
@@ -76,6 +78,8 @@ prove_control_plane() {
       PROBLEM='its static pods keep restarting'
     else
       steady=
+      [ "$PROBLEM" = "$said" ] || echo "$PROBLEM"
+      said=$PROBLEM
     fi
     # While the API server is away, the other pods can crash through no fault of their own.
     if [ -z "$PODS" ] || [ -z "$first" ]; then first=$PODS; fi
