@@ -73,7 +73,9 @@ export function planText(plan: PlanReport): string {
   const { cluster, expectedSeconds, nodeCount, openChanges = [] } = plan
   const duration = expectedSeconds ? `, about ${roughly(expectedSeconds)}` : ''
   const idle = hasOpenChecks(plan) ? 'no node to change, but the open change needs its checks' : 'nothing to do'
-  const what = nodeCount === 0 ? idle : `${counted(nodeCount, 'node')}${duration}`
+  // A host that noderoll cannot read or check is not counted, although it may need the change.
+  const none = plan.refusals.length > 0 ? 'the rollout cannot begin' : idle
+  const what = nodeCount === 0 ? none : `${counted(nodeCount, 'node')}${duration}`
   const stores = plan.onlyStores ? 'only stores the settings; with "rollout: true": ' : ''
   return paragraphs(
     [

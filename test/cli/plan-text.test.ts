@@ -82,6 +82,13 @@ describe('the printed plan', () => {
     ])
   })
 
+  it('does not say "nothing to do" above a refusal', () => {
+    expect(planText(plan({ refusals: ['host w-1 could not be read'] })).split('\n')).toEqual([
+      'prod: the rollout cannot begin',
+      'refused: host w-1 could not be read',
+    ])
+  })
+
   it('is short if there is nothing to do', () => {
     expect(planText(plan())).toBe('prod: nothing to do')
   })
