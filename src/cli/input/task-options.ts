@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { RECIPES } from '../../core/tasks/task.js'
@@ -12,6 +13,10 @@ export function withTaskOptions(written: unknown, { task, kubernetesVersion }: T
   if (task === undefined && kubernetesVersion === undefined) return {}
   if (task === undefined && written === undefined)
     throw new NoderollError('usage', '--kubernetes-version needs a task; add --task kubeadm')
+  if (task !== undefined && named(task).path !== undefined && !/[\\/]/.test(task) && !existsSync(task)) {
+    const fix = `write ${RECIPES.join(' or ')}, or the path of a task folder`
+    throw new NoderollError('usage', `--task: "${task}" is neither a recipe nor a folder; ${fix}`)
+  }
   const inSpec: Record<string, unknown> = typeof written === 'string' ? named(written) : { ...Object(written) }
   const asked = task === undefined ? {} : named(task)
   const isOther =

@@ -44,7 +44,8 @@ describe('the options for a task', () => {
   const always = { name: 'patch', reboot: 'always' }
   it.each<[string, unknown, TaskOptions, object]>([
     ['turn the rollout on', undefined, { task: 'patch' }, { task: { name: 'patch' }, rollout: true }],
-    ['name a folder', undefined, { task: 'own' }, { task: { path: resolve('own') }, rollout: true }],
+    ['name a folder', undefined, { task: './own' }, { task: { path: resolve('own') }, rollout: true }],
+    ['name a folder without a slash', undefined, { task: 'src' }, { task: { path: resolve('src') }, rollout: true }],
     ['keep the fields for the same task', always, { task: 'patch' }, { task: always, rollout: true }],
     ['drop the fields for another task', always, { task: '/own' }, { task: { path: '/own' }, rollout: true }],
     [
@@ -56,6 +57,10 @@ describe('the options for a task', () => {
     ['change nothing if they are missing', always, {}, {}],
   ])('%s', (_, written, options, fields) => {
     expect(withTaskOptions(written, options)).toEqual(fields)
+  })
+
+  it('name the recipes after a typing mistake', () => {
+    expect(() => withTaskOptions(undefined, { task: 'pach' })).toThrow('write patch or kubeadm')
   })
 
   it('refuse a version without a task', () => {
