@@ -41,6 +41,7 @@ export function membership(
   const nodesOn = nodesByMachine(matches)
   const ofServers = nodesOfServers(nodes, machines, matches)
   const onServers = new Set(ofServers.values())
+  const hasHosts = machines.some(({ host }) => host !== undefined)
 
   for (const node of nodes.filter((one) => !onServers.has(one)).sort(byName)) {
     const itsMachines = matches.get(node.name) ?? []
@@ -55,7 +56,7 @@ export function membership(
       const what = `is in ${owners.length} pools: ${owners.map(({ name }) => name).join(', ')}`
       problems.push({ where, what, fix: 'change the selectors so that only one pool selects this node' })
     } else {
-      problems.push(...faultsOf(node, owner, itsMachines, nodesOn).map((fault) => ({ where, ...fault })))
+      problems.push(...faultsOf(node, owner, itsMachines, nodesOn, hasHosts).map((fault) => ({ where, ...fault })))
       if (machine !== undefined && itsMachines.length === 1)
         members.push({ pool: owner.name, type: owner.type, machine, node })
     }
@@ -132,8 +133,11 @@ function faultsOf(
   owner: PoolSelection,
   machines: readonly Machine[],
   nodesOn: ReadonlyMap<string, readonly string[]>,
+  hasHosts: boolean,
 ): Fault[] {
   const [machine] = machines
+  if (machine === undefined && hasHosts)
+    return [{ what: 'has no host in the spec or the inventory', fix: 'add its host, with the name of the Node' }]
   const faults = machine?.host === undefined ? wrongRole(node, owner) : []
   const providerId = `(providerID ${node.providerId ?? 'missing'})`
   if (machine === undefined || machines.length > 1) {

@@ -3,7 +3,7 @@ import { type Membership, matchMachines, membership, type PoolSelection } from '
 import type { Machine } from '../../../src/core/model/machine.js'
 import { nameOf } from '../../../src/core/model/member.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
-import { aMachine, aNode, inGroup } from '../../support/builders.js'
+import { aMachine, aNode, inGroup, onHost } from '../../support/builders.js'
 
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }
@@ -204,6 +204,13 @@ describe('a cluster that noderoll refuses to roll', () => {
       [aNode('w-1', { providerId: null })],
       [aMachine('w-1', { power: 'stopped' })],
       ['node w-1 has no machine at the provider (providerID missing)'],
+    ],
+    [
+      'CKS-00 a node that has joined since the list of hosts was written',
+      [REST],
+      [aNode('w-1'), aNode('w-2')],
+      [aMachine('w-1', { providerId: null, host: onHost({ role: 'worker' }) })],
+      ['node w-2 has no host in the spec or the inventory'],
     ],
     [
       'CKS-00 a pool node with two machines',
