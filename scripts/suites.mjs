@@ -73,6 +73,11 @@ export const SUITES = {
     'test/real/ssh/kubeadm-programs.test.ts',
     'test/real/ssh/one-control-node.test.ts',
     'test/real/ssh/random.test.ts',
+    'test/real/ssh/task-example.test.ts',
+    // Long tables of the errors of one cloud, and of what others do to a scale set.
+    'test/faults/rollout/azure-codes.test.ts',
+    'test/faults/rollout/cloudstack-errors.test.ts',
+    'test/faults/rollout/scale-set-disturbed.test.ts',
     // CI runs the same upgrades for the last release.
     'test/compatibility/older-releases.test.ts',
     // Tests that first install or build a large program.
