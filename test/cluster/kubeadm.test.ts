@@ -30,11 +30,6 @@ beforeAll(async () => {
   expect(await bed.noderoll('init', '--ssh')).toMatchObject({ code: 0 })
 }, HOUR_MS)
 
-afterAll(async () => {
-  await bed?.close()
-  await cluster?.close()
-})
-
 // Each test continues with the cluster that the test before it has left.
 beforeEach(({ skip, onTestFailed }) => {
   skip(hasFailed)
@@ -42,6 +37,11 @@ beforeEach(({ skip, onTestFailed }) => {
     hasFailed = true
     console.log(await cluster.kubectl('get', 'nodes,pods', '--all-namespaces').catch(String), await cluster.logs())
   })
+})
+
+afterAll(async () => {
+  await bed?.close()
+  await cluster?.close()
 })
 
 const nodesWith = (name: string, version: string) => bed.nodesWhere(`dpkg-query --show ${name} | grep -qw ${version}`)
