@@ -66,7 +66,10 @@ export class RecordedAnswers {
 function comparable(key: string, value: unknown): unknown {
   if (!Array.isArray(value)) return value
   // The release lists these nodes in the order of its cache.
-  return key === 'marked' ? value.toSorted(byName) : value.filter((one) => !NEW_LINE.test(String(one)))
+  if (key === 'marked') return value.toSorted(byName)
+  const known = value.filter((one) => !NEW_LINE.test(String(one)))
+  // The release repeats a warning for each role of a host.
+  return key === 'warnings' ? [...new Set(known)] : known
 }
 
 /** The release announced an outage of `db`, even if its budget allowed no eviction. */

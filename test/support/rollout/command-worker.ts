@@ -28,7 +28,8 @@ export async function startCommandWorker(
   const port = await freePort()
   const folder = await mkdtemp(join(tmpdir(), 'noderoll-worker-'))
   const accessFile = join(folder, 'access.yaml')
-  await writeFile(accessFile, JSON.stringify(TEST_ACCESS))
+  // The workers of the releases refuse a field that they do not know.
+  await writeFile(accessFile, JSON.stringify({ ...TEST_ACCESS, tasks: undefined }))
   const child: ChildProcess = spawn(process.execPath, [command, 'worker', ...flags], {
     cwd: folder,
     stdio: ['ignore', 'ignore', 'pipe'],
