@@ -55,7 +55,7 @@ if [ -d ${STATE} ]; then
     { read -r json; while read -r sum mode owner path; do paths="$paths $path"; done; } < "$manifest" || :
     printf 'manifest %s\\n' "$json"
     for mark in trial unconfirmed removed; do [ ! -f "$name/$mark" ] || echo "$mark $name"; done
-    for note in started job; do [ ! -f "$name/$note" ] || { read -r text < "$name/$note" || :; echo "$note $name $text"; }; done
+    for note in started job; do [ ! -f "$name/$note" ] || { IFS= read -r text < "$name/$note" || :; echo "$note $name $text"; }; done
   done
   for file in files/*; do [ ! -f "$file" ] || echo "stored \${file#files/}"; done
 fi

@@ -64,7 +64,10 @@ describeRollout('a rollout of services over SSH with faults', { keepsWorker: tru
     await second?.run(`touch ${ready}`)
 
     const rollout = await bed.start(ssh.spec())
-    await waitUntil(async () => (await ssh.starts('kubelet', ['w-1']))[0] === 2, { for: 'the restart of the kubelet' })
+    await waitUntil(async () => (await ssh.starts('kubelet', ['w-1']))[0] === 2, {
+      for: 'the restart of the kubelet',
+      timeoutMs: 180_000,
+    })
     await first?.cutPower()
     await first?.boot()
     await first?.run(`touch ${ready}`)

@@ -71,6 +71,16 @@ describe('K2 a rollback of services', () => {
     expect(await host.state()).toBe(before)
   })
 
+  it('lets the next release install a new service that it has removed', async () => {
+    await working()
+    await host.install({ exporter: aService('exporter', '1') })
+    await host.step('revert')
+
+    await host.install({ exporter: aService('exporter', '2') })
+
+    expect(await host.running()).toBe('containerd=1 kubelet=1 exporter=2')
+  })
+
   const aRelease = fc.record({
     changes: fc.subarray(['containerd', 'kubelet', 'exporter'], { minLength: 1 }),
     files: fc.subarray(['/srv/shared.pem', '/srv/kubelet.yml']),
@@ -123,7 +133,8 @@ describe('K2 a rollback of services', () => {
       { changes: ['kubelet'], files: ['/srv/kubelet.yml'], fault: 'installation', end: 'revert' },
     ]
     const sequences = fc.array(aRelease, { minLength: 5, maxLength: 5 })
-    await fc.assert(fc.asyncProperty(sequences, restores), { numRuns: 4, examples: [[twice]], endOnFailure: true })
+    const runs = { seed: Number(process.env.NODEROLL_RANDOM_SEED ?? 1), numRuns: 4, endOnFailure: true }
+    await fc.assert(fc.asyncProperty(sequences, restores), { ...runs, examples: [[twice]] })
   })
 })
 
