@@ -20,6 +20,8 @@ const CHANGED_ON_PURPOSE = [
 ]
 /** The release lacks these warnings, notes and lines of the impact. */
 const NEW_LINE = /^noderoll has not seen a new pod start|drains the next node onto them|could run nowhere after/
+/** The release lacks this remedy at the end of a reason. */
+const NEW_REMEDY = /(;|, or) set acceptApiDowntime: true [^"]*/g
 
 /**
  * Compares answers with those of a release. With NODEROLL_RECORD_ANSWERS=1, asks a worker of the release instead, and
@@ -52,7 +54,7 @@ export class RecordedAnswers {
 
   /** Ignores the fields that the release has in none of its answers, because later versions may add fields. */
   expectSame(question: string, answer: object): void {
-    const found = JSON.parse(withoutChance(JSON.stringify(answer, comparable)))
+    const found = JSON.parse(withoutChance(JSON.stringify(answer, comparable).replaceAll(NEW_REMEDY, '')))
     if (this.#isRecording) {
       this.#answers[question] = found
       return
