@@ -37,7 +37,8 @@ export async function unpackPackages(packages, folder, log) {
   await mkdir(join(archives, 'partial'), { recursive: true })
   await aptGet(120, ['update', '-q']).catch(() => undefined)
   const only = ['--download-only', '--no-install-recommends', '-o', `Dir::Cache::archives=${archives}`]
-  await aptGet(300, ['install', '-y', '-q', ...only, ...packages])
+  // Without `--reinstall`, apt leaves out a package that this machine has.
+  await aptGet(300, ['install', '--reinstall', '-y', '-q', ...only, ...packages])
   await run('sh', ['-c', 'for file in "$1"/archives/*.deb; do dpkg-deb -x "$file" "$1"; done', 'sh', folder])
   await rm(archives, { recursive: true })
   // On current Debian systems, /lib is a link. Move the files to `usr/lib`, because a folder `lib` would hide the link.
