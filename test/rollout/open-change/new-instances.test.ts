@@ -5,6 +5,7 @@ import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { makeChangeBad } from '../../support/open-change/bad-change.js'
 import { outcomeOf, rollSkipping, sayEnd } from '../../support/open-change/ends.js'
 import { isReady, patchNode, untilReadiness } from '../../support/rollout/batch-nodes.js'
+import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
@@ -40,6 +41,26 @@ describeRollout('a new instance that is not verified', { keepsWorker: true }, (b
       image,
       image,
     ])
+    expect((await bed.nodes()).filter(isReady)).toHaveLength(2)
+  })
+
+  it.each([
+    ['an undo', { imageVersion: '13.2.0' }, { undo: true }, '13.0.1'],
+    ['a corrected image', { imageVersion: '13.3.0' }, {}, '13.3.0'],
+  ])('is replaced by %s, together with an earlier new one that has broken since', async (_, settings, job, image) => {
+    const images = () => azure.arm.scaleSets.instances('workers').map(({ instance }) => instance.imageVersion)
+    await azure.startScaleSets({ workers: { capacity: 2 } })
+    await runWorkload(bed.kube.api, 'DaemonSet', 'agent', { on: {}, replicas: 2 })
+    await bed.startWorker()
+    beforeNth(bed, 'addMachine', 2, async () => {
+      makeChangeBad(bed, ({ name }) => ['workers000002', 'workers000003'].includes(name), { failingApps: ['agent'] })
+    })
+    const first = await azure.roll({ pools: { worker: { imageVersion: '13.2.0' } }, ...IMPATIENT })
+    expect([outcomeOf(first), images()]).toEqual(['VerifyFailed', ['13.0.1', '13.2.0', '13.2.0']])
+
+    const end = await azure.roll({ pools: { worker: settings }, verify: { timeout: '30s', settle: 0 }, ...job })
+
+    expect([sayEnd(end), images()]).toEqual([expect.stringMatching(/^done/), [image, image]])
     expect((await bed.nodes()).filter(isReady)).toHaveLength(2)
   })
 

@@ -2,12 +2,12 @@ import type { SpareTurn } from '../../groups/new-node.js'
 import { isBeingDeleted } from '../../model/machine.js'
 import type { Member } from '../../model/member.js'
 import type { GroupRecord } from '../../record.js'
-import { isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
+import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 
 /** Returns the ids of the new machines of a group that are in service, and that no old node has taken. */
 export function openSpares(members: readonly Member[], record: GroupRecord | undefined, turn: SpareTurn): string[] {
   const open = record === undefined ? [] : untaken(members, record, turn)
-  return open.filter((member) => isInService(member) && !member.isBroken).map(({ machine }) => machine.id)
+  return open.filter((member) => isInService(member) && canBeSpare(member)).map(({ machine }) => machine.id)
 }
 
 /**

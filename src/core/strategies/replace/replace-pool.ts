@@ -55,6 +55,11 @@ export function isOld({ need }: Member): boolean {
   return need.behind.length > 0
 }
 
+/** False for an added machine that the rollout replaces again. Its health says nothing about the present model. */
+export function canBeSpare(member: Member): boolean {
+  return !member.isBroken && !(member.reach === 'touched' && isOld(member))
+}
+
 /** True if the node is Ready and not cordoned by noderoll. Ignores cordons of other clients: they can last long. */
 export function isInService(member: Member): boolean {
   const { machine, node } = member

@@ -2,7 +2,7 @@ import { compareNames } from '../../choice/order.js'
 import { isBeingDeleted } from '../../model/machine.js'
 import type { Member } from '../../model/member.js'
 import type { ClusterRecord } from '../../record.js'
-import { isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
+import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 import { surplusOf } from './surplus.js'
 
 /**
@@ -12,7 +12,7 @@ import { surplusOf } from './surplus.js'
  */
 export function sparesToVerify(unverified: readonly Member[], counted: readonly string[]): Member[] {
   return unverified
-    .filter(({ machine, node, isBroken }) => !isBroken && !isBeingDeleted(machine) && !isCordonedByNoderoll(node))
+    .filter((member) => canBeSpare(member) && !isBeingDeleted(member.machine) && !isCordonedByNoderoll(member.node))
     .filter((member) => isInService(member) || counted.includes(member.machine.id))
     .sort((a, b) => compareNames(a.machine.id, b.machine.id))
 }
