@@ -193,7 +193,7 @@ class Scheduler {
       return
     }
     control.begin(batch)
-    // The baselines are then stored during the preflight. Each node waits for this write, and reports its failure.
+    // The baselines are then stored during the preflight. Each node waits for this write, or repeats it if it has failed.
     rollout.storeChange().catch(() => undefined)
     for (const cohort of cohortsOf(batch, rollout))
       for (const node of cohort.batch.nodes) this.roll(new RollingNode(node, cohort, rollout)).catch(this.bug.reject)

@@ -138,7 +138,10 @@ async function play(bed: RolloutBed, pool: OldPool, { size, atOnce, troubles }: 
 async function takeDownsAfterStop(handle: WorkflowHandle): Promise<string[]> {
   const late: string[] = []
   const cancelled = new Set<string>()
+  const writes = new Set<string>()
   let mustStop = false
+  // A node repeats a write of the open change that has failed before it began to wait.
+  let lacksWrite = false
   for (const event of (await handle.fetchHistory()).events ?? []) {
     const { signalName, input } = event.workflowExecutionSignaledEventAttributes ?? {}
     const request = Buffer.from(input?.payloads?.[0]?.data ?? []).toString()
@@ -146,9 +149,12 @@ async function takeDownsAfterStop(handle: WorkflowHandle): Promise<string[]> {
     cancelled.add(String(event.activityTaskCancelRequestedEventAttributes?.scheduledEventId))
     mustStop ||= signalName === 'cancel' && JSON.parse(request).now
     mustStop ||= Boolean(event.workflowExecutionCancelRequestedEventAttributes)
-    mustStop ||= Boolean(failed) && !cancelled.has(String(failed?.scheduledEventId))
+    if (writes.has(String(failed?.scheduledEventId))) lacksWrite = true
+    else mustStop ||= Boolean(failed) && !cancelled.has(String(failed?.scheduledEventId))
+    if (writes.has(String(event.activityTaskCompletedEventAttributes?.scheduledEventId))) lacksWrite = false
     const step = event.activityTaskScheduledEventAttributes?.activityType?.name ?? ''
-    if (mustStop && TAKE_DOWN.includes(step)) late.push(`${step} at event ${event.eventId}`)
+    if (step === 'recordChange') writes.add(String(event.eventId))
+    if ((mustStop || lacksWrite) && TAKE_DOWN.includes(step)) late.push(`${step} at event ${event.eventId}`)
   }
   return late
 }
