@@ -57,7 +57,8 @@ export function isOld({ need }: Member): boolean {
 
 /** False for an added machine that the rollout replaces again. Its health says nothing about the present model. */
 export function canBeSpare(member: Member): boolean {
-  return !member.isBroken && !(member.reach === 'touched' && isOld(member))
+  const isDue = isOld(member) && !member.isUnselected && member.whySkipped === undefined
+  return !member.isBroken && !(member.reach === 'touched' && isDue)
 }
 
 /** True if the node is Ready and not cordoned by noderoll. Ignores cordons of other clients: they can last long. */
