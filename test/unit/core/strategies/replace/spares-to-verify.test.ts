@@ -20,12 +20,12 @@ it.each([
 
 it.each([
   ['replaces it again', {}, false],
-  ['has not selected it', { isUnselected: true }, true],
+  ['has not selected it', { isUnselected: true } as const, true],
   ['skips it', { whySkipped: 'it has failed, and is not selected' }, true],
 ])('CKS-18 decides whether to verify an out-of-date replacement if the rollout %s', (_state, state, isVerified) => {
   const worker = aWorker('w-1')
-  const behind = [{ kind: 'imageVersion', has: '13.2.0', wants: '13.3.0' }]
-  const earlier = { ...worker, need: { ...worker.need, behind }, reach: 'touched', ...state }
+  const behind = [{ kind: 'imageVersion', has: '13.2.0', wants: '13.3.0' }] as const
+  const earlier = { ...worker, need: { ...worker.need, behind }, reach: 'touched' as const, ...state }
 
   expect(sparesToVerify([earlier], [])).toEqual(isVerified ? [earlier] : [])
 })
