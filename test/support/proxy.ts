@@ -1,9 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { Agent, createServer, type Server } from 'node:https'
-import type { AddressInfo, Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ask, bytesOf, type ProxiedResponse, send, whole, withoutHopByHop } from './http-messages.js'
 import { selfSigned } from './kubernetes/certificates.js'
+import { freePort } from './run/ports.js'
 
 export interface ProxiedRequest {
   method: string
@@ -138,6 +139,7 @@ export class FaultProxy {
 
   static async start(upstream: { url: string; ca: string }): Promise<FaultProxy> {
     const proxy = new FaultProxy(upstream.url, upstream.ca, await selfSigned('fault-proxy'))
+    proxy.#port = await freePort()
     await proxy.up()
     return proxy
   }
@@ -201,7 +203,6 @@ export class FaultProxy {
         resolve()
       })
     })
-    this.#port = (this.#server.address() as AddressInfo).port
   }
 
   /** Simulates an interrupted network: connections stay open, but no data is transferred. */

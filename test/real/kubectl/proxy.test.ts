@@ -135,4 +135,9 @@ describe('the fault proxy of the tests', () => {
     expect(await fresh.list(NODES)).toHaveLength(1)
     fresh.close()
   })
+
+  it('has a port that no outgoing connection takes while it is down', () => {
+    const firstOutgoingPort = 32_768
+    expect(Number(new URL(proxy.url).port)).toBeLessThan(firstOutgoingPort)
+  })
 })

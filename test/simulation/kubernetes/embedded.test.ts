@@ -9,6 +9,7 @@ import {
   type EmbeddedKubernetesOptions,
   startEmbeddedKubernetes,
 } from '../../../simulation/kubernetes/embedded-kubernetes.js'
+import { freePort } from '../../support/run/ports.js'
 import { waitUntil } from '../../support/wait.js'
 import { NODES } from './conformance.js'
 
@@ -85,7 +86,7 @@ it('the embedded Kubernetes enforces the RBAC rules of deploy/rbac.yaml for a se
 })
 
 it('the embedded Kubernetes keeps its port and objects over a restart, but not its watch history', async () => {
-  await start()
+  await start({ port: await freePort() })
   const { url } = embedded
   const api = apiOf()
   const { metadata } = await api.ok('POST', NODES, { metadata: { name: 'n-1' } })
