@@ -277,6 +277,21 @@ rollout: true
     expect(await accept(cluster, 'why')).toMatchObject({ code: 3, stderr: 'noderoll: no open failure has the id 1\n' })
   })
 
+  it('plan reports a slow step on stderr, and ends like a fast plan', async () => {
+    await begin({
+      readPlan: async () => {
+        await planning.said(`waiting for the plan of ${cluster}: the step readPlan is still running`, 'stderr')
+        return { ...NOTHING_PLANNED, cluster }
+      },
+    })
+
+    const planning = bed.start(['plan', '--file', file, '-o', 'json'], { NODEROLL_TASK_QUEUE: taskQueue })
+    const { code, stdout, stderr } = await planning.ended
+
+    expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
+    expect(JSON.parse(stdout)).toMatchObject({ cluster })
+  })
+
   it('CKS-29 plans and starts a rollout of the pools that --pool names, and prints why each pool is in the plan', async () => {
     const asked: unknown[] = []
     const pool = { pool: 'worker', type: 'worker', machines: 2, outOfDate: 2, unavailable: 0 } as const

@@ -10,8 +10,12 @@ import { waitUntil } from '../wait.js'
 export interface Ended {
   readonly code: number | null
   readonly stdout: string
+  /** Without the lines about slow steps. `CommandProcess.stderr` has all lines. */
   readonly stderr: string
 }
+
+/** A command reports a step that takes long to start or to end. On a busy computer, that can be any step. */
+const SLOW_STEP = /^noderoll: waiting for the .*: (the step \w+ is still running|no worker processes the step .*)\n/gm
 
 /** Runs commands in an empty folder and with only the given environment variables, as on a new machine. */
 export class CommandBed {
@@ -118,7 +122,7 @@ export class CommandProcess {
     this.ended = once(child, 'close').then(([code]) => ({
       code: code as number | null,
       stdout: this.stdout,
-      stderr: this.stderr,
+      stderr: this.stderr.replace(SLOW_STEP, ''),
     }))
   }
 
