@@ -34,7 +34,6 @@ export const UNSUPPORTED = 78
 export const LOCKED = `${BEGIN}
 exec 9>lock
 flock -w 30 9 || { echo 'an earlier update of this host is still running' >&2; exit ${BUSY}; }
-run_of() { systemctl show -p InvocationID --value "$1.service" || exit ${BUSY}; }
 `
 
 /**

@@ -6,9 +6,13 @@ import { UNSUPPORTED } from './host-scripts.js'
 export const REBOOT = `
 [ "$(cat /proc/sys/kernel/random/boot_id)" = "$1" ] || exit 0
 [ "$(systemctl is-system-running)" != stopping ] || exit 0
-systemctl reboot && exit 0
-case $(systemctl is-system-running) in running|degraded) exit ${UNSUPPORTED}; esac
-exit 1
+# systemd drops requests while it executes itself again, so one failure proves nothing.
+for _ in first again; do
+  said=$(systemctl reboot 2>&1) && exit 0
+  case $(systemctl is-system-running) in running|degraded) ;; *) echo "$said" >&2; exit 1; esac
+done
+echo "$said" >&2
+exit ${UNSUPPORTED}
 `
 
 /**

@@ -18,29 +18,48 @@ for manifest in */next; do
 done
 `
 
+/** systemd drops requests while it executes itself again, for example after an update of its package. */
 const UNITS = `
+# Arguments: properties, and the service. Assign the output to a variable, so that a failure ends the script.
+show() { systemctl show -p "$1" --value "$2.service" || exit ${BUSY}; }
+reload() { systemctl daemon-reload || exit ${BUSY}; }
 state_before() { while read -r unit was; do [ "$unit" != "$1" ] || { echo "$was"; break; }; done < "$before"; }
 # Records the state of a service, and of all services that systemd stops together with it. The first record counts.
 remember() {
   [ -z "$(state_before "$1")" ] || return 0
-  was=$(systemctl show -p SubState --value "$1.service") || exit ${BUSY}
+  was=$(show SubState "$1")
+  others=$(show RequiredBy,BoundBy,ConsistsOf "$1")
   printf '%s %s\\n' "$1" "$was" >> "$before"
-  for other in $(systemctl show -p RequiredBy,BoundBy,ConsistsOf --value "$1.service"); do
+  for other in $others; do
     case $other in *.service) remember "\${other%.service}"; esac
   done
 }
-# Arguments: start or restart, and the service.
-launch() {
-  # Without this, systemd refuses to start a service that has crashed too often.
-  systemctl reset-failed "$2.service" 2>/dev/null || :
-  # The health check decides whether the start was successful. A service that never becomes ready must not keep the lock.
-  timeout 120 systemctl "$1" "$2.service" 2>/dev/null || :
+# Arguments: start, restart or stop, and the service. Sets refusal if systemd has done nothing, for example because the
+# unit is not valid. The old process then still runs, and would pass the health check.
+control() {
+  refusal=
+  old_run=$(show InvocationID "$2")
+  for _ in first again; do
+    # Without this, systemd refuses to start a service that has crashed too often.
+    systemctl reset-failed "$2.service" 2>/dev/null || :
+    # A service that never becomes ready must not keep the lock.
+    said=$(timeout 120 systemctl "$1" "$2.service" 2>&1) && return 0
+    queued=$(show Job "$2")
+    run=$(show InvocationID "$2")
+    # The health check decides whether a new run works.
+    [ "$run" = "$old_run" ] || return 0
+  done
+  [ -z "$queued" ] || { echo "systemd still waits to $1 $2; see systemctl list-jobs" >&2; exit ${BUSY}; }
+  said=$(echo "$said" | sed -n '1{s/^Failed to [^:]*: //;s/[.]$//;p}')
+  refusal="systemd did not $1 $2 ($said); check its unit, and journalctl -u $2"
 }
+fail_if_refused() { [ -z "$refusal" ] || { echo "$refusal" >&2; exit 1; }; }
 # Older noderoll versions recorded no states. They expected that each service with a unit runs.
 for name in $open; do
   [ ! -f "$name/unconfirmed" ] || continue
   for one in $services; do
-    if [ "$(systemctl show -p LoadState --value "$one.service")" = not-found ]; then echo "$one dead"
+    loaded=$(show LoadState "$one")
+    if [ "$loaded" = not-found ]; then echo "$one dead"
     elif is_open "$one" && grep -q "^- .*/$one.service$" "$one/previous"; then echo "$one dead"
     else echo "$one running"; fi
   done > "$before"
@@ -100,7 +119,7 @@ rm -f "$name/reverted"
 : > "$name/trial"
 printf %s "$token" > "$name/job"
 sync "$before" "$name/previous" "$name"
-process=/proc/$(systemctl show -p MainPID --value "$name.service")/exe
+process=/proc/$(show MainPID "$name")/exe
 program=$(readlink "$process") || :
 tail -n +2 "$name/next" | while read -r sum mode owner path; do
   [ ! -d "$path" ] || { echo "$path is a folder; write the path of a file in services.yaml" >&2; exit 1; }
@@ -117,16 +136,17 @@ tail -n +2 "$name/next" | while read -r sum mode owner path; do
   restorecon "$path" 2>/dev/null || :
 done
 # NeedDaemonReload misses some changes, such as the first drop-in of a unit.
-systemctl daemon-reload
-launch restart "$name"
-run=$(run_of "$name")
+reload
+control restart "$name"
+fail_if_refused
+run=$(show InvocationID "$name")
 sum=$(sha256sum < "$name/next")
 echo "$run \${sum%% *}" > "$name/started"
 `
 
 /** Arguments: the service, and systemd's id of the run that has passed the health check. */
 export const ACCEPT = `${IN_ROLE}${UNITS}
-run=$(run_of "$1")
+run=$(show InvocationID "$1")
 [ "$run" != "$2" ] || rm -f "$1/trial"
 `
 
@@ -157,6 +177,12 @@ token=$1; shift
 left=
 for name in "$@"; do [ "$(cat "$name/reverted" 2>/dev/null)" = "$token" ] || left="$left $name"; done
 was_stopped() { case $(state_before "$1") in dead|failed) ;; *) false; esac; }
+# A service that does not start must not hold up the others. The health check finds it later.
+put_back() {
+  control "$@"
+  now=$(show ActiveState "$2")
+  case $now in inactive|failed) ;; *) fail_if_refused; esac
+}
 for name in $left; do
   : > "$name/unconfirmed"
   : > "$name/trial"
@@ -164,22 +190,22 @@ for name in $left; do
   sync "$name"
 done
 for name in $left; do
-  if was_stopped "$name"; then timeout 120 systemctl stop "$name.service" 2>/dev/null || :; fi
+  if was_stopped "$name"; then put_back stop "$name"; fi
   while read -r old mode owner path; do
     if [ "$old" = - ]; then rm -f "$path"
     elif [ -e "$old" ] || [ -L "$old" ]; then replace -a "$old" "$mode" "$owner" "$path"
     elif ! has_rights "$mode" "$owner" "$path"; then chown "$owner" "$path"; chmod "$mode" "$path"; fi
   done < "$name/previous"
 done
-[ -z "$left" ] || systemctl daemon-reload
+[ -z "$left" ] || reload
 for name in $left; do
-  was_stopped "$name" || launch restart "$name"
-  run=$(run_of "$name")
+  was_stopped "$name" || put_back restart "$name"
+  run=$(show InvocationID "$name")
   echo "$run restored" > "$name/started"
   printf %s "$token" > "$name/reverted"
 done
 while read -r name was; do
-  case $was in running|exited) systemctl -q is-active "$name.service" || launch start "$name"; esac
+  case $was in running|exited) systemctl -q is-active "$name.service" || put_back start "$name"; esac
 done < "$before"
 sed -n 's/\\(.*\\) running$/ran \\1/p' "$before"
 `
