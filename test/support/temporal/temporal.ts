@@ -101,6 +101,8 @@ function extraArgs(options: TemporalOptions): string[] {
   const dynamicConfig = {
     // By default, the Temporal server delays timers by up to about a second.
     'history.timerProcessorMaxTimeShift': '10ms',
+    // Timers this precise use up the default of 20 reads a second. Under load, some would then fire a minute late.
+    'history.timerProcessorMaxPollRPS': 1000,
     'frontend.WorkflowTimeSkippingEnabled': true,
     // By default, the server reads its task queues only 20 times a second, which delays each activity by up to 50 ms.
     'history.transferProcessorMaxPollRPS': 1000,
