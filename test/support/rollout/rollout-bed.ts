@@ -20,7 +20,7 @@ import '../temporal/quiet-runtime.js'
 import { explainFailure } from '../temporal/explain-failure.js'
 import { StartedWorkflows } from '../temporal/started-workflows.js'
 import type { TemporalServer } from '../temporal/temporal.js'
-import { timeSkippingInterceptor } from '../temporal/time-skipping.js'
+import { timeSkippingConnection } from '../temporal/time-skipping.js'
 import { waitUntil } from '../wait.js'
 import { WorkerProcess, type WorkerProcessSettings } from './worker-process.js'
 
@@ -117,7 +117,7 @@ export class RolloutBed {
     this.temporalCli = temporal.cli
     this.client = this.workflows.client(this.connection, namespace)
     this.elsewhere = this.workflows.client(this.connection, 'default')
-    const skipping = Connection.lazy({ address, interceptors: [timeSkippingInterceptor] })
+    const skipping = timeSkippingConnection(address)
     this.skipping = this.workflows.client(skipping, namespace)
     await grantNoderoll(kube)
     if (this.options.proxy) this.proxy = await FaultProxy.start(kube.access)

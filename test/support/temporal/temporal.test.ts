@@ -1,12 +1,13 @@
 import { fileURLToPath } from 'node:url'
 import { Client, Connection } from '@temporalio/client'
 import { NativeConnection, Worker } from '@temporalio/worker'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { realTemporal } from '../run/parts.js'
 import type { pause } from './pause.workflow.js'
 import './quiet-runtime.js'
 import { startTemporal } from './temporal.js'
-import { timeSkippingInterceptor } from './time-skipping.js'
+import { TemporalProxy } from './temporal-proxy.js'
+import { timeSkippingConnection } from './time-skipping.js'
 
 describe('the Temporal test server', () => {
   let connection: Connection
@@ -20,7 +21,7 @@ describe('the Temporal test server', () => {
     const temporal = await realTemporal()
     namespace = temporal.namespace
     const { address } = temporal
-    connection = await Connection.connect({ address, interceptors: [timeSkippingInterceptor] })
+    connection = timeSkippingConnection(address)
     native = await NativeConnection.connect({ address })
     const workflowsPath = fileURLToPath(new URL('./pause.workflow.ts', import.meta.url))
     worker = await Worker.create({ connection: native, namespace, taskQueue, workflowsPath, debugMode: true })
@@ -36,12 +37,29 @@ describe('the Temporal test server', () => {
 
   it('skips time for workflows that were started through the time-skipping interceptor', async () => {
     const client = new Client({ connection, namespace })
-    const started = performance.now()
     const options = { taskQueue, workflowId: 'skips', args: [6 * 3_600_000] as [number] }
     const paused = await client.workflow.execute<typeof pause>('pause', options)
 
+    // Without time skipping, the test would reach its time limit first.
     expect(paused).toBeGreaterThanOrEqual(6 * 3_600_000)
-    expect(performance.now() - started).toBeLessThan(10_000)
+  })
+
+  it('retries a start that loses its connection, and still skips time', async () => {
+    const proxy = await TemporalProxy.start((await realTemporal()).address)
+    onTestFinished(() => proxy.stop())
+    const unsteady = timeSkippingConnection(proxy.address)
+    onTestFinished(() => unsteady.close())
+    await unsteady.ensureConnected()
+    proxy.answer(/StartWorkflowExecution/, { code: 14, message: 'Connection dropped' })
+    setTimeout(() => proxy.pass(), 500)
+
+    const options = { taskQueue, workflowId: 'retried', args: [6 * 3_600_000] as [number] }
+    const paused = await new Client({ connection: unsteady, namespace }).workflow.execute<typeof pause>(
+      'pause',
+      options,
+    )
+
+    expect(paused).toBeGreaterThanOrEqual(6 * 3_600_000)
   })
 
   it('fires timers without delay for workflows that were started without the interceptor', async () => {

@@ -1,4 +1,9 @@
-import type { ConnectionOptions } from '@temporalio/client'
+import {
+  Connection,
+  type ConnectionOptions,
+  defaultGrpcRetryOptions,
+  makeGrpcRetryInterceptor,
+} from '@temporalio/client'
 
 type GrpcInterceptor = NonNullable<ConnectionOptions['interceptors']>[number]
 
@@ -14,6 +19,8 @@ const ENABLED: Record<string, Uint8Array> = {
 /**
  * Makes workflows and their children skip time while no activity or workflow task is running. Do not use it if a
  * workflow waits for a signal with a timeout: the timeout would expire before the signal arrives.
+ *
+ * @public
  */
 export const timeSkippingInterceptor: GrpcInterceptor = (options, nextCall) => {
   const call = nextCall(options)
@@ -23,6 +30,12 @@ export const timeSkippingInterceptor: GrpcInterceptor = (options, nextCall) => {
     call.sendMessageWithContext = (context, message) => send(context, Buffer.concat([message, field]))
   }
   return call as ReturnType<GrpcInterceptor>
+}
+
+/** A connection that skips time. A list of interceptors replaces the SDK's retries, so this one adds them again. */
+export function timeSkippingConnection(address: string): Connection {
+  const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions())
+  return Connection.lazy({ address, interceptors: [timeSkippingInterceptor, retry] })
 }
 
 /** Encodes a Protobuf field that contains a message whose field 1 is `true`. */
