@@ -43,11 +43,8 @@ describe('the handle that startRollout returns', () => {
     await waitUntil(async () => (await currentRun(rollout.workflowId)) !== rollout.runId, {
       for: 'the next run',
     })
-    worker.closeGate()
-    const { done } = await rollout.progress()
-    worker.openGate()
+    await waitUntil(async () => (await rollout.progress()).done.count > 0, { for: 'a finished node' })
 
-    expect(done.count).toBeGreaterThan(0)
     expect(await rollout.result()).toMatchObject({ outcome: 'done', done: { count: 4 } })
     expect(await rollout.progress()).toMatchObject({ phase: 'ended', done: { count: 4 } })
   })

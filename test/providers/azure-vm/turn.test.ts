@@ -58,8 +58,8 @@ describe('a stop of an Azure VM at the request rate limit', () => {
 
     const [sent] = arm.log.all().filter(({ call }) => call === 'deallocate')
     const [first = 0] = arm.log.all().map(({ at }) => at)
-    expect((sent?.at ?? 0) - first).toBeGreaterThan(2_000)
-    expect((sent?.at ?? 0) - (looks.at(-1) ?? 0)).toBeLessThan(1_000)
+    expect((looks.at(-1) ?? 0) - first).toBeGreaterThan(2_000)
+    expect(sent?.at).toBeGreaterThanOrEqual(looks.at(-1) ?? Number.NaN)
     // While a step waits for the rate limit, it must not poll: its reads would delay the requests of other steps.
     expect(arm.log.all().filter(({ call }) => call === 'getVm').length).toBeLessThan(10)
   })

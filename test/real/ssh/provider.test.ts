@@ -9,6 +9,7 @@ import { SshMachines } from '../../../src/providers/ssh/machines.js'
 import { sshOptions } from '../../../src/providers/ssh/options.js'
 import { SshClient } from '../../../src/providers/ssh/ssh-client.js'
 import { startHosts } from '../../support/ssh/start-hosts.js'
+import { waitUntil } from '../../support/wait.js'
 
 const ID = 'worker/w-1'
 const signal = new AbortController().signal as Deadline
@@ -58,14 +59,20 @@ describe('the provider ssh', () => {
   })
 
   it('does not know the outcome if the connection is lost, and the update still completes', async () => {
-    const { provider, service } = await prepared('ExecStartPre=/bin/sleep 1')
+    const host = hosts.host('w-1')
+    const { provider, service } = await prepared(
+      `ExecStartPre=/bin/sh -c 'touch /run/begun; until test -e /run/go; do sleep 0.1; done'`,
+    )
     const before = await starts()
 
     const lost = expect(provider.update(ID, service, 'job', signal)).rejects.toMatchObject({ kind: 'unreachable' })
-    await new Promise((resolve) => setTimeout(resolve, 500))
-    await hosts.host('w-1').run('pkill -f "[s]shd: root@notty"')
+    await waitUntil(() => host.run('test -e /run/begun'), { for: 'the start of the service' })
+    await host.run('pkill -f "[s]shd: root@notty"')
 
     await lost
+    await host.run('touch /run/go')
+    // A request can still get the old connection, until its `ssh` process has ended.
+    await waitUntil(() => provider.servicesOf(ID, signal), { for: 'a new connection' })
     await provider.update(ID, service, 'job', signal)
     expect(await provider.servicesOf(ID, signal)).toMatchObject([{ behind: [] }])
     expect((await starts()) - before).toBe(1)

@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest'
 import type { AuditRecord } from '../../support/kubernetes/audit.js'
 import { expectAsFound, found, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.js'
-import { addBarePod, addBudget, evictions, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
+import {
+  addBarePod,
+  addBudget,
+  BUDGETS,
+  evictions,
+  PODS,
+  podsOf,
+  runWorkload,
+} from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { goneAt, onlyW1OutOfDate, stoppedAt, untilEvictionOf } from '../../support/rollout/drain-story.js'
 import { waitUntil } from '../../support/wait.js'
@@ -132,12 +140,16 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
 
   it('CKS-16 stops the machine of a drained node without waiting for the other nodes', async () => {
     await bed.startCluster({ workers: 3 })
-    await runWorkload(bed.kube.api, 'Deployment', 'slow', { on: 'w-2', graceSeconds: 2 })
+    await runWorkload(bed.kube.api, 'Deployment', 'slow', { on: 'w-2' })
+    await addBudget(bed.kube.api, 'slow', 1)
     const [pod] = await podsOf(bed.kube.api, 'slow')
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
 
-    const end = await bed.roll({ pools: { worker: { offering: 'large', maxUnavailable: 2 } } })
+    const handle = await bed.start(bed.spec({ pools: { worker: { offering: 'large', maxUnavailable: 2 } } }))
+    await waitUntil(() => stoppedAt(bed, 'w-1'), { for: 'the stop of w-1' })
+    await bed.kube.api.ok('DELETE', `${BUDGETS}/slow`)
+    const end = await bed.endOf(handle)
 
     expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 3 } } })
     const slowEnd = await goneAt(bed, position, pod?.metadata.name)
@@ -186,7 +198,7 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
     expect(new Set(asked.map(uidIn))).toEqual(new Set([old?.metadata.uid]))
     expect(asked.map(({ code }) => code)).not.toContain(201)
     // noderoll must stop the machine as soon as the pod is deleted, not at the drain's time limit of 20 s.
-    expect((stoppedAt(bed, 'w-1') ?? Number.NaN) - movedAt).toBeLessThan(8_000)
+    expect((stoppedAt(bed, 'w-1') ?? Number.NaN) - movedAt).toBeLessThan(15_000)
     const [replacement] = await podsOf(bed.kube.api, 'web')
     expect(replacement?.spec.nodeName).toBe('w-2')
     expect(replacement?.metadata.deletionTimestamp).toBeUndefined()

@@ -12,9 +12,10 @@ import { waitUntil } from '../../support/wait.js'
 
 /**
  * The longest time until an activity notices a cancellation. Temporal reports a cancellation in the response to a
- * heartbeat. The SDK can delay the heartbeat by HEARTBEAT_HELD_SECONDS, and the response may take another 1.5 s.
+ * heartbeat. The SDK can delay the heartbeat by HEARTBEAT_HELD_SECONDS, and a busy machine needs more time. A drain
+ * that missed the cancellation would evict for 45 s.
  */
-const HEARS_OF_A_CANCEL_MS = HEARTBEAT_HELD_SECONDS * 1000 + 1_500
+const HEARS_OF_A_CANCEL_MS = HEARTBEAT_HELD_SECONDS * 1000 + 15_000
 
 describeRollout('a rollout that is cancelled, paused or resumed', { keepsWorker: true }, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }

@@ -192,11 +192,9 @@ describeRollout('gates on objects while noderoll replaces machines', {}, (bed) =
       }
     })
     const objects = { apiVersion: 'v1', resource: 'nodes' }
-    const gate = { name: 'storage', objects, expect: '!has(object.metadata.labels.rebuilding)', settle: '2s' }
+    const gate = { name: 'storage', objects, expect: '!has(object.metadata.labels.rebuilding)' }
 
-    const end = await bed.endOf(
-      await bed.start(azure.spec({ pools: { worker: { maxSurge } }, gates: [gate], checkInterval: '1s' })),
-    )
+    const end = await rollSkipping(bed, azure.spec({ pools: { worker: { maxSurge } }, gates: [gate] }))
 
     expect([outcomeOf(end), storage.isWhole, names.size]).toEqual(['done', true, 6])
     // Only the nodes of the first round may overlap.

@@ -3,7 +3,10 @@ import type { RolloutBed } from '../rollout/rollout-bed.js'
 /** What the status shows in the readings after a node has returned. It is first out of date. */
 const REBUILD = [true, false, false]
 
-/** A storage system that must rebuild its replicas after each drain. Its time advances with each reading of a gate. */
+/**
+ * A storage system that must rebuild its replicas after each drain. Its time advances with each reading of a gate. So
+ * a `settle` must be longer than any delay of the first reading: use the default, and skip time.
+ */
 export class Storage {
   /** Each cordon that has hit the storage during a rebuild. */
   readonly harms: string[] = []
