@@ -74,6 +74,12 @@ export const SUITES = {
     'test/real/ssh/one-control-node.test.ts',
     'test/real/ssh/random.test.ts',
     'test/real/ssh/task-example.test.ts',
+    // Slow variants on hosts. CI runs bad nodes, chains and the plans of releases with the other providers, and the
+    // programs and the recipe of `patch` on hosts.
+    'test/real/ssh/bad-nodes.test.ts',
+    'test/real/ssh/chains.test.ts',
+    'test/real/ssh/patch.test.ts',
+    'test/real/ssh/plans.test.ts',
     // Long tables of the errors of one cloud, and of what others do to a scale set.
     'test/faults/rollout/azure-codes.test.ts',
     'test/faults/rollout/cloudstack-errors.test.ts',
