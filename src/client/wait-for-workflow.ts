@@ -30,6 +30,7 @@ export async function waitForWorkflow(workflow: WorkflowHandle, wait: WorkflowWa
   const beganAt = performance.now()
   let hasBegun = false
   let reported: string | null = null
+  let changed = { historyLength: 0, atMs: 0 }
   for (;;) {
     const description = await workflow.describe()
     if (description.closeTime !== undefined) return { kind: 'ended' }
@@ -39,7 +40,9 @@ export async function waitForWorkflow(workflow: WorkflowHandle, wait: WorkflowWa
     if (!hasBegun && waitedMs > FIRST_TASK_MS) {
       return { kind: 'noWorker', why: Number(task?.attempt) > 1 ? TASK_UNFINISHED : NO_WORKER }
     }
-    const step = stepOf(description)
+    const { historyLength } = description
+    if (historyLength !== changed.historyLength) changed = { historyLength, atMs: waitedMs }
+    const step = stepOf(description, waitedMs - changed.atMs)
     if (!task && isReached(step?.name ?? null)) return { kind: 'reached' }
     if (step !== null && step.kind !== 'running' && waitedMs > limitMs) return { kind: step.kind, why: step.why }
     if (step !== null && step.why !== reported && waitedMs > QUIET_MS) {
@@ -63,13 +66,14 @@ interface PendingStep {
 /** The value of `PENDING_ACTIVITY_STATE_SCHEDULED` in Temporal's API. */
 const SCHEDULED = 1
 
-function stepOf({ raw }: WorkflowExecutionDescription): PendingStep | null {
+/** Each step passes through the task queue. It lacks a worker only if the workflow then stands still. */
+function stepOf({ raw }: WorkflowExecutionDescription, stillMs: number): PendingStep | null {
   const [pending] = raw.pendingActivities ?? []
   if (pending === undefined) return null
   const name = pending.activityType?.name ?? 'unknown'
   const failed = pending.lastFailure?.message
   if (failed) return { name, kind: 'failing', why: failed.replace(/\.$/, '') }
-  return pending.state === SCHEDULED
+  return pending.state === SCHEDULED && stillMs > QUIET_MS
     ? { name, kind: 'noWorker', why: `no worker processes the step ${name}; start a worker with: noderoll worker` }
     : { name, kind: 'running', why: `the step ${name} is still running` }
 }
