@@ -7,7 +7,8 @@ import { IDENTITY } from './host-identity.js'
  * - `next`: the manifest of the prepared files.
  * - `removed`: exists if the last release does not list the service.
  * - `previous` and `old`: the list and the copies of the files that an update has changed, for a rollback.
- * - `trial`: exists from the first change until the service has passed its health check.
+ * - `trial`: exists from the first change until the service has passed its health check. An update writes
+ *   systemd's id of the run that it must replace into this file. A rollback and older versions leave it empty.
  * - `unconfirmed`: exists from the first change until noderoll has confirmed or reverted the update of the machine.
  * - `job` and `reverted`: the token of the last job that handled the update, and of the job that reverted it.
  * - `started`: noderoll writes this file after it restarts the service. It contains systemd's id of the new run, and
@@ -53,8 +54,8 @@ if [ -d ${STATE} ]; then
     units="$units $name.service"
     { read -r json; while read -r sum mode owner path; do paths="$paths $path"; done; } < "$manifest" || :
     printf 'manifest %s\\n' "$json"
-    for mark in trial unconfirmed removed; do [ ! -f "$name/$mark" ] || echo "$mark $name"; done
-    for note in started job; do [ ! -f "$name/$note" ] || { IFS= read -r text < "$name/$note" || :; echo "$note $name $text"; }; done
+    for mark in unconfirmed removed; do [ ! -f "$name/$mark" ] || echo "$mark $name"; done
+    for note in trial started job; do [ ! -f "$name/$note" ] || { IFS= read -r text < "$name/$note" || :; echo "$note $name $text"; }; done
   done
   for file in files/*; do [ ! -f "$file" ] || echo "stored \${file#files/}"; done
 fi

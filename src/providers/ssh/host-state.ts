@@ -6,8 +6,8 @@ import { manifestOf, readManifest, sha256, type WantedFile, type WantedService }
 export interface HostState {
   /** The services that a rollout has prepared. */
   readonly prepared: readonly WantedService[]
-  /** Names of the services that noderoll has updated, but not verified yet. */
-  readonly onTrial: ReadonlySet<string>
+  /** The services that noderoll has updated, but not verified yet, each with the run that its update must replace. */
+  readonly onTrial: ReadonlyMap<string, string>
   /** Names of the services whose update noderoll has neither confirmed nor reverted. */
   readonly unconfirmed: ReadonlySet<string>
   /** Names of the prepared services that the last release does not list. */
@@ -49,7 +49,7 @@ interface LiveFile {
 
 export function readState(output: string): HostState {
   const prepared: WantedService[] = []
-  const onTrial = new Set<string>()
+  const onTrial = new Map<string, string>()
   const unconfirmed = new Set<string>()
   const removed = new Set<string>()
   const jobs = new Map<string, string>()
@@ -59,7 +59,7 @@ export function readState(output: string): HostState {
   for (const line of output.split('\n')) {
     const [kind, name = '', ...rest] = line.split(' ')
     if (kind === 'manifest') prepared.push(...readManifest(line.slice(kind.length + 1)))
-    else if (kind === 'trial') onTrial.add(name)
+    else if (kind === 'trial') onTrial.set(name, rest.join(' '))
     else if (kind === 'unconfirmed') unconfirmed.add(name)
     else if (kind === 'removed') removed.add(name)
     else if (kind === 'job') jobs.set(name, rest.join(' '))
@@ -103,7 +103,7 @@ function unitOf(found: Readonly<Record<string, string>>, uses: readonly string[]
  */
 export function whyBehind(
   wanted: WantedService,
-  { units, files, lastStarts }: HostState,
+  { units, files, lastStarts, onTrial }: HostState,
   sums: ReadonlyMap<string, string>,
 ): string[] {
   const changed = wanted.files.filter((file) => sums.get(file.path) !== file.sha256)
@@ -116,6 +116,8 @@ export function whyBehind(
   if (unit.programReplaced) return ['its process still runs the old program']
   const unused = whyUnused(wanted, unit, files)
   if (unused !== null) return [unused]
+  // The times below cannot prove a restart within one second, or after the clock was set back.
+  if (onTrial.get(wanted.name) === unit.run) return ['it has not restarted since its update began']
   if (lastStarts.get(wanted.name) === `${unit.run} ${sha256(manifestOf(wanted))}`) return []
   // The last part of `identity` is the time when the file last changed.
   const changes = wanted.files.map(({ path }) => Number(files.get(path)?.identity.split(':').at(-1)))

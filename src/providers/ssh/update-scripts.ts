@@ -113,10 +113,11 @@ token=$1 name=$2
 [ "$(cat "$name/started" 2>/dev/null)" = "$3" ] || exit 0
 [ -n "$open" ] || : > "$before"
 for one in $services; do remember "$one"; done
+replaced=$(show InvocationID "$name")
 if ! is_open "$name"; then rm -rf "$name/job" "$name/old"; mkdir "$name/old"; : > "$name/previous"; fi
 rm -f "$name/reverted"
 : > "$name/unconfirmed"
-: > "$name/trial"
+echo "$replaced" > "$name/trial"
 printf %s "$token" > "$name/job"
 sync "$before" "$name/previous" "$name"
 process=/proc/$(show MainPID "$name")/exe

@@ -27,9 +27,9 @@ async function replaceSystemctl(code: string): Promise<void> {
 }
 
 /** Fails the first call of `systemctl` that has these words, as happens while systemd executes itself again. */
-function loseRequest(words: string): Promise<void> {
+function loseRequest(words: string, moreCode = ''): Promise<void> {
   const fail = `{ echo 'Failed to connect to bus' >&2; exit 1; }`
-  return replaceSystemctl(`case "$*" in *'${words}'*) ! mkdir /run/lost 2>/dev/null || ${fail}; esac`)
+  return replaceSystemctl(`case "$*" in *'${words}'*) ! mkdir /run/lost 2>/dev/null || ${fail}; esac\n${moreCode}`)
 }
 
 /** Runs a step as Temporal does after one lost request. */
@@ -58,6 +58,19 @@ describe('if systemd does not answer a request', () => {
       expect(await host.running()).toBe('kubelet=2')
     },
   )
+
+  it('KTRW-05 an update restarts an old process that seems newer than its files', async () => {
+    await host.runs({ kubelet })
+    await host.prepare(NEW_SETTINGS)
+    // This is how a process looks after the clock was set back, or if it started in the second of the update.
+    const later = `/usr/bin/systemctl "$@" | sed '/^ExecMainStartTimestamp/s/ 2/ 3/'`
+    await loseRequest('daemon-reload', `[ "$1" != show ] || { ${later}; exit; }`)
+
+    await withRetry('install')
+
+    expect(await lost()).toBe('/run/lost')
+    expect(await host.running()).toBe('kubelet=2')
+  })
 
   it.each(['daemon-reload', 'restart', 'stop'])('K2 a rollback completes: %s', async (words) => {
     await runsSinceEarlier({ kubelet })
