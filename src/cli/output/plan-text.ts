@@ -9,7 +9,7 @@ import { attentionOf, notesOf } from './plan-attention.js'
 import { planHeadline, sayWork } from './plan-summary.js'
 import { poolLines } from './progress-text.js'
 
-const REPAIR = 'Fix the cause first: no other node gets the change while the failure lasts'
+const REPAIR = 'Unless you have fixed its cause, the failure stops this rollout too'
 const CONTINUE = 'The next rollout of the pool continues this change'
 
 /** Without `verbose`, the text fits on one screen, unless its first refusal or predicted failure is very long. */

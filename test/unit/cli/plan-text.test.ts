@@ -354,7 +354,7 @@ describe('the plan and the question at 80 columns', () => {
 
   it('of a retry after a failure', () => {
     expect(screen({ ...planFor(RESIZE), openChanges: [FAILED_CHANGE] })).toMatch(
-      /failure 5f3a9c1e.*still open.*Fix the cause first.*noderoll undo.*noderoll accept prod 5f3a9c1e/s,
+      /failure 5f3a9c1e.*still open.*Unless you have fixed its cause.*noderoll undo.*noderoll accept prod 5f3a9c1e/s,
     )
   })
 })
