@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import type { PlanReport } from '../../src/api/activities.js'
 import type { RolloutRequest } from '../../src/spec/schema.js'
@@ -10,6 +11,8 @@ import { waitUntil } from '../support/wait.js'
 
 const ZONE = 'topology.kubernetes.io/zone'
 const QUOTAS = '/api/v1/namespaces/default/resourcequotas'
+const HASH = 'pod-template-hash'
+const RESIZE = { pools: { worker: { offering: 'large' } }, batchTimeout: '3m' }
 const labels = { app: 'shop' }
 
 describeRollout('drain.startFirst with the real scheduler and real quotas', {}, (bed) => {
@@ -28,14 +31,7 @@ describeRollout('drain.startFirst with the real scheduler and real quotas', {}, 
 
   it('auto evicts a pod with a budget if the quota allows no successor', async () => {
     const { api } = bed.kube
-    await deploy(['w-2', 'w-3'], 1, {})
-    await api.ok('POST', BUDGETS, {
-      metadata: { name: 'shop' },
-      spec: { maxUnavailable: 1, selector: { matchLabels: labels } },
-    })
-    await api.ok('POST', QUOTAS, { metadata: { name: 'one' }, spec: { hard: { pods: '1' } } })
-    onTestFinished(async () => void (await api.call('DELETE', `${QUOTAS}/one`)))
-    await waitUntil(async () => (await api.ok('GET', `${QUOTAS}/one`)).status?.used?.pods === '1', { for: 'the quota' })
+    await deployWithFullQuota({ maxUnavailable: 1 })
 
     const { impact, end } = await planAndRoll('auto')
 
@@ -46,6 +42,50 @@ describeRollout('drain.startFirst with the real scheduler and real quotas', {}, 
     })
     expect(await podsOf(api, 'shop')).toHaveLength(1)
   })
+
+  it('auto goes on if the ReplicaSet is slow to take its pod back', async () => {
+    const { api, controllerManager } = bed.kube
+    await deployWithFullQuota({ maxUnavailable: 1 })
+    const handle = await bed.start(bed.spec({ ...RESIZE, drain: { timeout: '40s', startFirst: 'auto' } }))
+    const isUnmanaged = async () => (await api.ok('GET', `${BUDGETS}/shop`)).status.expectedPods === 0
+    await waitUntil(isUnmanaged, { for: 'a pod without an owner' })
+    controllerManager.pause()
+    onTestFinished(() => controllerManager.resume())
+    const hasLabel = async () => (await podsOf(api, 'shop')).some(({ metadata }) => metadata.labels?.[HASH])
+    await waitUntil(hasLabel, { for: 'the return of the label' })
+    await sleep(2_000)
+    controllerManager.resume()
+
+    expect(await bed.endOf(handle)).toMatchObject({ kind: 'completed', result: { done: { count: 1 } } })
+    expect(await serving(api, 'shop')).toHaveLength(1)
+  })
+
+  it('auto leaves the pod as it was if its budget also allows no eviction', async () => {
+    await deployWithFullQuota({ minAvailable: 1 })
+    const read = async () =>
+      (await serving(bed.kube.api, 'shop')).map(({ metadata }) => [metadata.uid, metadata.labels, metadata.annotations])
+    const before = await read()
+
+    const end = await bed.roll({ ...RESIZE, drain: { timeout: '10s', startFirst: 'auto' } })
+
+    expect(end).toMatchObject({ kind: 'failed', type: 'DrainBlocked' })
+    expect(await read()).toEqual(before)
+  })
+
+  async function deployWithFullQuota(budget: object): Promise<void> {
+    const { api } = bed.kube
+    await deploy(['w-2', 'w-3'], 1, {})
+    await api.ok('POST', BUDGETS, {
+      metadata: { name: 'shop' },
+      spec: { ...budget, selector: { matchLabels: labels } },
+    })
+    await api.ok('POST', QUOTAS, { metadata: { name: 'one' }, spec: { hard: { pods: '1' } } })
+    onTestFinished(async () => void (await api.call('DELETE', `${QUOTAS}/one`)))
+    await waitUntil(async () => (await api.ok('GET', `${QUOTAS}/one`)).status?.used?.pods === '1', { for: 'the quota' })
+    await waitUntil(async () => (await api.ok('GET', `${BUDGETS}/shop`)).status.expectedPods === 1, {
+      for: 'the budget',
+    })
+  }
 
   /** w-1 and w-3 share a zone. The `empty` nodes get no pod. */
   async function deploy(empty: readonly string[], replicas: number, more: object): Promise<void> {
@@ -71,11 +111,7 @@ describeRollout('drain.startFirst with the real scheduler and real quotas', {}, 
   }
 
   async function planAndRoll(startFirst: NonNullable<NonNullable<RolloutRequest['drain']>['startFirst']>) {
-    const changes = {
-      pools: { worker: { offering: 'large' } },
-      batchTimeout: '3m',
-      drain: { timeout: '16s', startFirst },
-    }
+    const changes = { ...RESIZE, drain: { timeout: '16s', startFirst } }
     const { impact }: PlanReport = await (await bed.startType('planRollout', bed.spec(changes))).result()
     return { impact, end: await bed.roll(changes) }
   }

@@ -1,4 +1,4 @@
-import { DETACHED_PODS, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
+import { DETACHED_PODS, hasMoveMarks, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
@@ -14,7 +14,7 @@ export const reattachPods = defineStep<'reattachPods', 'needsLease'>(
 
 export async function detachedPods({ connections, attempt }: Step): Promise<PodRecord[]> {
   const pods = await connections.cluster.selectedPods(DETACHED_PODS, attempt.signal)
-  return pods.filter((pod) => isDetached(pod) && !pod.terminating)
+  return pods.filter((pod) => hasMoveMarks(pod) && !pod.terminating)
 }
 
 /** Returns all detached pods of the cluster to their ReplicaSets. A refusal must not keep the Lease, so it only warns. */

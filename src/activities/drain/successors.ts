@@ -1,4 +1,4 @@
-import { detachChange, isDetached, type PodChange, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
+import { detachChange, handBackChange, isDetached, type PodChange, replicaSetOf } from '../../core/drain/detached.js'
 import {
   type DeploymentRecord,
   isMovable,
@@ -111,7 +111,7 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     if (successor.kind === 'available') return null
     const why = waitOrGiveUp(current, successor, beganMs, !deployment.mayEndFirst)
     // A budget allows no eviction while none of its pods has a controller.
-    if (why === null && successor.kind === 'missing') await patch(current, reattachChange(current))
+    if (why === null && successor.kind === 'missing') await patch(current, handBackChange(current))
     return why
   }
 

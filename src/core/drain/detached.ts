@@ -26,9 +26,14 @@ export const DETACHED_PODS: PodSelector = {
 
 export type PodChange = Pick<NodeChange, 'labels' | 'annotations'>
 
-/** True if noderoll has taken the pod from its ReplicaSet. The pod keeps serving until its successor is Ready. */
-export function isDetached({ labels, annotations }: PodRecord): boolean {
-  return DETACHED in labels && REPLICA_SET in annotations && !(HASH in labels)
+/** True from `detachChange` until `reattachChange`. A new pod that only has a copy of the marks has another hash. */
+export function hasMoveMarks({ labels, annotations }: PodRecord): boolean {
+  return DETACHED in labels && REPLICA_SET in annotations && (!(HASH in labels) || labels[HASH] === labels[DETACHED])
+}
+
+/** True if noderoll has taken the pod from its ReplicaSet, which has not adopted it again. The pod keeps serving. */
+export function isDetached(pod: PodRecord): boolean {
+  return hasMoveMarks(pod) && (!(HASH in pod.labels) || pod.controller === null)
 }
 
 /** Returns the name of the pod's ReplicaSet, or null if the pod does not come from a Deployment. */
@@ -47,7 +52,7 @@ export function readyBefore({ annotations }: PodRecord): number {
 export function detachChange(pod: PodRecord, readyPods: number): PodChange {
   const protection = AGAINST_PRUNING.flatMap(({ key, value, backup }) => [
     [key, value],
-    [backup, pod.annotations[key] ?? ''],
+    [backup, pod.annotations[backup] ?? pod.annotations[key] ?? ''],
   ])
   return {
     labels: { [HASH]: null, [DETACHED]: pod.labels[HASH] ?? '' },
@@ -57,6 +62,11 @@ export function detachChange(pod: PodRecord, readyPods: number): PodChange {
       ...Object.fromEntries(protection),
     },
   }
+}
+
+/** Lets the ReplicaSet adopt the pod during a drain. The marks stay, or the pod would look bare until the adoption. */
+export function handBackChange({ labels }: PodRecord): PodChange {
+  return { labels: { [HASH]: labels[DETACHED] ?? '' }, annotations: {} }
 }
 
 /** The ReplicaSet then adopts the pod and deletes one surplus pod. It prefers a pod that is not Ready. */

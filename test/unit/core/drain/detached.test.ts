@@ -1,5 +1,12 @@
 import { expect, it } from 'vitest'
-import { detachChange, type PodChange, reattachChange } from '../../../../src/core/drain/detached.js'
+import {
+  detachChange,
+  handBackChange,
+  hasMoveMarks,
+  isDetached,
+  type PodChange,
+  reattachChange,
+} from '../../../../src/core/drain/detached.js'
 import type { PodRecord } from '../../../../src/core/pods.js'
 import { aPod } from '../../../support/builders.js'
 
@@ -33,4 +40,18 @@ it('keeps the options of Argo CD on a pod that an older version has detached', (
   const detached = aPod({ labels: { 'noderoll.io/detached': 'abc' }, annotations })
 
   expect(patched(detached, reattachChange(detached)).annotations).toEqual({ [SYNC]: 'Replace=true' })
+})
+
+it('counts a pod as detached until its adoption, and restores it even after a second move', () => {
+  const pod = aPod({ labels: { 'pod-template-hash': 'abc' }, annotations: { [SYNC]: 'Replace=true' } })
+  const detached = patched(pod, detachChange(pod, 1))
+
+  const adopted = patched(detached, handBackChange(detached))
+
+  expect(isDetached({ ...adopted, controller: null })).toBe(true)
+  expect(isDetached(adopted)).toBe(false)
+  for (const marked of [adopted, patched(adopted, detachChange(adopted, 1))]) {
+    expect(hasMoveMarks(marked)).toBe(true)
+    expect(patched(marked, reattachChange(marked))).toEqual(pod)
+  }
 })
