@@ -68,7 +68,8 @@ describeRollout('drain.startFirst with the real scheduler and real quotas', {}, 
 
     const end = await bed.roll({ ...RESIZE, drain: { timeout: '10s', startFirst: 'auto' } })
 
-    expect(end).toMatchObject({ kind: 'failed', type: 'DrainBlocked' })
+    const message = expect.stringMatching(/drain.startFirst could not move pod default\/shop.*has not created it/)
+    expect(end).toMatchObject({ kind: 'failed', type: 'DrainBlocked', message })
     expect(await read()).toEqual(before)
   })
 

@@ -1,5 +1,6 @@
 import { failure } from '../../api/failures.js'
 import type { PodStanding } from '../../core/drain/standing.js'
+import { podName } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
 import type { Step } from '../run/define-step.js'
 import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
@@ -13,6 +14,8 @@ export interface BlockedDrain {
   readonly why: string
   readonly standings: readonly PodStanding[]
   readonly forced: readonly string[]
+  /** By UID, why `drain.startFirst` could not move a pod. */
+  readonly obstacles: ReadonlyMap<string, string>
   readonly isOrderStalled: boolean
 }
 
@@ -31,9 +34,15 @@ export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<E
         'To evict the pods of a workload at once, list them in workloads.skip',
     drain.isOrderStalled && 'If these pods wait for a later group, set drain.order to together',
   ]
-  const left = [why, ...unready, ...forced].join('; ')
+  const left = [why, ...sayFirstObstacle(drain), ...unready, ...forced].join('; ')
   return failure(
     'DrainBlocked',
     [`the drain did not end within ${limit}: ${left}`, ...remedies.filter(Boolean)].join('. '),
   )
+}
+
+/** A move would have passed the budget, so its obstacle is a cause of the failure. */
+function sayFirstObstacle({ standings, obstacles }: BlockedDrain): string[] {
+  const held = standings.find(({ pod, standing }) => standing.kind === 'held' && obstacles.has(pod.uid))?.pod
+  return held ? [`drain.startFirst could not move pod ${podName(held)} (${obstacles.get(held.uid)})`] : []
 }

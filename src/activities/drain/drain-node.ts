@@ -148,7 +148,7 @@ export async function drain(
     const { unavoidable } = owner
     if (pacing.hasAdvanced() && !unavoidable) return { evicted, warnings: warnings(), isUnfinished: true }
     const found = { why: error.message, standings, forced: forced.warnings, isOrderStalled: stalledAtMs !== null }
-    throw await blockedFailure(step, { policy, limitSeconds, unavoidable, ...found })
+    throw await blockedFailure(step, { policy, limitSeconds, unavoidable, obstacles: starting.obstacles, ...found })
   } finally {
     pacing.close()
     clearTimeout(settled)

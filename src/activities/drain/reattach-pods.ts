@@ -1,4 +1,4 @@
-import { DETACHED_PODS, hasMoveMarks, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
+import { DETACHED_PODS, hasMoveMarks, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
 import { type PodRecord, podName } from '../../core/pods.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
@@ -26,14 +26,16 @@ export async function reattachAll(step: LeaseStep): Promise<string[]> {
   }
 }
 
-/** Returns a warning for each pod that stays detached. */
+/** Returns a warning for each pod that keeps its marks. */
 async function reattach(step: LeaseStep, pods: readonly PodRecord[]): Promise<string[]> {
   const warnings: string[] = []
   for (const pod of pods) {
     const why = await reattachOne(step, pod).catch(refusalOf)
     if (why !== null)
       warnings.push(
-        `pod ${podName(pod)} still runs outside its Deployment: ${why}. Delete this pod when its successor is Ready`,
+        isDetached(pod)
+          ? `pod ${podName(pod)} still runs outside its Deployment: ${why}. Delete this pod when its successor is Ready`
+          : `pod ${podName(pod)} is back in its Deployment, but keeps the label noderoll.io/detached: ${why}`,
       )
   }
   return warnings

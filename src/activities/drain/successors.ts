@@ -26,6 +26,8 @@ const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its name
 
 interface Successors {
   readonly warnings: readonly string[]
+  /** By UID, why a pod could not be moved. */
+  readonly obstacles: ReadonlyMap<string, string>
   /** Starts the successors of these pods. Returns, by UID, why a pod must not be evicted yet. */
   start(due: readonly PodRecord[]): Promise<ReadonlyMap<string, string>>
 }
@@ -60,8 +62,10 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
   const errors: unknown[] = []
   const moves = new Map<string, Move>()
   const withoutSuccessor = new Set<string>()
+  const obstacles = new Map<string, string>()
   return {
     warnings,
+    obstacles,
     start: async (due) => {
       const waiting = new Map<string, string>()
       const moving = due.filter((pod) => isDetached(pod) || (isAuto ? isMovable(pod) : startsFirst(pod, policy)))
@@ -84,7 +88,7 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     const why = await advance(pod, beganMs).catch((error: unknown) => {
       // `auto` must not fail a drain that works without it.
       if (!isAuto) throw error
-      if (!isTemporary(error)) return evictAsUsual(pod, sayEvictedFirst(pod, sayRefusal(error)))
+      if (!isTemporary(error)) return giveUp(pod, sayRefusal(error))
       return waitOrGiveUp(pod, { kind: 'starting', why: error.message }, beganMs)
     })
     moves.set(pod.uid, { beganMs, checkedMs, why })
@@ -96,7 +100,7 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     if (!isDetached(pod)) {
       if (isAuto && (deployment === null || !(await isNeeded(pod, deployment)))) return evictAsUsual(pod)
       const why = await whyEvictedFirst(step, pod, deployment)
-      if (why !== null) return evictAsUsual(pod, sayEvictedFirst(pod, why))
+      if (why !== null) return giveUp(pod, why)
     }
     if (deployment === null) return evictAsUsual(pod)
     const pods = await cluster.selectedPods({ ...deployment.selector, namespace: pod.namespace }, attempt.signal)
@@ -110,7 +114,7 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     const successor = successorOf(current, deployment, pods)
     if (successor.kind === 'available') return null
     const why = waitOrGiveUp(current, successor, beganMs, !deployment.mayEndFirst)
-    // A budget allows no eviction while none of its pods has a controller.
+    // A budget with maxUnavailable or a percentage allows no eviction while none of its pods has a controller.
     if (why === null && successor.kind === 'missing') await patch(current, handBackChange(current))
     return why
   }
@@ -125,12 +129,17 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     const waited = (attempt.sinceScheduledMs() - beganMs) / 1000
     if (waited < patienceSeconds(wait, policy)) return `${WAITS}: ${why}`
     const stopped = `drain.startFirst stopped waiting for the successor of pod ${podName(pod)} after ${Math.round(waited)} s`
-    return evictAsUsual(pod, `${stopped}: ${why}. noderoll evicts the pod before its successor is Ready`)
+    return giveUp(pod, why, `${stopped}: ${why}. noderoll evicts the pod before its successor is Ready`)
   }
 
-  function evictAsUsual({ uid }: PodRecord, warning?: string): null {
+  function giveUp(pod: PodRecord, why: string, warning: string = sayEvictedFirst(pod, why)): null {
+    obstacles.set(pod.uid, why)
+    warnings.push(warning)
+    return evictAsUsual(pod)
+  }
+
+  function evictAsUsual({ uid }: PodRecord): null {
     withoutSuccessor.add(uid)
-    if (warning !== undefined) warnings.push(warning)
     return null
   }
 
