@@ -95,7 +95,7 @@ function failures(text) {
 function beginning(message) {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal colours are control characters.
   const plain = message.replaceAll(/\u001b\[[0-9;]*m/g, '').replaceAll(/\s+/g, ' ')
-  return plain.split(/ at (?:file:|\/)/)[0]?.slice(0, 300) ?? ''
+  return plain.split(/ at (?:\S+ \()?(?:file:|\/)/)[0]?.slice(0, 600) ?? ''
 }
 
 /**
