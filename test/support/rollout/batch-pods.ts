@@ -34,6 +34,7 @@ export async function runWorkload(
   options: WorkloadOptions,
 ): Promise<void> {
   const replicas = options.replicas ?? 1
+  if (options.preferred !== undefined) await untilTakesPods(api, options.preferred)
   await api.ok('POST', `${WORKLOADS}/${kind.toLowerCase()}s`, {
     apiVersion: 'apps/v1',
     kind,
@@ -56,6 +57,15 @@ export async function runWorkload(
   await waitUntil(async () => (await listPods(api, name)).length === replicas, {
     for: `${replicas} pods of ${name}`,
   })
+}
+
+/** A new node keeps the taint `not-ready` for a moment after it is Ready. The scheduler would choose another node. */
+async function untilTakesPods(api: KubeApi, node: string): Promise<void> {
+  const takesPods = async () => {
+    const taints: { key: string }[] = (await api.ok('GET', `/api/v1/nodes/${node}`)).spec.taints ?? []
+    return taints.every(({ key }) => key !== 'node.kubernetes.io/not-ready')
+  }
+  await waitUntil(takesPods, { for: `${node} to take pods` })
 }
 
 /** Assigns a pending pod to a node without the scheduler. */
