@@ -62,7 +62,7 @@ describe("a rollout in Temporal's Web UI", () => {
     const worker = { offering: ['large', 'huge'], rootDiskGiB: 80, maxUnavailable: 2 }
     const limits = { drain: { timeout: '15m' }, machineTimeout: '15m', batchTimeout: '30m' }
     const spec = { ...bed.spec({ pools: { worker }, ...limits }), cluster: CLUSTER }
-    const { workflowId } = await client.startRollout(spec, { by: 'olga' })
+    const { workflowId } = await client.startRollout(spec, { by: 'on-call' })
     const rollout = bed.client.workflow.getHandle(workflowId)
     const isBlocked = async () => {
       const { nodes } = await rollout.query<Progress>('progress')
@@ -76,7 +76,7 @@ describe("a rollout in Temporal's Web UI", () => {
   it('CKS-12 shows the requested changes, who started the rollout, its progress, and what each node waits for', async () => {
     const text = await ui.look('user-metadata', [
       'roll prod-eu: worker',
-      'prod-eu on simulated, started by olga',
+      'prod-eu on simulated, started by on-call',
       'pool worker: offering large or huge, root disk 80 GiB; at most 2 of its nodes at a time',
       'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 out of date',
       'change: resize 6 nodes: offering small → large or huge, root disk 50 → 80 GiB',
