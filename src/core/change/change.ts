@@ -17,6 +17,8 @@ export interface Change {
   readonly pool: string
   readonly kind: ChangeKind
   readonly since: string
+  /** `guess`: read from the machines, because version 0.3.0 stored no open change. Version 0.4.0 omits this field. */
+  readonly origin?: 'rollout' | 'guess' | undefined
   /** The rollout that works on the change. Null after its final cleanup. */
   readonly rollout: string | null
   /** The pools that the spec of its last rollout named. They tell that spec from others. */
@@ -122,6 +124,7 @@ export function newChange(pool: string, kind: ChangeKind, since: string): Change
     pool,
     kind,
     since,
+    origin: 'rollout',
     rollout: null,
     specPools: [],
     settings: null,

@@ -2,16 +2,16 @@ import { isSameRollout } from '../holder.js'
 import type { Machine } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import type { PooledMachine } from '../model/member.js'
-import { settingDifferences } from '../pools/differences.js'
 import { addedMachines, type ClusterRecord } from '../record.js'
 import { type Change, type ChangeKind, changeIn, newChange, union } from './change.js'
+import { guessedChange, withGuessContained, withWaysBack } from './guess.js'
 import { keyOf } from './machine-key.js'
 import { hasRebooted, reachOf } from './reach.js'
 
 /** Returns the open changes. Releases had none, so this also reads what they stored in `lastChange`, `reboot` and `unverified`. */
 export function changesOf(record: ClusterRecord, members: readonly PooledMachine[], nowMs: number): readonly Change[] {
-  if (record.changes !== undefined && !record.reboot && !record.unverified) return record.changes
-  let changes = record.changes ?? []
+  let changes = (record.changes ?? []).map((change) => withGuessContained(change, record.lastChange, members))
+  if (record.changes !== undefined && !record.reboot && !record.unverified) return changes
   for (const pool of new Set(members.map((member) => member.pool))) {
     const inPool = members.filter((member) => member.pool === pool)
     for (const [kind, read] of READERS) {
@@ -36,6 +36,7 @@ export function withStoredChanges(
   return {
     ...record,
     changes,
+    ...(record.lastChange && { lastChange: withWaysBack(record.lastChange, changes) }),
     ...(record.reboot && { reboot: null }),
     ...(record.unverified && { unverified: unseen.length === 0 ? null : unseen }),
     ...(record.peers && !needsPeers && { peers: null }),
@@ -54,31 +55,6 @@ export function createdMachines(record: ClusterRecord, machines: readonly Machin
 }
 
 type Reader = (start: Change, record: ClusterRecord, members: readonly PooledMachine[]) => Change | null
-
-/** The last change counts as open if a machine still has the settings from before it. */
-const fromLastChange: Reader = (start, { changes, lastChange }, members) => {
-  if (changes !== undefined || lastChange === undefined || lastChange.isUndone) return null
-  const models = Object.entries(lastChange.models).filter(([id]) =>
-    members.some(({ machine }) => machine.group?.id === id),
-  )
-  const change = {
-    ...start,
-    since: lastChange.at,
-    settings: lastChange.pools[start.pool] ?? null,
-    models: Object.fromEntries(models),
-  }
-  const has = ({ machine }: PooledMachine, side: 'from' | 'to'): boolean => {
-    const own = machine.group === undefined ? change.settings : change.models[machine.group.id]
-    return !!own && settingDifferences(machine, own[side]).length === 0
-  }
-  if (!members.some((member) => has(member, 'from') && !has(member, 'to'))) return null
-  // A step of the change can have failed after an earlier one, such as the resize, had worked.
-  const isBetween = (member: PooledMachine): boolean => !has(member, 'from') && !has(member, 'to')
-  const touched = members.filter(
-    (member) => has(member, 'to') || isBetween(member) || (member.node?.marks.acting ?? null) !== null,
-  )
-  return { ...change, touched: keysOf(touched) }
-}
 
 const fromUnverified: Reader = (start, { changes, unverified, groups }, members) => {
   const added = addedMachines(
@@ -133,7 +109,7 @@ function ofReboot(start: Change, { reboot, rollout }: ClusterRecord): Change {
 }
 
 const READERS: readonly (readonly [ChangeKind, Reader])[] = [
-  ['settings', fromLastChange],
+  ['settings', guessedChange],
   ['settings', fromUnverified],
   ['reboot', fromReboot],
   ['replace', fromReplace],

@@ -8,6 +8,7 @@ import type { SteeringPolicy } from '../steering/policy.js'
 import { withFirstBaselines } from '../workloads/baselines.js'
 import { type Change, FIRST_STAGE, hasWayBack, isExhausted, newChange, union } from './change.js'
 import { withEarlierDemands } from './events.js'
+import { withoutGuess } from './guess.js'
 import { keyOf } from './machine-key.js'
 import { isLeft, reachedBy } from './reach.js'
 import { overStored, rulesOfPool } from './rules.js'
@@ -31,9 +32,11 @@ export function withOpened(attempt: Attempt): Change[] {
     const wanted = goal.wanted(facts, spec, pool)
     // Specs for different scale sets can give their pools the same name.
     const alike = changes.filter((one) => one.pool === pool.name && one.kind === kind)
-    const stored = alike.length === 0 ? undefined : alike.reduce(merged)
     const rolls = spec.rollout && isRolled(spec.only, pool.name)
     if (wanted === null || !(rolls || hasWayBack(wanted))) continue
+    const hasNewSettings = hasWayBack(wanted) && !wanted.isUndone
+    const kept = alike.map((one) => (one.origin === 'guess' && hasNewSettings ? withoutGuess(one, facts.members) : one))
+    const stored = kept.length === 0 ? undefined : kept.reduce(merged)
     const isAnew = stored === undefined || wanted.beginsAgain || isObsolete(stored, wanted, facts)
     const old = isAnew ? newChange(pool.name, kind, new Date(facts.nowMs).toISOString()) : stored
     const own = withRules(withWanted(withGroups(old, facts), wanted, facts), attempt, old)

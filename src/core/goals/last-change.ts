@@ -31,7 +31,9 @@ export function lastChangeOf(facts: Facts, by: Pick<LastChange, 'rollout' | 'at'
     if (!hasWayBack(requested)) return []
     // The open change knows the last proven settings.
     const open = changeIn(facts.changes, pool.name, 'settings')
-    return [open !== undefined && hasWayBack(open) ? open : { ...requested, pool: pool.name }]
+    return [
+      open !== undefined && open.origin !== 'guess' && hasWayBack(open) ? open : { ...requested, pool: pool.name },
+    ]
   })
   return changed.length === 0 ? null : { ...by, ...together(changed) }
 }

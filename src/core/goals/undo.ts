@@ -148,7 +148,7 @@ function undoRefusals(facts: GoalFacts, spec: JobSpec, holder: string): string[]
   return Object.entries(lastChange.pools).flatMap(([name, change]) => {
     const now = record.pools[name]?.settings
     // The last change lacks a setting that the provider has refused, and the open change still has it.
-    const known = [change.to, record.lastChange?.pools[name]?.to ?? change.to, change.from, wayBack(change)]
+    const known = [change, record.lastChange?.pools[name] ?? change].flatMap((one) => [one.to, one.from, wayBack(one)])
     if (now === undefined || known.some((one) => isSame(one, now))) return []
     return `undo: another client or an older noderoll has changed the settings of pool ${name} since ${lastChange.at}; ${fix}`
   })

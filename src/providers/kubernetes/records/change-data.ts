@@ -110,6 +110,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   pool: z.string(),
   kind: KIND,
   since: z.string(),
+  origin: z.enum(['rollout', 'guess']).optional(),
   rollout: z.string().nullable(),
   specPools: TEXTS,
   settings: SETTINGS_CHANGE.nullable(),

@@ -1,6 +1,6 @@
 import type { Change } from '../../../../src/core/change/change.js'
 import { type ChangeEvent, withEvents } from '../../../../src/core/change/events.js'
-import { changesOf } from '../../../../src/core/change/migration.js'
+import { changesOf, withStoredChanges } from '../../../../src/core/change/migration.js'
 import { withOpened } from '../../../../src/core/change/opening.js'
 import { type Ended, verdictOf } from '../../../../src/core/change/verdict.js'
 import type { GoalFacts } from '../../../../src/core/goals/goal.js'
@@ -69,7 +69,7 @@ export class Attempts {
     const spec = specOf(request)
     const goal = goalOf(spec)
     const changes = withOpened({ holder: HOLDER, spec, goal, facts: this.facts(spec) })
-    this.record = { ...this.record, rollout: HOLDER, changes, reboot: null, unverified: null }
+    this.record = { ...withStoredChanges(this.record, changes, []), rollout: HOLDER, reboot: null, unverified: null }
     this.record = { ...this.record, ...goal.recordAtStart(this.facts(spec), spec, { rollout: HOLDER, at: NOW }) }
     return this
   }

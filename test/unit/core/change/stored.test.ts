@@ -7,7 +7,7 @@ import { withStoredChanges } from '../../../../src/core/change/migration.js'
 import { reachedBy } from '../../../../src/core/change/reach.js'
 import { nameOf } from '../../../../src/core/model/member.js'
 import { dataOf, recordOf } from '../../../../src/providers/kubernetes/records/record-data.js'
-import { aWorker, inGroup, someSettings } from '../../../support/builders.js'
+import { aWorker, inGroup } from '../../../support/builders.js'
 import { Attempts, HOLDER, NOW } from './attempts.js'
 
 function recordIn(fixture: string) {
@@ -56,25 +56,6 @@ describe('the record of the release d6cf829c', () => {
     const members = [1, 2].map((number) => instance(number, 'small', '1'))
 
     expect(new Attempts(members, { reboot }).due({ reboot: 'replace' })).toEqual(['i-1'])
-  })
-
-  it.each([
-    ['is open while a machine has the old settings', 'small', ['small']],
-    ['is closed otherwise', 'large', ['large']],
-  ])('has a last change that %s', (_, offering, proven) => {
-    const [from, to] = [someSettings({ offerings: ['small'] }), someSettings({ offerings: ['large'] })]
-    const attempts = new Attempts(
-      [aWorker('w-1', { machine: { offering: 'large' } }), aWorker('w-2', { machine: { offering } })],
-      {
-        pools: { worker: { type: 'worker', select: { kind: 'rest' }, settings: to } },
-        poolOrder: ['worker'],
-        lastChange: { rollout: HOLDER, at: NOW, pools: { worker: { from, to } }, models: {} },
-      },
-    )
-
-    attempts.begin({ pools: { worker: { offering: 'huge' } } })
-
-    expect(attempts.record.lastChange?.pools.worker?.from.offerings).toEqual(proven)
   })
 })
 
