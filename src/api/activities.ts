@@ -160,12 +160,10 @@ export interface PlannedPool extends PoolCounts {
 
 /** Result of the workflow `planRollout`. */
 export interface PlanReport {
-  // Each plan from noderoll has `batches` and `batchCount`, and programs read them without a check. Programs for one
-  // release also build plans without them. Only a pattern as key lets both compile.
   /** @deprecated Use `order`. `batches` contains the same nodes, in parts of `atOnce` nodes. */
-  readonly [batches: `batches${string}`]: PlanInBatches['batches']
+  readonly batches: PlanInBatches['batches']
   /** @deprecated Use `nodeCount` and `expectedSeconds`. */
-  readonly [batchCount: `batchCount${string}`]: PlanInBatches['batchCount']
+  readonly batchCount: PlanInBatches['batchCount']
   readonly cluster: string
   /** What the rollout does to the nodes. Older noderoll versions do not set this field. */
   readonly change?: ChangeDescription

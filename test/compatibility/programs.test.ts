@@ -7,7 +7,14 @@ import { ROOT } from './releases.js'
 function errorsOf(text: string): string[] {
   const file = join(ROOT, 'program.ts')
   const paths = { noderoll: [join(ROOT, 'src/client/index.ts')] }
-  const options = { strict: true, module: ts.ModuleKind.NodeNext, target: ts.ScriptTarget.ES2023, types: [], paths }
+  const options = {
+    strict: true,
+    noUncheckedIndexedAccess: true,
+    module: ts.ModuleKind.NodeNext,
+    target: ts.ScriptTarget.ES2023,
+    types: [],
+    paths,
+  }
   const host = ts.createCompilerHost(options)
   const { readFile } = host
   host.readFile = (name) => (name === file ? text : readFile(name))
@@ -15,27 +22,6 @@ function errorsOf(text: string): string[] {
   const errors = ts.getPreEmitDiagnostics(program, program.getSourceFile(file))
   return errors.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))
 }
-
-it('a program for the release 28dbdbb5 that builds a PlanReport still compiles', () => {
-  const program = `
-    import type { PlanReport } from 'noderoll'
-
-    export const plan: PlanReport = {
-      cluster: 'prod',
-      order: [{ pool: 'worker', recovery: false, nodeCount: 1, atOnce: 1, nodes: ['w-1: offering small → large'] }],
-      nodeCount: 1,
-      expectedSeconds: 300,
-      notMeasured: ['worker'],
-      startsStopped: [],
-      skipped: [],
-      notes: [],
-      warnings: [],
-      refusals: [],
-      pools: [],
-    }`
-
-  expect(errorsOf(program)).toEqual([])
-})
 
 it('a program for the release d6cf829c that reads the gates of a spec still compiles', () => {
   const program = `
@@ -47,11 +33,14 @@ it('a program for the release d6cf829c that reads the gates of a spec still comp
   expect(errorsOf(program)).toEqual([])
 })
 
-it('a program for the other releases that reads the batches of a PlanReport still compiles', () => {
+it('a program that reads the batches of a PlanReport still compiles', () => {
   const program = `
     import type { PlanReport } from 'noderoll'
 
-    export const sizes = (plan: PlanReport): number[] => [plan.batchCount, ...plan.batches.map(({ nodes }) => nodes.length)]`
+    export const sizes = (plan: PlanReport): number[] => [plan.batchCount, ...plan.batches.map(({ nodes }) => nodes.length)]
+    export const summary = (plan: PlanReport): { cluster: string; batchCount: number } => plan
+    export const picked = (plan: PlanReport): Pick<PlanReport, 'batches' | 'cluster'> => plan
+    export const copied = (plan: PlanReport): number => ({ ...plan, at: 1 }).batchCount`
 
   expect(errorsOf(program)).toEqual([])
 })

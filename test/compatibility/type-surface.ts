@@ -64,11 +64,6 @@ export function typeSurface(file: string): string[] {
     for (const field of type.getProperties().filter(isOwnAndPublic)) {
       describeValue(`${path}.${field.name}`, checker.getTypeOfSymbol(field), direction, parents)
     }
-    // A program reads a key with a pattern like a field that is always set.
-    for (const { keyType, type: value } of checker.getIndexInfosOfType(type)) {
-      if (!(keyType.flags & ts.TypeFlags.TemplateLiteral)) continue
-      describeValue(`${path}.${(keyType as ts.TemplateLiteralType).texts[0]}`, value, direction, parents)
-    }
   }
 
   function describeParameters(path: string, { parameters }: ts.Signature, parents: readonly ts.Type[]): void {
