@@ -1,4 +1,4 @@
-import { UPGRADE } from '../scripts/cluster-programs.mjs'
+import { UPGRADE } from '../scripts/programs/cluster-programs.mjs'
 import { CANNOT_RUN, runIsolated } from '../scripts/real-cluster.mjs'
 import { measureDisruption } from './disruption.js'
 import { sized } from './size.js'

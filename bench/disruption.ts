@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { UPGRADE } from '../scripts/cluster-programs.mjs'
+import { UPGRADE } from '../scripts/programs/cluster-programs.mjs'
 import type { Act } from '../simulation/cloud/cloud-state.js'
 import type { Offering } from '../test/support/cluster/host-cloud.js'
 import { allowStartFirst, Installation, resizeTo, type Spec } from '../test/support/cluster/installation.js'

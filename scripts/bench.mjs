@@ -1,7 +1,7 @@
 // `npm run bench -- <name>` runs a benchmark and prints each result as a line of JSON.
 import { spawn } from 'node:child_process'
-import { fastNode } from './current-node.mjs'
 import { ensureInstalled, ROOT } from './install.mjs'
+import { fastNode } from './programs/current-node.mjs'
 import { benchmarks } from './suites.mjs'
 
 const names = benchmarks()

@@ -3,12 +3,12 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { ensureProgram } from './apt.mjs'
 import { run } from './cache.mjs'
-import { ensureClusterPrograms } from './cluster-programs.mjs'
-import { fastNode } from './current-node.mjs'
 import { ensureInstalled, ROOT } from './install.mjs'
-import { ensureTemporalCli } from './temporal-cli.mjs'
+import { ensureProgram } from './programs/apt.mjs'
+import { ensureClusterPrograms } from './programs/cluster-programs.mjs'
+import { fastNode } from './programs/current-node.mjs'
+import { ensureTemporalCli } from './programs/temporal-cli.mjs'
 
 const ISOLATE = join(ROOT, 'simulation/hosts/isolate.sh')
 

@@ -3,9 +3,9 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DISRUPTIVE_UPGRADE, UPGRADE } from './cluster-programs.mjs'
-import { installPackage } from './installed-package.mjs'
-import { ensureKubeadmPrograms } from './kubeadm/programs.mjs'
+import { DISRUPTIVE_UPGRADE, UPGRADE } from './programs/cluster-programs.mjs'
+import { installPackage } from './programs/installed-package.mjs'
+import { ensureKubeadmPrograms } from './programs/kubeadm/programs.mjs'
 import { runIsolated } from './real-cluster.mjs'
 
 const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet.test.ts']

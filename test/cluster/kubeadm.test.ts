@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import { UPGRADE } from '../../scripts/cluster-programs.mjs'
+import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
 import { WEB } from '../support/cluster/workloads.js'
 import { KUBERNETES_SOURCE, SYSTEM_PACKAGE } from '../support/kubeadm/host-setup.js'
 import { KubeadmBed } from '../support/kubeadm/kubeadm-bed.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { UPGRADE } from '../../scripts/cluster-programs.mjs'
+import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
 import { ClusterBed } from '../support/cluster/cluster-bed.js'
 import { BIN } from '../support/cluster/host-setup.js'
 import { NODES } from '../support/cluster/real-cluster.js'

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { pythonPackage, run } from '../../../scripts/cache.mjs'
-import { findGo } from '../../../scripts/control-plane.mjs'
+import { findGo } from '../../../scripts/programs/control-plane.mjs'
 import { startCloudStack } from '../../support/cloudstack/stand-in.js'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))

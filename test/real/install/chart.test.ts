@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { beforeAll, expect, it } from 'vitest'
 import { parse, parseAllDocuments, stringify } from 'yaml'
 import valuesSchema from '../../../deploy/values.schema.json' with { type: 'json' }
-import { ensureHelm } from '../../../scripts/helm.mjs'
+import { ensureHelm } from '../../../scripts/programs/helm.mjs'
 import { accessFile } from '../../../src/worker/access-file.js'
 
 const DEPLOY = fileURLToPath(new URL('../../../deploy', import.meta.url))

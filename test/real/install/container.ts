@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Image } from '../../../scripts/image.mjs'
+import type { Image } from '../../../scripts/programs/image.mjs'
 import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
 import { CommandProcess } from '../../support/rollout/command.js'
 import type { RealControlPlane } from '../../support/run/parts.js'

@@ -6,8 +6,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse, parseAllDocuments } from 'yaml'
 import packageJson from '../../../package.json' with { type: 'json' }
 import { run } from '../../../scripts/cache.mjs'
-import { ensureHelm, renderedWorker } from '../../../scripts/helm.mjs'
-import { buildImage, type Image } from '../../../scripts/image.mjs'
+import { ensureHelm, renderedWorker } from '../../../scripts/programs/helm.mjs'
+import { buildImage, type Image } from '../../../scripts/programs/image.mjs'
 import { EMPTY_RECORD } from '../../../src/core/record.js'
 import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
@@ -102,7 +102,7 @@ it('the chart binds the role noderoll-start-first only on request', async () => 
   expect(await render('--set', 'startFirst=true')).toMatch(binding)
 })
 
-it('deploy/worker.yaml equals the output of the chart; if not, run: node scripts/helm.mjs --write', async () => {
+it('deploy/worker.yaml equals the output of the chart; if not, run: node scripts/programs/helm.mjs --write', async () => {
   await helm('lint', '--strict', DEPLOY)
   expect(await readFile(join(DEPLOY, 'worker.yaml'), 'utf8')).toBe(await renderedWorker())
 })

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import packageJson from '../../../package.json' with { type: 'json' }
-import { ensureNode } from '../../../scripts/current-node.mjs'
+import { ensureNode } from '../../../scripts/programs/current-node.mjs'
 import { checkoutAsGit } from '../../support/checkout-as-git.js'
 import { CommandProcess } from '../../support/rollout/command.js'
 

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import packageJson from '../../../package.json' with { type: 'json' }
 import { run } from '../../../scripts/cache.mjs'
-import { ensureNode } from '../../../scripts/current-node.mjs'
+import { ensureNode } from '../../../scripts/programs/current-node.mjs'
 import { checkoutAsGit } from '../../support/checkout-as-git.js'
 import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
 import { CommandBed, CommandProcess } from '../../support/rollout/command.js'

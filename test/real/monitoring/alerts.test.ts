@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { run } from '../../../scripts/cache.mjs'
-import { ensureHelm } from '../../../scripts/helm.mjs'
-import { ensurePrometheus } from '../../../scripts/prometheus.mjs'
+import { ensureHelm } from '../../../scripts/programs/helm.mjs'
+import { ensurePrometheus } from '../../../scripts/programs/prometheus.mjs'
 
 const DEPLOY = fileURLToPath(new URL('../../../deploy', import.meta.url))
 

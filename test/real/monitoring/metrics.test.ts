@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { ensurePrometheus } from '../../../scripts/prometheus.mjs'
+import { ensurePrometheus } from '../../../scripts/programs/prometheus.mjs'
 import { startPrometheus } from '../../support/endpoints/prometheus.js'
 import { startReceiver } from '../../support/endpoints/receiver.js'
 import { CommandBed } from '../../support/rollout/command.js'

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { type Browser, chromium, type Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { ensureChromium } from '../../../scripts/chromium.mjs'
+import { ensureChromium } from '../../../scripts/programs/chromium.mjs'
 import { reportHtml } from '../../../src/cli/report/html.js'
 import { longReport } from '../../support/long-report.js'
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core'
-import { ensureChromium } from '../../../scripts/chromium.mjs'
+import { ensureChromium } from '../../../scripts/programs/chromium.mjs'
 import { waitUntil } from '../../support/wait.js'
 
 type Tab = 'timeline' | 'history' | 'user-metadata' | 'search-attributes'

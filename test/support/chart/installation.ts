@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { run } from '../../../scripts/cache.mjs'
-import { ensureHelm, ensureHelm3 } from '../../../scripts/helm.mjs'
+import { ensureHelm, ensureHelm3 } from '../../../scripts/programs/helm.mjs'
 import type { KubeApi } from '../../../simulation/kube-api.js'
 import { type Release, ROOT } from '../../compatibility/releases.js'
 import { grantNoderoll } from '../kubernetes/bed.js'
 import type { RolloutBed } from '../rollout/rollout-bed.js'
 
 export type HelmVersion = 3 | 4
-export type Chart = Exclude<Release, '5122eb5'> | 'current'
+export type Chart = Release | 'current'
 
 /** What `Installation.stored` returns after `Installation.store`. */
 export const STORED = [{ version: '1', state: 'Running' }, { holderIdentity: 'a rollout' }]

@@ -1,5 +1,5 @@
 import { expect, onTestFinished } from 'vitest'
-import { UPGRADE, type Upgrade } from '../../../scripts/cluster-programs.mjs'
+import { UPGRADE, type Upgrade } from '../../../scripts/programs/cluster-programs.mjs'
 import { Installation, type RolloutEnd, type Spec } from './installation.js'
 import { isReady, NODES, RealCluster } from './real-cluster.js'
 import { type Release, specOfRelease } from './release.js'

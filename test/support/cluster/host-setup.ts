@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { stringify } from 'yaml'
-import { type ClusterPrograms, IMAGE } from '../../../scripts/cluster-programs.mjs'
+import { type ClusterPrograms, IMAGE } from '../../../scripts/programs/cluster-programs.mjs'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
 import { ADMIN, type Credentials, KUBE_PROXY, kubeletUser } from './credentials.js'
 

@@ -1,5 +1,9 @@
 import { writeFile } from 'node:fs/promises'
-import { type ClusterPrograms, ensureClusterPrograms, type Upgrade } from '../../../scripts/cluster-programs.mjs'
+import {
+  type ClusterPrograms,
+  ensureClusterPrograms,
+  type Upgrade,
+} from '../../../scripts/programs/cluster-programs.mjs'
 import type { SimulatedCloud } from '../../../simulation/cloud/cloud.js'
 import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
 import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'

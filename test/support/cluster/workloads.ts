@@ -1,4 +1,4 @@
-import { IMAGE } from '../../../scripts/cluster-programs.mjs'
+import { IMAGE } from '../../../scripts/programs/cluster-programs.mjs'
 
 export const PORT = 8080
 

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ensurePrometheus } from '../../../scripts/prometheus.mjs'
+import { ensurePrometheus } from '../../../scripts/programs/prometheus.mjs'
 import type { Endpoint } from '../../../src/core/access/endpoints.js'
 import type { Sample } from '../../../src/ports/endpoints.js'
 import { httpEndpoints } from '../../../src/providers/endpoints/endpoints.js'

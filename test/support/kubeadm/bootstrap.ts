@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { stringify } from 'yaml'
-import { UPGRADE } from '../../../scripts/cluster-programs.mjs'
+import { UPGRADE } from '../../../scripts/programs/cluster-programs.mjs'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
 import { KUBELET_SETTINGS, POD_RANGE, SERVICE_RANGE } from '../cluster/host-setup.js'
 import { runAsRoot } from './host-setup.js'

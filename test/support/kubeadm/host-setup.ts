@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
-import { UPGRADE } from '../../../scripts/cluster-programs.mjs'
-import type { KubeadmPrograms } from '../../../scripts/kubeadm/programs.mjs'
+import { UPGRADE } from '../../../scripts/programs/cluster-programs.mjs'
+import type { KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
 import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
 import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
 import {

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises'
-import { ensureKubeadmPrograms, type KubeadmPrograms } from '../../../scripts/kubeadm/programs.mjs'
+import { ensureKubeadmPrograms, type KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
 import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
 import { type SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
 import { KubeApi, type KubeObject } from '../../../simulation/kube-api.js'

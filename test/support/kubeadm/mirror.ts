@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import type { KubeadmPrograms } from '../../../scripts/kubeadm/programs.mjs'
+import type { KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
 import { DEB } from '../../../simulation/hosts/packages/deb.js'
 import { buildRepository } from './packages.js'
 

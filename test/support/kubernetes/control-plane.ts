@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ensureControlPlane } from '../../../scripts/control-plane.mjs'
+import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
 import { KubeApi, type KubeApiAccess } from '../../../simulation/kube-api.js'
 import { freePort } from '../run/ports.js'
 import { type ManagedProcess, ProcessGroup } from '../run/processes.js'

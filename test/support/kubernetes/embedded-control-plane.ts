@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ensureControlPlane } from '../../../scripts/control-plane.mjs'
+import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
 import {
   type EmbeddedKubernetes,
   type Pausable,

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Agent, request } from 'undici'
-import { ensureControlPlane } from '../../../scripts/control-plane.mjs'
+import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
 import { freePort } from '../run/ports.js'
 import { type ManagedProcess, ProcessGroup } from '../run/processes.js'
 import { waitUntil } from '../wait.js'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { ensureControlPlane } from '../../../scripts/control-plane.mjs'
+import { ensureControlPlane } from '../../../scripts/programs/control-plane.mjs'
 import type { KubeApi } from '../../../simulation/kube-api.js'
 import { freePort } from '../run/ports.js'
 import { ProcessGroup } from '../run/processes.js'

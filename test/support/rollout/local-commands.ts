@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ensureTemporalCli } from '../../../scripts/temporal-cli.mjs'
+import { ensureTemporalCli } from '../../../scripts/programs/temporal-cli.mjs'
 import { runningDevServer } from '../../../src/local/dev-server.js'
 import { stopProcess } from '../../../src/local/processes.js'
 

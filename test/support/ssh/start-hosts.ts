@@ -1,4 +1,4 @@
-import { ensureHostPackages } from '../../../scripts/host-packages.mjs'
+import { ensureHostPackages } from '../../../scripts/programs/host-packages.mjs'
 import { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
 
 /** Starts simulated hosts. First downloads the programs that are missing on this machine. */

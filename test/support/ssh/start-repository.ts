@@ -1,4 +1,4 @@
-import { ensureDnfPackages } from '../../../scripts/dnf-packages.mjs'
+import { ensureDnfPackages } from '../../../scripts/programs/dnf-packages.mjs'
 import { DEB } from '../../../simulation/hosts/packages/deb.js'
 import { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
 import { rpmFormat } from '../../../simulation/hosts/packages/rpm.js'

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { Connection } from '@temporalio/client'
-import { ensureTemporalCli } from '../../../scripts/temporal-cli.mjs'
+import { ensureTemporalCli } from '../../../scripts/programs/temporal-cli.mjs'
 import { freePort } from '../run/ports.js'
 import { type ManagedProcess, ProcessGroup } from '../run/processes.js'
 import { waitUntil } from '../wait.js'

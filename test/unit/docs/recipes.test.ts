@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { UPGRADE } from '../../../scripts/cluster-programs.mjs'
+import { UPGRADE } from '../../../scripts/programs/cluster-programs.mjs'
 import { readPage, taskOf } from '../../support/recipes/page.js'
 
 it('the recipe for upgrades has the version that the kubeadm cluster of the tests offers', () => {

@@ -1,12 +1,12 @@
 // Provides the programs of a real Kubernetes control plane for the tests. Uses the folder `$KUBEBUILDER_ASSETS`, or
-// builds the programs once with Go. `node scripts/control-plane.mjs` prints the path of the folder.
+// builds the programs once with Go. `node scripts/programs/control-plane.mjs` prints the path of the folder.
 import { createHash } from 'node:crypto'
 import { readFile, stat, symlink } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { cacheFolder, condaInstall, exists, fillOnce, pipInstall, run } from './cache.mjs'
+import { cacheFolder, condaInstall, exists, fillOnce, pipInstall, run } from '../cache.mjs'
 
-const MODULE = fileURLToPath(new URL('../control-plane/', import.meta.url))
+const MODULE = fileURLToPath(new URL('control-plane/', import.meta.url))
 
 /**
  * The programs that this script provides, in build order. `seconds` is the build time on two cores. Another order would

@@ -1,8 +1,8 @@
-// Finds or downloads Prometheus and promtool for the tests. `node scripts/prometheus.mjs` prints their paths.
+// Finds or downloads Prometheus and promtool for the tests. `node scripts/programs/prometheus.mjs` prints their paths.
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { cacheFolder, fillOnce, onPath, run } from '../cache.mjs'
 import { aptGet } from './apt.mjs'
-import { cacheFolder, fillOnce, onPath, run } from './cache.mjs'
 
 /** Since Debian 13, promtool has its own package. */
 const UNPACK = `

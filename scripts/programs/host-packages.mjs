@@ -1,9 +1,9 @@
-// Provides the programs of the simulated hosts. `node scripts/host-packages.mjs` prints the path of their folder.
+// Provides the programs of the simulated hosts. `node scripts/programs/host-packages.mjs` prints the path of their folder.
 import { mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { cacheFolder, exists, fillOnce, onPath, run } from '../cache.mjs'
 import { aptGet, ensureProgram } from './apt.mjs'
-import { cacheFolder, exists, fillOnce, onPath, run } from './cache.mjs'
 
 /** Programs that the hosts run, and their Debian packages. */
 const PACKAGES = { sshd: 'openssh-server', containerd: 'containerd', curl: 'curl', sudo: 'sudo' }
@@ -32,7 +32,7 @@ export async function ensureHostPackages({ log = console.error } = {}) {
  * @param {(line: string) => void} log
  */
 export async function unpackPackages(packages, folder, log) {
-  log(`downloading the packages ${packages.join(', ')} for the simulated hosts`)
+  log(`downloading the packages ${packages.join(', ')}`)
   const archives = join(folder, 'archives')
   await mkdir(join(archives, 'partial'), { recursive: true })
   await aptGet(120, ['update', '-q']).catch(() => undefined)

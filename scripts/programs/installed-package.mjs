@@ -1,8 +1,8 @@
 // Installs the npm package of this checkout, as a user does.
 import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { run } from './cache.mjs'
-import { ROOT } from './install.mjs'
+import { run } from '../cache.mjs'
+import { ROOT } from '../install.mjs'
 
 /**
  * @param {string} folder an empty folder

@@ -1,7 +1,7 @@
 // Installs a recent Node.js for the tests and the benchmarks if the existing Node.js is older than version 24.
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import { cacheFolder, condaInstall, fillOnce, run } from './cache.mjs'
+import { cacheFolder, condaInstall, fillOnce, run } from '../cache.mjs'
 
 /** This version must exist on conda-forge and npm. */
 const VERSION = '26.10.0'

@@ -1,6 +1,6 @@
 // Provides dnf for the simulated hosts, and the programs that build its packages and repositories.
 import { join } from 'node:path'
-import { cacheFolder, fillOnce, onPath, run } from './cache.mjs'
+import { cacheFolder, fillOnce, onPath, run } from '../cache.mjs'
 import { unpackPackages } from './host-packages.mjs'
 
 const PACKAGES = ['dnf', 'dnf-plugins-core', 'python3-dbus', 'rpm', 'createrepo-c']

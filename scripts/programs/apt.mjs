@@ -1,5 +1,5 @@
 // Installs Debian packages that only the tests need.
-import { onPath, run } from './cache.mjs'
+import { onPath, run } from '../cache.mjs'
 
 /** Time limits for apt-get in seconds. They include the wait for the package lock. */
 const LONGEST_UPDATE = 120

@@ -1,7 +1,7 @@
 // Provides the programs and images of the kubeadm cluster (test/cluster/README.md).
 import { symlink } from 'node:fs/promises'
 import { join } from 'node:path'
-import { run } from '../cache.mjs'
+import { run } from '../../cache.mjs'
 import { buildImage, ensureHostPrograms, fromConda, UPGRADE } from '../cluster-programs.mjs'
 import { buildCoreDns, buildEtcd, buildEtcdctl, buildPause } from './go-programs.mjs'
 import { addIptables, packImage } from './images.mjs'
@@ -9,7 +9,18 @@ import { addIptables, packImage } from './images.mjs'
 /** This build serves under the tags of both Kubernetes versions. */
 const COREDNS = '1.12.1'
 
-/** @returns {Promise<import('./programs.mjs').KubeadmPrograms>} */
+/**
+ * @typedef {object} KubeadmPrograms
+ * @property {string} packages
+ * @property {Record<string, Record<'kubeadm' | 'kubelet' | 'kubectl', string>>} ofNodes the files for each version
+ * @property {Record<string, string>} images by name and tag, such as `etcd:3.6.5-0`
+ * @property {string} crashingImage its `kube-apiserver` and `kube-scheduler` exit at once with an error
+ * @property {string} image
+ * @property {string} kubernetes
+ * @property {string} kubectl
+ */
+
+/** @returns {Promise<KubeadmPrograms>} */
 export async function ensureKubeadmPrograms() {
   const packages = await ensureHostPrograms(['haproxy'])
   const [images, ofNodes] = [{}, {}]

@@ -3,10 +3,10 @@ import { copyFile, cp, mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/pro
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { cacheFolder, exists, onPath, run } from '../cache.mjs'
 import { ensureProgram } from './apt.mjs'
-import { cacheFolder, exists, onPath, run } from './cache.mjs'
 
-const ROOT = fileURLToPath(new URL('..', import.meta.url))
+const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** The programs that the Dockerfile and the worker call. The base has no apt, so it brings its own OpenSSH. */
 const PROGRAMS = ['chmod', 'env', 'find', 'ln', 'mkdir', 'rm', 'sh', 'ssh', 'ssh-keygen', 'uname']
 /** Native modules of npm packages can need these libraries, even if Node.js itself does not. */
@@ -15,8 +15,12 @@ const CERTIFICATES = '/etc/ssl/certs/ca-certificates.crt'
 
 /**
  * @typedef {{ Entrypoint: string[], Cmd: string[], Env: string[], User: string, Healthcheck: { Test: string[] } }} Config
+ * @typedef {{ root: string, config: Config, remove: () => Promise<void> }} Image
+ */
+
+/**
  * @param {{ log?: (line: string) => void }} [options]
- * @returns {Promise<{ root: string, config: Config, remove: () => Promise<void> }>}
+ * @returns {Promise<Image>}
  *   `root` is the folder with the files of the image
  */
 export async function buildImage({ log = console.error } = {}) {

@@ -1,7 +1,7 @@
 // Packs the images that kubeadm names. An image is a folder with `layer.tar` and `config.json`.
 import { cp, mkdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { run } from '../cache.mjs'
+import { run } from '../../cache.mjs'
 import { cached, sha256 } from '../cluster-programs.mjs'
 
 const LIBRARIES = 'usr/lib/x86_64-linux-gnu'

@@ -1,8 +1,8 @@
-// Finds or installs Chromium for the test of Temporal's Web UI. `node scripts/chromium.mjs` prints the path of
+// Finds or installs Chromium for the test of Temporal's Web UI. `node scripts/programs/chromium.mjs` prints the path of
 // Chromium.
 import { fileURLToPath } from 'node:url'
+import { isExecutable } from '../cache.mjs'
 import { ensureProgram } from './apt.mjs'
-import { isExecutable } from './cache.mjs'
 
 /**
  * Uses the program in `NODEROLL_CHROMIUM`, or finds Chromium on the PATH. If both are missing, installs the Debian

@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { cacheFolder, condaInstall, fillOnce, run } from '../cache.mjs'
+import { ROOT } from '../install.mjs'
 import { aptGet } from './apt.mjs'
-import { cacheFolder, condaInstall, fillOnce, run } from './cache.mjs'
 import { findGo } from './control-plane.mjs'
 import { unpackPackages } from './host-packages.mjs'
-import { ROOT } from './install.mjs'
 
 /** The nodes start with the version `from`. The control plane already runs `to`. */
 export const UPGRADE = { from: '1.33.4', to: '1.34.3' }
@@ -28,7 +28,12 @@ const NEXT_DEBIAN = 'trixie'
 
 const log = console.error
 
-/** @param {{ from: string, to: string }} upgrade */
+/**
+ * @typedef {{ from: string, to: string }} Upgrade
+ * @typedef {Awaited<ReturnType<typeof ensureClusterPrograms>>} ClusterPrograms Each field is a folder.
+ */
+
+/** @param {Upgrade} upgrade */
 export async function ensureClusterPrograms({ from, to }) {
   const nextDebian = join(await cached(`containerd-etcd-${NEXT_DEBIAN}`, downloadFromNextDebian), 'usr/bin')
   return {

@@ -1,15 +1,15 @@
-// Stores Helm 4 and Helm 3 in the cache, once. `node scripts/helm.mjs` prints the path of Helm 4.
+// Stores Helm 4 and Helm 3 in the cache, once. `node scripts/programs/helm.mjs` prints the path of Helm 4.
 // With `--write`, this script creates deploy/worker.yaml from the Helm chart.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { cacheFolder, condaInstall, fillOnce, run } from './cache.mjs'
+import { cacheFolder, condaInstall, fillOnce, run } from '../cache.mjs'
 import { findGo } from './control-plane.mjs'
 
 const VERSION = 'v4.3.2'
 const VERSION_3 = 'v3.19.0'
 const GO = '1.26'
-const CHART = fileURLToPath(new URL('../deploy/', import.meta.url))
+const CHART = fileURLToPath(new URL('../../deploy/', import.meta.url))
 
 /**
  * @param {{ log?: (line: string) => void }} [options]
@@ -57,7 +57,7 @@ async function build(version, folder, log) {
 export async function renderedWorker() {
   const args = ['template', 'noderoll', CHART, '--namespace', 'noderoll', '--show-only', 'templates/worker.yaml']
   const rendered = await run(await ensureHelm(), args)
-  return `# Rendered from templates/worker.yaml by: node scripts/helm.mjs --write\n${rendered}\n`
+  return `# Rendered from templates/worker.yaml by: node scripts/programs/helm.mjs --write\n${rendered}\n`
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {

@@ -1,7 +1,7 @@
 // Builds the programs of the kubeadm cluster that Debian and conda-forge do not have in the versions that kubeadm names.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { run } from '../cache.mjs'
+import { run } from '../../cache.mjs'
 import { cached } from '../cluster-programs.mjs'
 import { findGo } from '../control-plane.mjs'
 

@@ -1,1 +1,0 @@
-export function ensureChromium(options?: { log?: (line: string) => void }): Promise<string>

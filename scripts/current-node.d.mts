@@ -1,1 +1,0 @@
-export function ensureNode(wanted: string, log: (line: string) => void): Promise<string>

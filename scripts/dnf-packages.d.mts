@@ -1,1 +1,0 @@
-export function ensureDnfPackages(options?: { log?: (line: string) => void }): Promise<string | null>

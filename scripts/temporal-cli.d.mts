@@ -1,1 +1,0 @@
-export function ensureTemporalCli(options?: { log?: (line: string) => void }): Promise<string | null>
