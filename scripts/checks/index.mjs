@@ -2,6 +2,7 @@
 import * as forbidden from './forbidden.mjs'
 import * as links from './links.mjs'
 import * as requirementIds from './requirement-ids.mjs'
+import * as shell from './shell.mjs'
 import * as specPage from './spec-page.mjs'
 
-export const ownChecks = [requirementIds, forbidden, links, specPage]
+export const ownChecks = [requirementIds, forbidden, links, specPage, shell]
