@@ -8,6 +8,8 @@ export interface Address {
   readonly user?: string | undefined
   /** The server through which noderoll connects to this host. */
   readonly jump?: Address | undefined
+  /** True if an inventory names the jump host. It was written for Ansible, which may run in another network. */
+  readonly isJumpOptional?: boolean | undefined
   /** If the user's SSH configuration has an entry for this name, the entry replaces `address`. */
   readonly alias?: string | undefined
   /** A private key that the inventory names. A shared worker ignores it. */

@@ -64,15 +64,16 @@ function hostsIn(files: InventoryFiles, options: SshOptions): Host[] {
     name,
     variables,
   }))
-  const jumpOf = (host: TemplateHost): Address | undefined =>
-    options.jump === undefined
-      ? jumpInArguments(host, () => bastion && addressOf(bastion, options.user))
-      : jumpInSpec(options.jump, options.user)
+  const routeOf = (host: TemplateHost): Pick<Address, 'jump' | 'isJumpOptional'> => {
+    if (options.jump !== undefined) return { jump: jumpInSpec(options.jump, options.user) }
+    const jump = jumpInArguments(host, () => bastion && addressOf(bastion, options.user))
+    return { jump, ...(jump && { isJumpOptional: true }) }
+  }
   return [...groups.valuesOf(names, varsFoldersIn(files))].map(([name, variables]) => ({
     ...addressOf({ name, variables }, options.user),
     // Ansible passes only the address to `ssh`, and names such as node1 are the same in many inventories.
     alias: options.inventory === undefined ? name : undefined,
-    jump: jumpOf({ name, variables }),
+    ...routeOf({ name, variables }),
     roles: roles.filter((role) => role.names.has(name)).map(({ type }) => type),
     variables,
   }))

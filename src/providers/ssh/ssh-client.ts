@@ -97,7 +97,29 @@ export class SshClient {
   }
 
   async #connect(host: Address, forget: () => void): Promise<Shared> {
-    const jump = host.jump && (await this.#connection(host.jump))
+    if (host.jump === undefined) return this.#open(host, undefined, forget)
+    return this.#connection(host.jump).then(
+      (jump) => this.#open(host, jump, forget),
+      (error: unknown) => this.#openWithoutJump(host, error, forget),
+    )
+  }
+
+  /** Without the jump host, the address can lead to another machine. Only a worker's check of host keys rules that out. */
+  async #openWithoutJump(host: Address, ofJump: unknown, forget: () => void): Promise<Shared> {
+    if (!host.isJumpOptional || !(ofJump instanceof PortError)) throw ofJump
+    const why = `could not use the jump host of the inventory: ${ofJump.message}`
+    const fix = 'If noderoll needs no jump host, set machines.jump: none'
+    if (this.#keys.knownHosts === null)
+      throw new PortError(ofJump.kind, `${why}. ${fix}`, { notAllowed: ofJump.notAllowed })
+    return this.#open(host, undefined, forget).catch((direct: unknown) => {
+      if (!(direct instanceof PortError)) throw direct
+      // One of the two ways may work later, for example after the reboot of the host.
+      const cause = isTemporary(direct) ? direct : ofJump
+      throw new PortError(cause.kind, `${why}. Without it: ${direct.message}. ${fix}`, { notAllowed: cause.notAllowed })
+    })
+  }
+
+  async #open(host: Address, jump: Shared | undefined, forget: () => void): Promise<Shared> {
     const releaseJump = jump?.hold()
     try {
       const connection = await Connection.open(host, this.#keys, jump?.connection ?? null)

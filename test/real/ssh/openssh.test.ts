@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { cacheFolder, fillOnce } from '../../../scripts/cache.mjs'
-import { unpackPackages } from '../../../scripts/host-packages.mjs'
+import { unpackPackages } from '../../../scripts/programs/host-packages.mjs'
 import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
 import type { Rights } from '../../../src/providers/provider.js'
 import { sshEnvironment } from '../../../src/providers/ssh/environment.js'
@@ -189,6 +189,44 @@ describe('a shared worker', () => {
     const key = await fileWith((await readFile(hosts.keyFile, 'utf8')).trim().replaceAll('\n', '\r\n'))
 
     expect(await logIn({}, worker({ NODEROLL_SSH_KEY_FILE: key }))).toBe('root@w-1')
+  })
+
+  it('ignores the public key of an earlier key beside the key file', async () => {
+    const key = await newKey()
+    await cp(hosts.keyFile, key)
+
+    expect(await logIn({}, worker({ NODEROLL_SSH_KEY_FILE: key }))).toBe('root@w-1')
+  })
+
+  it('prints the command that converts a key of PuTTY', async () => {
+    const fill = (folder: string) => unpackPackages(['putty-tools'], folder, console.log)
+    const tools = await fillOnce(join(cacheFolder(), 'putty-tools'), fill, console.log)
+    const env = { PATH: `${tools}/usr/bin:${process.env.PATH}` }
+    const key = join(await folderWith({}), 'my key.ppk')
+    await run('puttygen', [hosts.keyFile, '-o', key], { env })
+
+    const error = await logIn({}, worker({ NODEROLL_SSH_KEY_FILE: key })).catch(String)
+    const [, command = 'false', converted] = /Run "(.*)".* NODEROLL_SSH_KEY_FILE to '(.*)'/.exec(error) ?? []
+    await run('sh', ['-c', command], { env })
+
+    expect(await logIn({}, worker({ NODEROLL_SSH_KEY_FILE: converted }))).toBe('root@w-1')
+  })
+
+  it.each([
+    ['has an unknown host key', 22],
+    ['is down', 23],
+  ])('connects directly if the bastion of an inventory %s, but never past the jump host of a spec', async (_, port) => {
+    const bastion = `[bastion]\nb ansible_host=${jump} ansible_port=${port}`
+    const inventory = await fileWith(`[kube_node]\nw-1 ansible_host=${address}\n${bastion}`)
+    const env = await knownAs(`${address} ${keyOf(address)}\n[${jump}]:23 ${keyOf(jump)}`)
+
+    expect(await logIn({ inventory }, env)).toBe('root@w-1')
+    await expect(logIn({ inventory, jump: `${jump}:${port}` }, env)).rejects.toThrow(jump)
+    await hideHost()
+    await expect(logIn({ inventory }, env)).rejects.toMatchObject({
+      kind: 'unreachable',
+      message: expect.stringMatching(/jump host of the inventory: .* Without it: .*machines.jump: none/),
+    })
   })
 
   it('refuses an agent whose right key comes too late, unless a key file chooses it', async () => {

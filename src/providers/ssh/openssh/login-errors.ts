@@ -25,7 +25,7 @@ export function faultIn(log: string): Fault {
 /** Explains why `ssh` ended before the login. `log` is all that it printed. */
 export function loginError(
   log: string,
-  { where, user, destination, knownHosts, hasProxy }: Omit<Login, 'args' | 'hostKeys' | 'identities'>,
+  { where, user, destination, knownHosts, hasProxy, keyConversion }: Omit<Login, 'args' | 'hostKeys' | 'identities'>,
 ): PortError {
   const refused = (message: string): PortError => new PortError('refused', message, { notAllowed: true })
   const said = printableLine(lastLinesOf(log)).slice(-300) || 'ssh ended without a reason'
@@ -44,7 +44,7 @@ export function loginError(
     }
     case 'noForwarding':
       return refused(
-        `the jump host forbids connections to ${where}; check AllowTcpForwarding and PermitOpen in its sshd_config`,
+        `the jump host forbids connections to ${where}; check AllowTcpForwarding and PermitOpen in its sshd_config, or set machines.jump: none to connect directly`,
       )
     case 'noAlgorithm':
       return refused(`could not connect to ${where}: ${said}; update the SSH server of the host`)
@@ -54,7 +54,7 @@ export function loginError(
       )
     case 'unreadableKey':
       return refused(
-        `could not log in to ${where}: ssh cannot read the private key; use a key in the OpenSSH or PEM format`,
+        `could not log in to ${where}: ssh cannot read the private key; ${keyConversion ?? 'use a key in the OpenSSH or PEM format'}`,
       )
     case 'denied': {
       const fix =

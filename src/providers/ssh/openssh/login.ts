@@ -1,9 +1,10 @@
-import { stat, writeFile } from 'node:fs/promises'
-import { join, resolve } from 'node:path'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { PortError } from '../../../ports/errors.js'
 import { type Address, isHostName } from '../address.js'
 import type { SshFile, SshKeys } from '../environment.js'
+import { cleaned, conversionOf, usableKey } from './key-file.js'
 import { asArguments, ask, asPath, type Options } from './program.js'
 
 const CONNECT_SECONDS = 10
@@ -25,17 +26,20 @@ export interface Login {
   readonly hasProxy: boolean
   /** The worker's file of known hosts, or null if the user's configuration applies. */
   readonly knownHosts: string | null
+  /** How to convert the key file, if it has a known format that `ssh` cannot read. */
+  readonly keyConversion?: string | undefined
 }
 
 /** May write files into `folder`, which `ssh` needs until the end of the login. */
 export async function loginFor(host: Address, keys: SshKeys, folder: string): Promise<Login> {
-  const key = keys.privateKey === null ? null : await usableKey(keys.privateKey, folder)
+  const key = keys.privateKey === null ? null : await usableKey(keys.privateKey, folder, keys.variables)
+  const keyConversion = conversionOf(keys.privateKey)
   // Offer the named key alone first: a server ends the login after six wrong keys of an agent.
   const named = { IdentityFile: key === null ? 'none' : asPath(key), IdentitiesOnly: 'yes' }
   if (keys.knownHosts === null)
-    return { ...(await usersLogin(host, keys)), identities: key === null ? [{}] : [named, {}] }
+    return { ...(await usersLogin(host, keys)), identities: key === null ? [{}] : [named, {}], keyConversion }
   const identities = [...(key === null ? [] : [named]), ...(keys.agent === null ? [] : [{ IdentityFile: 'none' }])]
-  return { ...(await workersLogin(host, keys, keys.knownHosts, folder)), identities }
+  return { ...(await workersLogin(host, keys, keys.knownHosts, folder)), identities, keyConversion }
 }
 
 /** Reads no configuration, and connects only to a host in the file of known hosts. */
@@ -106,17 +110,4 @@ async function usersLogin(host: Address, { variables }: SshKeys): Promise<Omit<L
 
 function asKnown(name: string, port: number): string {
   return (port === 22 ? name : `[${name}]:${port}`).toLowerCase()
-}
-
-/** `ssh` refuses a key that others may read, or that has other line ends. A CI system often saves it so. */
-async function usableKey({ path, text }: SshFile, folder: string): Promise<string> {
-  const { mode, uid } = await stat(path)
-  if (text === cleaned(text) && (uid !== process.getuid?.() || (mode & 0o077) === 0)) return resolve(path)
-  const copy = join(folder, 'key')
-  await writeFile(copy, cleaned(text), { mode: 0o600 })
-  return copy
-}
-
-function cleaned(text: string): string {
-  return `${text.trim().replaceAll('\r\n', '\n')}\n`
 }
