@@ -32,7 +32,7 @@ export function addAccept(program: Command): void {
     if (by === null)
       throw new NoderollError('usage', 'an acceptance needs a name, and your user has none; add --by NAME')
     const subject = subjectOf(file === undefined ? argument : undefined, options)
-    const asked = await readSubject(subject)
+    const asked = await readSubject(subject, options)
     if (typeof asked !== 'string' && file !== undefined && argument !== undefined && asked.cluster !== argument) {
       const message = `the spec in --file is for the cluster ${asked.cluster}, not for ${argument}; name a spec of ${argument}`
       throw new NoderollError('usage', message)

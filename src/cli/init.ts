@@ -4,8 +4,9 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { SurveyOptions } from '../local/init/survey.js'
-import { DEFAULT_SPEC, type GlobalOptions } from './input/options.js'
+import type { GlobalOptions } from './input/options.js'
 import { initText } from './output/init-text.js'
+import { DEFAULT_SPEC } from './output/known-spec.js'
 
 interface InitOptions extends GlobalOptions, SurveyOptions {
   readonly file: string

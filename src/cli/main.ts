@@ -1,8 +1,9 @@
 #!/usr/bin/env -S node --
-// The `--` in the first line of this file makes Node.js pass all options to noderoll. Otherwise, Node.js itself would
-// use the option `--env-file`.
 import { CommanderError } from 'commander'
 import { EXIT } from './output/exit-codes.js'
+// The `--` in the first line of this file makes Node.js pass all options to noderoll. Otherwise, Node.js itself would
+// use the option `--env-file`.
+import { KnownSpec } from './output/known-spec.js'
 import { exitCodeOf, sayError } from './output/say-error.js'
 import { createProgram } from './program.js'
 
@@ -13,13 +14,14 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(EXIT.interrupted)
 })
 
+const knownSpec = new KnownSpec()
 try {
-  await createProgram().parseAsync()
+  await createProgram(knownSpec).parseAsync()
 } catch (error) {
   if (error instanceof CommanderError) {
     process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.usage
   } else {
-    process.stderr.write(`${sayError(error)}\n`)
+    process.stderr.write(`${sayError(error, knownSpec)}\n`)
     process.exitCode = exitCodeOf(error)
   }
 }

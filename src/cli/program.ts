@@ -10,6 +10,7 @@ import { insteadOf } from './input/guesses.js'
 import { addGlobalOptions } from './input/options.js'
 import { addList } from './list.js'
 import { LAST_HELP } from './output/exit-codes.js'
+import { KnownSpec } from './output/known-spec.js'
 import { foldLines, terminalWidth } from './output/layout.js'
 import { addPlan } from './plan.js'
 import { addRelease } from './release.js'
@@ -39,7 +40,7 @@ const COMMANDS = [
   addCompletion,
 ]
 
-export function createProgram(): Command {
+export function createProgram(knownSpec: KnownSpec = new KnownSpec()): Command {
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string }
   const program = new Command('noderoll')
     .description('Roll the nodes of Kubernetes clusters with Temporal workflows')
@@ -55,7 +56,7 @@ export function createProgram(): Command {
       argumentDescription: ({ description }) => description,
     })
     .addHelpText('after', LAST_HELP)
-  addGlobalOptions(program)
+  addGlobalOptions(program, knownSpec)
   for (const add of COMMANDS) add(program)
   for (const command of program.commands) command.addHelpText('after', examplesOf(command.name()))
   for (const command of [program, ...program.commands]) {

@@ -25,7 +25,7 @@ export function addRelease(program: Command): void {
     .addHelpText('after', TAKE_OVER)
     .action(async (spec: string | undefined, _, command: Command) => {
       const { takeOver, ...options } = command.optsWithGlobals<ReleaseOptions>()
-      const target = await readTarget(specPathOf(spec, options))
+      const target = await readTarget(specPathOf(spec, options), options.knownSpec)
       await connected(options, async ({ noderoll, output }) => {
         const released = await noderoll.releaseCluster(target, takeOver === undefined ? {} : { takeOver })
         output.answer(released, (answer) => releaseText(target.cluster, answer))

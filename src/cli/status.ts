@@ -21,7 +21,7 @@ export function addStatus(program: Command): void {
     .action(async (argument: string | undefined, _, command: Command) => {
       const options = command.optsWithGlobals<StatusOptions>()
       const subject = subjectOf(argument, options)
-      const asked = await readSubject(subject)
+      const asked = await readSubject(subject, options)
       const connect = subject.kind === 'cluster' ? connected : connectedToRead
       await connect(options, async (session) => {
         const { noderoll, output } = session

@@ -34,6 +34,8 @@ export interface ConnectionSettings {
   readonly described: readonly (Setting<string> & { readonly name: string })[]
   /** Warnings about possible mistakes, such as an API key that is sent without encryption. */
   readonly notes: readonly string[]
+  /** The entry of `notes` that advises an environment of `temporal.yaml`, if there is one. */
+  readonly unusedFile?: string | undefined
 }
 
 const DEFAULTS = { address: '127.0.0.1:7233', namespace: 'default', taskQueue: 'noderoll' }
@@ -74,8 +76,9 @@ function resolve(layers: readonly Layer[], environment: Layer): Parsed<Connectio
       ? []
       : [{ name: 'gRPC metadata', value: Object.keys(grpcMeta.value).join(', '), from: grpcMeta.from }]),
   ]
+  const unusedFile = address.from === 'default' ? environment.unused : undefined
   const notes = [
-    ...(address.from === 'default' && environment.unused ? [environment.unused] : []),
+    ...(unusedFile ? [unusedFile] : []),
     ...overruled({ address, namespace, taskQueue }, environment),
     ...(apiKey === null || tls === null ? [] : keyInTheOpen(address.value, tls)),
   ]
@@ -84,7 +87,7 @@ function resolve(layers: readonly Layer[], environment: Layer): Parsed<Connectio
     const { connectionOptions } = toClientOptions({ address: address.value, ...secrets })
     return {
       ok: true,
-      value: { address, namespace, taskQueue, uiAddress, connectionOptions, described, notes },
+      value: { address, namespace, taskQueue, uiAddress, connectionOptions, described, notes, unusedFile },
     }
   } catch (error) {
     // The SDK could not read a certificate or key file.

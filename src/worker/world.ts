@@ -5,6 +5,7 @@ import type { Connections, World } from '../ports/connections.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
 import type { Machines } from '../ports/machines.js'
+import type { AzureTokens } from '../providers/azure/identity.js'
 import { httpEndpoints } from '../providers/endpoints/endpoints.js'
 import { KubernetesApi } from '../providers/kubernetes/client/api.js'
 import { type KubernetesCluster, kubernetesCluster } from '../providers/kubernetes/cluster.js'
@@ -33,11 +34,13 @@ export interface OpenWorld extends World {
 export function createWorld(executions: Executions, access: Access, rights: Rights = 'shared'): OpenWorld {
   const known = new Map<string, Promise<Connections>>()
   const kubernetes = new Map<string, Kubernetes>()
+  let azureTokens: Promise<AzureTokens> | undefined
   return {
     executions,
-    endpoints: httpEndpoints(access.namedEndpoints, process.env, async (scope, signal) =>
-      (await import('../providers/azure/identity.js')).azureToken(scope, signal),
-    ),
+    endpoints: httpEndpoints(access.namedEndpoints, process.env, async (scope, signal) => {
+      azureTokens ??= import('../providers/azure/identity.js').then(({ AzureTokens }) => new AzureTokens())
+      return (await azureTokens).get(scope, signal)
+    }),
     checkTarget: (target) => problemsOf(target, access, MACHINES),
     checkGateResources: (references) => accessProblems(references.filter((one) => !isListed(one, access))),
     checkTask: (task) => taskNotAllowed(task, access),

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Command } from 'commander'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { addJobOptions, readJob } from '../../src/cli/input/job-options.js'
+import { KnownSpec } from '../../src/cli/output/known-spec.js'
 
 const TARGET = { cluster: 'prod', kubernetes: { context: 'prod' }, machines: { provider: 'ssh', nodes: ['a'] } }
 
@@ -13,7 +14,10 @@ async function requestOf(line: string, fields: object): Promise<object> {
   const file = join(folder, 'rollout.json')
   await writeFile(file, JSON.stringify({ ...TARGET, ...fields }))
   const command = addJobOptions(new Command().exitOverride().configureOutput({ writeErr: () => undefined }))
-  return readJob(file, command.parse(line.split(' ').filter(Boolean), { from: 'user' }).opts())
+  return readJob(file, {
+    ...command.parse(line.split(' ').filter(Boolean), { from: 'user' }).opts(),
+    knownSpec: new KnownSpec(),
+  })
 }
 
 describe('the options of a job', () => {

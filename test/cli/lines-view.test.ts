@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { KnownSpec } from '../../src/cli/output/known-spec.js'
 import { linesView } from '../../src/cli/output/lines-view.js'
 import { createOutput, type Output } from '../../src/cli/output/output.js'
 import type { Progress } from '../../src/core/progress.js'
@@ -53,6 +54,7 @@ describe('the line-by-line view of a watched rollout', () => {
     const said: string[] = []
     const view = linesView({
       live: false,
+      knownSpec: new KnownSpec(),
       answer: () => undefined,
       note: () => undefined,
       event: (value, text) => said.push(text(value)),
@@ -72,7 +74,13 @@ describe('the line-by-line view of a watched rollout', () => {
   function logOf(...polls: readonly Progress[]): string[] {
     const said: string[] = []
     const event: Output['event'] = (value, text) => said.push(...text(value).split('\n'))
-    const view = linesView({ live: false, answer: () => undefined, note: () => undefined, event })
+    const view = linesView({
+      live: false,
+      knownSpec: new KnownSpec(),
+      answer: () => undefined,
+      note: () => undefined,
+      event,
+    })
     for (const progress of polls) view.show(progress)
     return said
   }
@@ -105,6 +113,7 @@ describe('the line-by-line view of a watched rollout', () => {
     const events: { value: object; text: string }[] = []
     const output: Output = {
       live: false,
+      knownSpec: new KnownSpec(),
       answer: () => undefined,
       note: () => undefined,
       event: (value, text) => events.push({ value, text: text(value) }),

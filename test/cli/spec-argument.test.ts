@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { clusterOf, specPathOf } from '../../src/cli/input/spec-argument.js'
+import { KnownSpec } from '../../src/cli/output/known-spec.js'
 
 const before = process.cwd()
 let folder: string
@@ -30,7 +31,7 @@ it.each([
   ['a path', './prod', {}, 'in-a-file'],
   ['a name that only looks like a file', 'eu.json', {}, 'eu.json'],
 ])('finds the cluster if the user writes %s', async (_, argument, options, cluster) => {
-  expect(await clusterOf(argument, options)).toBe(cluster)
+  expect(await clusterOf(argument, { ...options, knownSpec: new KnownSpec() })).toBe(cluster)
 })
 
 it('finds the spec, and refuses a word that is no spec', () => {

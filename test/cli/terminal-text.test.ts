@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { useSpecFile } from '../../src/cli/output/command-text.js'
+import { KnownSpec } from '../../src/cli/output/known-spec.js'
 import { foldLines, table } from '../../src/cli/output/layout.js'
 import { listText } from '../../src/cli/output/list-text.js'
 import { liveText } from '../../src/cli/output/live-text.js'
@@ -72,10 +72,15 @@ const LOCKED: ClusterStatus = {
   pools: [{ ...POOL, outOfDateNodes: ['w-2', 'w-3', 'w-4', 'w-5', 'w-6'] }],
 }
 
-const shown = (text: string): string[] => stripVTControlCharacters(foldLines(text, COLUMNS)).split('\n')
+function printed(text: string, width: number, path = 'prod.yaml'): string {
+  const spec = new KnownSpec()
+  spec.use(path)
+  return foldLines(spec.completeCommands(text), width)
+}
+
+const shown = (text: string): string[] => stripVTControlCharacters(printed(text, COLUMNS)).split('\n')
 
 beforeEach(() => {
-  useSpecFile('prod.yaml')
   const stdout = Object.assign(Object.create(process.stdout), { isTTY: true, columns: COLUMNS })
   vi.spyOn(process, 'stdout', 'get').mockReturnValue(stdout)
 })
@@ -262,19 +267,19 @@ describe('a command in a text', () => {
         width,
       ).join('\n')
 
-      expect(foldLines(text, width)).toContain(command)
-      expect(foldLines(inTable, width)).toContain(command)
+      expect(printed(text, width)).toContain(command)
+      expect(printed(inTable, width)).toContain(command)
     }
   })
 
   it('is recognized for each command of the program', () => {
     const commands = createProgram().commands.map((command) => `noderoll ${command.name()} prod --local`)
 
-    expect(commands.filter((command) => !foldLines(`use ${command}`, 10).includes(command))).toEqual([])
+    expect(commands.filter((command) => !printed(`use ${command}`, 10).includes(command))).toEqual([])
   })
 
   it('does not keep the rest of the sentence on its line', () => {
-    expect(foldLines('use noderoll release to return the node to service', 24).split('\n')).toEqual([
+    expect(printed('use noderoll release to return the node to service', 24).split('\n')).toEqual([
       'use noderoll release',
       '  to return the node to',
       '  service',
@@ -286,9 +291,7 @@ describe('a command in a text', () => {
     ['specs/prod.yaml', 'noderoll undo --file specs/prod.yaml'],
     ["ada's $& spec.yaml", String.raw`noderoll undo --file 'ada'\''s $& spec.yaml'`],
   ])('names the file %s that the user has named', (path, command) => {
-    useSpecFile(path)
-
-    expect(foldLines('noderoll undo --file SPEC', COLUMNS)).toBe(command)
-    expect(foldLines('to go back, run noderoll undo', COLUMNS)).toBe(`to go back, run ${command}`)
+    expect(printed('noderoll undo --file SPEC', COLUMNS, path)).toBe(command)
+    expect(printed('to go back, run noderoll undo', COLUMNS, path)).toBe(`to go back, run ${command}`)
   })
 })

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { CommandBed } from '../support/rollout/command.js'
 import { temporalCli } from '../support/rollout/local-commands.js'
@@ -5,6 +6,7 @@ import { RolloutBed } from '../support/rollout/rollout-bed.js'
 import { realTemporal } from '../support/run/parts.js'
 import { freePort } from '../support/run/ports.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
+import { withDefaultPortAt } from '../support/temporal/default-port.js'
 
 let bed: RolloutBed
 
@@ -17,17 +19,9 @@ afterAll(async () => {
   await bed.close()
 })
 
-/** The computer of a test may run its own Temporal. So connections to the default port go to `port` instead. */
 async function commandsWithDefaultAt(port: number): Promise<CommandBed> {
-  const preload = `import { Socket } from 'node:net'
-    const { connect } = Socket.prototype
-    Socket.prototype.connect = function (...args) {
-      const [options] = args.flat()
-      if (Number(options.port) === 7233) options.port = ${port}
-      return connect.apply(this, args)
-    }`
   const commands = await CommandBed.open({
-    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}`,
+    ...withDefaultPortAt(port),
     TEMPORAL_CLI: await temporalCli(),
     NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
   })
@@ -38,6 +32,8 @@ async function commandsWithDefaultAt(port: number): Promise<CommandBed> {
 
 it('plan and status need no server, and do not make later commands local', async () => {
   const commands = await commandsWithDefaultAt(await freePort())
+  // As in a clone. An advice to choose one of its environments would break both commands.
+  await commands.file('temporal.yaml', await readFile(new URL('../../temporal.yaml', import.meta.url), 'utf8'))
 
   const plan = await commands.run(['plan', '-o', 'json'])
   const status = await commands.run(['status', 'rollout.yaml', '-o', 'json'])

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutRequest } from '../../spec/schema.js'
-import { poolOption } from './options.js'
+import { type GlobalOptions, poolOption } from './options.js'
 import { readRollout } from './spec-file.js'
 import { type TaskOptions, withTaskOptions } from './task-options.js'
 
@@ -63,11 +63,14 @@ export function firstJobOption(options: JobOptions): string | undefined {
 }
 
 /** Reads a spec, applies the options, and checks the result. */
-export async function readJob(path: string, options: JobOptions): Promise<RolloutRequest> {
+export async function readJob(
+  path: string,
+  options: JobOptions & Pick<GlobalOptions, 'knownSpec'>,
+): Promise<RolloutRequest> {
   const [one, other] = kindOptions().filter((option) => option.attributeName() in options)
   if (one && other)
     throw new NoderollError('usage', `${one.long} cannot be used with ${other.long}; remove one of them`)
-  return readRollout(path, options.pool, (written) => withOptions(written, options))
+  return readRollout(path, options.knownSpec, options.pool, (written) => withOptions(written, options))
 }
 
 function withOptions(written: Readonly<Record<string, unknown>>, options: JobOptions): object {

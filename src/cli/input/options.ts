@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os'
 import { type Command, Option } from 'commander'
 import type { ConnectionOptions } from '../../client/connection-settings.js'
+import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
 
 const FORMATS = ['text', 'json', 'yaml'] as const
 export type Format = (typeof FORMATS)[number]
@@ -8,14 +9,17 @@ export type Format = (typeof FORMATS)[number]
 export interface GlobalOptions extends ConnectionOptions {
   readonly output: Format
   readonly local?: true
+  /** No flag. It travels with the options from the reader of the spec to the output. */
+  readonly knownSpec: KnownSpec
 }
 
 export interface RolloutOptions extends GlobalOptions {
   readonly workflowId?: string
 }
 
-export function addGlobalOptions(program: Command): void {
+export function addGlobalOptions(program: Command, knownSpec: KnownSpec): void {
   program
+    .setOptionValue('knownSpec', knownSpec)
     .option('--env <name>', 'Use this environment from temporal.yaml (TEMPORAL_ENV)')
     .option('--env-file <path>', 'Read this temporal.yaml file (TEMPORAL_ENV_FILE)')
     .option('--address <host:port>', 'Use this Temporal server (TEMPORAL_ADDRESS)')
@@ -28,8 +32,6 @@ export function addGlobalOptions(program: Command): void {
         .default('text'),
     )
 }
-
-export const DEFAULT_SPEC = 'rollout.yaml'
 
 export const specFileOption = () =>
   new Option('-f, --file <path>', `Read this spec (default: ${DEFAULT_SPEC}; - for stdin)`)

@@ -3,7 +3,8 @@ import type { Command } from 'commander'
 import type { TargetRequest } from '../../client/check-request.js'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { printableLine } from '../../core/printable.js'
-import { DEFAULT_SPEC, specFileOption } from './options.js'
+import { DEFAULT_SPEC } from '../output/known-spec.js'
+import { type GlobalOptions, specFileOption } from './options.js'
 import { readTarget, useDefaultSpecOf } from './spec-file.js'
 
 export interface FileOption {
@@ -48,15 +49,21 @@ export function subjectOf(argument: string | undefined, { file }: FileOption): S
 }
 
 /** Returns the name of the cluster: the argument itself, or the name in a spec. */
-export async function clusterOf(argument: string | undefined, options: FileOption): Promise<string> {
-  const asked = await readSubject(subjectOf(argument, options))
+export async function clusterOf(
+  argument: string | undefined,
+  options: FileOption & Pick<GlobalOptions, 'knownSpec'>,
+): Promise<string> {
+  const asked = await readSubject(subjectOf(argument, options), options)
   return typeof asked === 'string' ? asked : asked.cluster
 }
 
 /** Returns the name of the cluster, or the target in the spec. */
-export async function readSubject(subject: Subject): Promise<string | TargetRequest> {
-  if (subject.kind === 'spec') return readTarget(subject.file)
-  await useDefaultSpecOf(subject.cluster)
+export async function readSubject(
+  subject: Subject,
+  { knownSpec }: Pick<GlobalOptions, 'knownSpec'>,
+): Promise<string | TargetRequest> {
+  if (subject.kind === 'spec') return readTarget(subject.file, knownSpec)
+  await useDefaultSpecOf(subject.cluster, knownSpec)
   return subject.cluster
 }
 

@@ -2,18 +2,18 @@ import { existsSync } from 'node:fs'
 import type { TargetRequest } from '../../client/check-request.js'
 import { printableLine } from '../../core/printable.js'
 import type { RolloutRequest } from '../../spec/schema.js'
-import { useSpecFile } from '../output/command-text.js'
-import { DEFAULT_SPEC } from './options.js'
+import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
 
 /** Reads and checks a YAML or JSON spec. The path `-` means stdin. `only` and `change` apply the options of a command. */
 export async function readRollout(
   path: string,
+  known: KnownSpec,
   only?: readonly string[],
   change?: (written: Readonly<Record<string, unknown>>) => object,
 ): Promise<RolloutRequest> {
   const { orderWarnings, readSpecDocument } = await import('./spec-document.js')
   const document = await readSpecDocument(path)
-  useSpecFile(path)
+  known.use(path)
   const written = document.value
   const isObject = typeof written === 'object' && written !== null && !Array.isArray(written)
   const spec = isObject ? { ...(change?.({ ...written }) ?? written), ...(only && { only }) } : written
@@ -24,20 +24,20 @@ export async function readRollout(
 }
 
 /** Reads a spec and returns only the fields that define how noderoll reaches the cluster. */
-export async function readTarget(path: string): Promise<TargetRequest> {
+export async function readTarget(path: string, known: KnownSpec): Promise<TargetRequest> {
   const { readSpecDocument } = await import('./spec-document.js')
   const document = await readSpecDocument(path)
-  useSpecFile(path)
+  known.use(path)
   const { checkTarget } = await import('../../client/check-request.js')
   // The parser returns null for an empty file. Check `{}` instead, so that the error lists the missing fields.
   return checkTarget((document.value ?? {}) as TargetRequest, document)
 }
 
 /** Lets the commands in the output use the default spec, if it is a spec of this cluster. */
-export async function useDefaultSpecOf(cluster: string): Promise<void> {
+export async function useDefaultSpecOf(cluster: string, known: KnownSpec): Promise<void> {
   if (!existsSync(DEFAULT_SPEC)) return
   const { readSpecDocument } = await import('./spec-document.js')
   // The command does not need this file, so a mistake in it must not stop the command.
   const document = await readSpecDocument(DEFAULT_SPEC).catch(() => null)
-  if (Object(document?.value).cluster === cluster) useSpecFile(DEFAULT_SPEC)
+  if (Object(document?.value).cluster === cluster) known.use(DEFAULT_SPEC)
 }

@@ -1,4 +1,4 @@
-import { DEFAULT_SPEC } from '../input/options.js'
+import { DEFAULT_SPEC } from './known-spec.js'
 
 interface WrittenSpec {
   readonly file: string

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import Table from 'cli-table3'
-import { withSpecFile, wordsOf } from './command-text.js'
+import { wordsOf } from './command-text.js'
 
 /** Joins blocks of lines, with a blank line between two blocks. Skips `false` lines and empty blocks. */
 export function paragraphs(...blocks: readonly (readonly (string | false)[])[]): string[] {
@@ -33,18 +33,16 @@ export function table(rows: readonly (readonly string[])[], width = Number.POSIT
 }
 
 /**
- * Wraps each line of a text between words, and completes its commands. A command or a word that is wider than the
+ * Wraps each line of a text between words. A command or a word that is wider than the
  * terminal stays whole. The terminal then continues it in the next row, and a copy has no line break.
  */
 export function foldLines(text: string, width: number): string {
-  const folded = withSpecFile(text)
-    .split('\n')
-    .flatMap((line) => {
-      if (longest([line]) <= width) return [line]
-      const indent = /^ */.exec(line)?.[0] ?? ''
-      const lines = wrap(line, width - indent.length - GAP)
-      return lines.map((one, index) => `${indent}${' '.repeat(index === 0 ? 0 : GAP)}${one}`)
-    })
+  const folded = text.split('\n').flatMap((line) => {
+    if (longest([line]) <= width) return [line]
+    const indent = /^ */.exec(line)?.[0] ?? ''
+    const lines = wrap(line, width - indent.length - GAP)
+    return lines.map((one, index) => `${indent}${' '.repeat(index === 0 ? 0 : GAP)}${one}`)
+  })
   return folded.join('\n')
 }
 

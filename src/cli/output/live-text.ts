@@ -2,6 +2,7 @@ import { styleText } from 'node:util'
 import ms from 'ms'
 import type { PoolCounts } from '../../core/choice/batch.js'
 import { headline, isEnded, type NodeProgress, type Progress } from '../../core/progress.js'
+import { KnownSpec } from './known-spec.js'
 import { foldLines, paragraphs, rowsOf, table } from './layout.js'
 import { changeLine, lastErrorLine, sayEnd, sayStep, shortTime, waitLines } from './progress-text.js'
 
@@ -18,11 +19,13 @@ const MOST_NODES = 15
 const BAR_COLUMNS = 30
 
 /** Formats the progress as one screen. Leaves one row of the terminal free for the cursor. */
-export function liveText(progress: Progress, frame: Frame): string {
+export function liveText(progress: Progress, frame: Frame, spec: KnownSpec = new KnownSpec()): string {
   // If the text is longer than the screen, show fewer entries of each list. The text then says how many entries are
   // hidden.
   for (let most = MOST_NODES; ; most -= 1) {
-    const lines = foldLines(liveLines(progress, frame, most).join('\n'), frame.columns).split('\n')
+    const lines = foldLines(spec.completeCommands(liveLines(progress, frame, most).join('\n')), frame.columns).split(
+      '\n',
+    )
     if (rowsOf(lines, frame.columns) < frame.rows) return lines.join('\n')
     if (most === 0) return lines.slice(0, Math.max(1, frame.rows - 1)).join('\n')
   }

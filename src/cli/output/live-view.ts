@@ -22,7 +22,7 @@ export function liveView(output: Output, stdout: NodeJS.WriteStream = process.st
   function redraw(): void {
     if (last === null) return
     const size = { columns: stdout.columns || 80, rows: stdout.rows || 24 }
-    drawn = liveText(last, { ...size, unicode: isUnicodeTerminal(), now: new Date().toISOString() })
+    drawn = liveText(last, { ...size, unicode: isUnicodeTerminal(), now: new Date().toISOString() }, output.knownSpec)
     // log-update would rewrite only the changed lines, and misplaces them if their number changes. So replace all
     // lines. One write keeps the screen from flickering.
     stdout.cork()

@@ -2,6 +2,7 @@ import { stringify } from 'yaml'
 import { printable, printableIn, printableJson } from '../../core/printable.js'
 import type { Progress, ProgressRequest } from '../../core/progress.js'
 import type { Format } from '../input/options.js'
+import { KnownSpec } from './known-spec.js'
 import { foldLines, terminalWidth } from './layout.js'
 
 /**
@@ -13,6 +14,7 @@ import { foldLines, terminalWidth } from './layout.js'
 export interface Output {
   /** True if stdout is a terminal that can update its last lines in place. */
   readonly live: boolean
+  readonly knownSpec: KnownSpec
   /** Prints the result of a command, as text or as JSON. */
   answer<T>(value: T, text: (value: T) => string): void
   /**
@@ -40,11 +42,12 @@ function isLiveTerminal(): boolean {
   return process.stdout.isTTY === true && TERM !== 'dumb' && !isBuild
 }
 
-export function createOutput(format: Format): Output {
+export function createOutput(format: Format, knownSpec: KnownSpec = new KnownSpec()): Output {
   const write = (text: string) => process.stdout.write(`${text}\n`)
-  const writeText = (text: string) => write(foldLines(text, terminalWidth()))
+  const writeText = (text: string) => write(foldLines(knownSpec.completeCommands(text), terminalWidth()))
   return {
     live: format === 'text' && isLiveTerminal(),
+    knownSpec,
     answer: (value, text) => {
       if (format === 'json') write(printableJson(value, 2))
       else if (format === 'yaml') write(stringify(value).trimEnd())
@@ -57,7 +60,7 @@ export function createOutput(format: Format): Output {
       else if (lines !== '') writeText(lines)
     },
     note: (text) => {
-      process.stderr.write(`${foldLines(printable(text), terminalWidth(process.stderr))}\n`)
+      process.stderr.write(`${foldLines(knownSpec.completeCommands(printable(text)), terminalWidth(process.stderr))}\n`)
     },
   }
 }

@@ -4,13 +4,14 @@ import { printable, printableIn, printableLine } from '../../core/printable.js'
 import { problemLines } from '../../spec/say-problems.js'
 import { Interrupted } from '../session/interrupts.js'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
+import { KnownSpec } from './known-spec.js'
 import { foldLines, terminalWidth } from './layout.js'
 import { failureText } from './result-text.js'
 
 /** Formats an error as one sentence. Uses several lines for failed nodes, or if a spec has several mistakes. */
-export function sayError(error: unknown): string {
+export function sayError(error: unknown, spec: KnownSpec = new KnownSpec()): string {
   if (process.env.NODEROLL_DEBUG && error instanceof Error) return printable(inspect(error))
-  return foldLines(`noderoll: ${sentences(error)}`, terminalWidth(process.stderr))
+  return foldLines(`noderoll: ${spec.completeCommands(sentences(error))}`, terminalWidth(process.stderr))
 }
 
 function sentences(error: unknown): string {

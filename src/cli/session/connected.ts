@@ -28,7 +28,10 @@ export async function connectedToRead<T>(options: GlobalOptions, act: Act<T>): P
   const { hasNoServer } = await import('../../local/shared-server.js')
   if (!(await hasNoServer(await settingsOf(options)))) return connectedToWorkers(options, act)
   const { withLocalSession } = await import('./local-session.js')
-  return withLocalSession({ ...(await configure(options)), sources: sourcesOf(options), options, onlyReads: true }, act)
+  return withLocalSession(
+    { ...(await configure(options, 'own')), sources: sourcesOf(options), options, onlyReads: true },
+    act,
+  )
 }
 
 /** True if the command must bring its own worker. */
@@ -46,14 +49,14 @@ export async function connectedLocally<T>(
   act: (session: LocalSession) => Promise<T>,
 ): Promise<T> {
   const { withLocalSession } = await import('./local-session.js')
-  return withLocalSession({ ...(await configure(options)), sources: sourcesOf(options), options }, act)
+  return withLocalSession({ ...(await configure(options, 'own')), sources: sourcesOf(options), options }, act)
 }
 
 /** Connects to the Temporal of the standing workers, runs the command and closes the connection. */
 export async function connectedToWorkers<T>(options: GlobalOptions, act: Act<T>): Promise<T> {
   // Load Temporal's SDK only for commands that need it. Otherwise `--help` would become slow.
   const [{ settings, output }, { connectClient }, { NoderollClient }] = await Promise.all([
-    configure(options),
+    configure(options, 'standing'),
     import('../../client/connect.js'),
     import('../../client/noderoll-client.js'),
   ])
@@ -67,10 +70,16 @@ export async function connectedToWorkers<T>(options: GlobalOptions, act: Act<T>)
   }
 }
 
-async function configure(options: GlobalOptions): Promise<Pick<Session, 'settings' | 'output'>> {
-  const output = (await import('../output/output.js')).createOutput(options.output)
+async function configure(
+  options: GlobalOptions,
+  workers: 'own' | 'standing',
+): Promise<Pick<Session, 'settings' | 'output'>> {
+  const output = (await import('../output/output.js')).createOutput(options.output, options.knownSpec)
   const settings = await settingsOf(options)
-  for (const note of settings.notes) output.note(`noderoll: ${note}`)
+  // A command that brings its own server needs no environment. With one, it would look for another server.
+  const { unusedFile, notes } = settings
+  for (const note of workers === 'own' ? notes.filter((one) => one !== unusedFile) : notes)
+    output.note(`noderoll: ${note}`)
   return { settings, output }
 }
 

@@ -14,9 +14,6 @@ const PUBLIC_AUTHORITY = 'https://login.microsoftonline.com'
 /** A managed identity gets its tokens from the machine itself. A proxy would return the tokens of its own machine. */
 const ON_THIS_MACHINE = ['169.254.169.254', 'localhost', '127.0.0.1']
 
-const tokens = new Map<string, AccessToken>()
-let ownCredential: TokenCredential | undefined
-
 /** The worker's Azure identity. Call it before creating a client, because the SDK reads `NO_PROXY` only once. */
 export function workerCredential({ endpoint, ca }: AzureEnvironment): TokenCredential {
   process.env.NO_PROXY = noProxyForSdk(endpoint, process.env)
@@ -33,21 +30,26 @@ export function noProxyForSdk(endpoint: string, env: Variables): string {
   return [...new Set([...listed, ...ON_THIS_MACHINE, ...exempt.map(({ hostname }) => hostname)])].join()
 }
 
-/** Returns a token of the worker's identity. Keeps it until shortly before it expires, because `az` is slow. */
-export async function azureToken(scope: string, signal: Deadline): Promise<string> {
-  const known = tokens.get(scope)
-  if (known !== undefined && known.expiresOnTimestamp - Date.now() > RENEW_BEFORE_MS) return known.token
-  try {
-    ownCredential ??= workerCredential(azureEnvironment(process.env))
-    const credential = ownCredential
-    const token = await answerWithin(TOKEN_MS, signal, (abortSignal) => credential.getToken(scope, { abortSignal }))
-    if (token === null) throw new Error('Azure returned none')
-    tokens.set(scope, token)
-    return token.token
-  } catch (cause) {
-    signal.throwIfAborted()
-    const why = (cause as Error).message.replace(/\s+/g, ' ')
-    const message = `could not get a token for the worker's Azure identity: ${why}; check this identity (docs/azure.md)`
-    throw new PortError('unreachable', message, { cause })
+/** The tokens of the worker's identity. Keeps each until shortly before it expires, because `az` is slow. */
+export class AzureTokens {
+  readonly #tokens = new Map<string, AccessToken>()
+  #credential: TokenCredential | undefined
+
+  async get(scope: string, signal: Deadline): Promise<string> {
+    const known = this.#tokens.get(scope)
+    if (known !== undefined && known.expiresOnTimestamp - Date.now() > RENEW_BEFORE_MS) return known.token
+    try {
+      this.#credential ??= workerCredential(azureEnvironment(process.env))
+      const credential = this.#credential
+      const token = await answerWithin(TOKEN_MS, signal, (abortSignal) => credential.getToken(scope, { abortSignal }))
+      if (token === null) throw new Error('Azure returned none')
+      this.#tokens.set(scope, token)
+      return token.token
+    } catch (cause) {
+      signal.throwIfAborted()
+      const why = (cause as Error).message.replace(/\s+/g, ' ')
+      const message = `could not get a token for the worker's Azure identity: ${why}; check this identity (docs/azure.md)`
+      throw new PortError('unreachable', message, { cause })
+    }
   }
 }
