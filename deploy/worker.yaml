@@ -1,4 +1,4 @@
-# Rendered from templates/worker.yaml by: node scripts/helm.mjs --write
+# Rendered from templates/worker.yaml by: node scripts/programs/helm.mjs --write
 ---
 # Source: noderoll/templates/worker.yaml
 apiVersion: policy/v1
@@ -55,7 +55,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: noderoll }
       containers:
         - name: worker
-          image: noderoll:0.3.0
+          image: noderoll:0.4.0
           imagePullPolicy: IfNotPresent
           args: [worker]
           env:
