@@ -5,7 +5,7 @@ import { FROZEN_RELEASE } from '../../scripts/freeze.mjs'
 import { stepsOf } from '../support/rollout/batch-history.js'
 import type { RolloutBed } from '../support/rollout/rollout-bed.js'
 import { waitUntil } from '../support/wait.js'
-import type { Release } from './releases.js'
+import { RELEASES, type Release } from './releases.js'
 import {
   beginAndKill,
   describeUpgrade,
@@ -51,6 +51,9 @@ export function describeMixedWorkers(release: Release): void {
       expect(await bed.endOf(handle)).toMatchObject(doneWith(4))
       await expectEachResizedOnce(bed)
     })
+
+    // Later releases run the same generation of the workflow, so they hand nothing over.
+    if (RELEASES.indexOf(release) > RELEASES.indexOf(FROZEN_RELEASE)) return
 
     it('CKS-24 leaves a rollout to the current workers after one of them has continued it', async () => {
       const { cloud } = await bed.startCluster()

@@ -1,11 +1,10 @@
-import { pathToFileURL } from 'node:url'
 import { expect, it } from 'vitest'
 import { newChange } from '../../src/core/change/change.js'
 import { NO_SETTINGS } from '../../src/core/model/pool.js'
 import * as current from '../../src/providers/kubernetes/records/record-data.js'
 import { aRecord, LARGE } from '../support/builders.js'
 import { policyOf } from '../support/steering/policy.js'
-import { installRelease, isInHistory, RELEASES } from './releases.js'
+import { isInHistory, moduleOf, RELEASES, releasesFrom } from './releases.js'
 
 const GATE = {
   name: 'nodes',
@@ -24,13 +23,13 @@ const RECORD = aRecord({
 
 it.for(RELEASES)('the release %s reads the current record, and keeps its newer keys', async (release, { skip }) => {
   if (!(await isInHistory(release))) skip(`the git history does not contain ${release}; run git fetch --unshallow`)
-  const { command } = await installRelease(release)
-  const old: typeof current = await import(
-    new URL('../providers/kubernetes/record-data.js', pathToFileURL(command)).href
-  )
+  const folder = releasesFrom('19967ced').includes(release) ? 'kubernetes/records' : 'kubernetes'
+  const old = await moduleOf<typeof current>(release, `providers/${folder}/record-data`)
   const data = current.dataOf(RECORD, {})
 
   const written = old.dataOf({ ...old.recordOf(data, 'the record'), state: 'Alert' }, data)
 
-  expect(current.recordOf(written, 'the record')).toEqual({ ...RECORD, state: 'Alert' })
+  // This release knows the key `changes`, and writes only the fields that it knows.
+  const changes = RECORD.changes?.map((one) => (release === '19967ced' ? { ...one, origin: undefined } : one))
+  expect(current.recordOf(written, 'the record')).toEqual({ ...RECORD, changes, state: 'Alert' })
 })

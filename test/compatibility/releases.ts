@@ -1,17 +1,25 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { cacheFolder, fillOnce, run } from '../../scripts/cache.mjs'
 import type { Installation } from '../support/rollout/command-worker.js'
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 
-/** The commits of all releases, oldest first. README.md describes how to add one. */
-export const RELEASES = ['5122eb5', '28dbdbb5', 'd6cf829c'] as const
+/** The commits of all releases, oldest first. `npm run record-release` adds one. */
+export const RELEASES = ['5122eb5', '28dbdbb5', 'd6cf829c', '19967ced'] as const
 export type Release = (typeof RELEASES)[number]
 
-export const LAST_RELEASE: Release = 'd6cf829c'
+export const LAST_RELEASE = RELEASES.at(-1) as Release
+
+/** The release that `npm run record-release` records now. */
+export const RECORDED_RELEASE = RELEASES.find((release) => release === process.env.NODEROLL_RECORD_RELEASE)
+
+/** Returns this release and all later ones. */
+export function releasesFrom(first: Release): Release[] {
+  return RELEASES.slice(RELEASES.indexOf(first))
+}
 
 /** False in a shallow clone and in a source archive. */
 export function isInHistory(release: Release): Promise<boolean> {
@@ -26,15 +34,27 @@ export async function installRelease(release: Release): Promise<Installation> {
   const fill = async (cwd: string): Promise<void> => {
     console.log(`building the release ${release} once`)
     const archive = join(cwd, 'source.tar')
-    await run('git', ['archive', '-o', archive, release, 'src', 'package.json', 'package-lock.json'], { cwd: ROOT })
+    await run('git', ['archive', '-o', archive, release, '--', '.', ':!test', ':!docs'], { cwd: ROOT })
     await run('tar', ['-xf', archive], { cwd })
     await rm(archive)
     await run('npm', ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund'], { cwd })
-    await build({ absWorkingDir: cwd, entryPoints: ['src/**/*.ts'], outdir: 'dist', format: 'esm', target: 'node20' })
+    await build({
+      absWorkingDir: cwd,
+      entryPoints: ['src/**/*.ts'],
+      outdir: 'dist',
+      format: 'esm',
+      target: 'node20',
+      tsconfigRaw: {},
+    })
     const { command, bundle } = installationIn(cwd)
     await run(process.execPath, [command, 'worker', '--write-bundle', bundle], { cwd })
   }
   return installationIn(await fillOnce(join(cacheFolder(), `release-${release}`), fill, console.log))
+}
+
+/** Imports a module of a release, by its path in `src` without the ending. */
+export async function moduleOf<T>(release: Release, path: string): Promise<T> {
+  return import(new URL(`../${path}.js`, pathToFileURL((await installRelease(release)).command)).href)
 }
 
 function installationIn(folder: string): Installation {

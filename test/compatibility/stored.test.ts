@@ -1,13 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { isSameRollout, parseHolder } from '../../src/core/holder.js'
-import { readNode } from '../../src/providers/kubernetes/nodes/node-record.js'
-import { type Data, dataOf, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
+import { dataOf, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
 import { RELEASES } from './releases.js'
+import { readingOf, type StoredObjects } from './stored-objects.js'
 
 interface Fixture {
-  /** What the release wrote to the ConfigMap, the Lease and the Nodes. */
-  readonly stored: { data: Data; lease: { holderIdentity: string }; annotations: readonly Data[] }
+  readonly stored: StoredObjects
   /** What the release itself read from these objects. */
   readonly read: { record: object; marks: object[]; noticeMarks?: object[] }
 }
@@ -29,13 +28,8 @@ describe.each(files)('the objects in %s', (file) => {
   })
 
   it('contain the same marks as for the release', () => {
-    const nodes = stored.annotations.map((annotations) =>
-      readNode({ metadata: { name: 'w-1', uid: 'w-1', resourceVersion: '1', annotations } }),
-    )
-
-    expect(nodes).not.toEqual([])
-    expect(nodes.map(({ marks }) => marks)).toMatchObject(read.marks)
-    expect(nodes.flatMap(({ noticeMark }) => noticeMark ?? [])).toMatchObject(read.noticeMarks ?? [])
+    expect(read.marks).not.toEqual([])
+    expect(readingOf(stored)).toMatchObject({ noticeMarks: [], ...read })
   })
 })
 

@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { RELEASES, ROOT } from './releases.js'
+import { installRelease, RECORDED_RELEASE, RELEASES, ROOT } from './releases.js'
 import { surfaceOf } from './surface.js'
 
 const fixtureOf = (release: string): URL => new URL(`fixtures/${release}-surface.txt`, import.meta.url)
@@ -8,8 +9,9 @@ const fixtureOf = (release: string): URL => new URL(`fixtures/${release}-surface
 let current: readonly string[]
 beforeAll(async () => {
   current = await surfaceOf(ROOT)
-  const newRelease = process.env.NODEROLL_RECORD_RELEASE
-  if (newRelease !== undefined) await writeFile(fixtureOf(newRelease), `${current.join('\n')}\n`, { flag: 'wx' })
+  if (RECORDED_RELEASE === undefined) return
+  const released = await surfaceOf(join((await installRelease(RECORDED_RELEASE)).command, '../../..'))
+  await writeFile(fixtureOf(RECORDED_RELEASE), `${released.join('\n')}\n`)
 })
 
 it.each(RELEASES)('everything that programs could use in the release %s still exists', async (release) => {

@@ -6,6 +6,8 @@ import { parse } from 'yaml'
 import type { z } from 'zod'
 import { typeSurface } from './type-surface.js'
 
+const RECIPE_STATE = /(\$NODEROLL_STATE\/|\/var\/cache\/noderoll)[\w-]+/g
+
 /** Lists everything in a checkout that other programs can depend on, one fact a line. */
 export async function surfaceOf(root: string): Promise<string[]> {
   const load = (name: string) => import(join(root, 'src', `${name}.ts`))
@@ -26,7 +28,9 @@ export async function surfaceOf(root: string): Promise<string[]> {
     ...messages.flatMap(({ type, name }) => (type === undefined ? [] : [`${type} ${name}`])),
     ...Object.keys((await load('activities/create')).createActivities({})).map((name) => `activity ${name}`),
     ...(existsSync(chart) ? keyPaths('chart values', parse(await readFile(chart, 'utf8'))) : []),
-    ...(await variableLines(join(root, 'src'))),
+    ...(await matchesIn(join(root, 'src'), /\bNODEROLL_[A-Z_]+/g)).map((name) => `variable ${name}`),
+    ...(await matchesIn(join(root, 'src'), /(?<=')noderoll\.io\/[a-z-]+/g)).map((name) => `mark ${name}`),
+    ...(await matchesIn(join(root, 'recipes'), RECIPE_STATE)).map((path) => `state of a recipe ${path}`),
   ]
   return [...new Set(lines)].sort()
 }
@@ -71,8 +75,8 @@ function keyPaths(path: string, value: unknown): string[] {
   return [path, ...Object.entries(value).flatMap(([key, inner]) => keyPaths(`${path}.${key}`, inner))]
 }
 
-async function variableLines(folder: string): Promise<string[]> {
-  const files = (await readdir(folder, { recursive: true })).filter((name) => name.endsWith('.ts'))
-  const texts = await Promise.all(files.map((name) => readFile(join(folder, name), 'utf8')))
-  return texts.flatMap((text) => text.match(/\bNODEROLL_[A-Z_]+/g) ?? []).map((name) => `variable ${name}`)
+async function matchesIn(folder: string, pattern: RegExp): Promise<string[]> {
+  const files = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile())
+  const texts = await Promise.all(files.map(({ parentPath, name }) => readFile(join(parentPath, name), 'utf8')))
+  return texts.flatMap((text) => text.match(pattern) ?? [])
 }

@@ -13,7 +13,7 @@ import { marksOf, type RolloutBed } from '../support/rollout/rollout-bed.js'
 import { compiled } from '../support/run/compiled.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
 import { waitUntil } from '../support/wait.js'
-import { installRelease, isInHistory, type Release, ROOT } from './releases.js'
+import { installRelease, isInHistory, type Release, ROOT, releasesFrom } from './releases.js'
 
 const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
 
@@ -56,7 +56,8 @@ export async function startWorkerOf(
       ? { command: await compiled('src/cli/main.ts'), bundle: (await workflowBundle()).codePath }
       : await installRelease(version)
   const log = (text: string): boolean => process.stderr.write(`${version}: ${text}`)
-  const worker = await startCommandWorker(installation, [...connectionFlags(bed), ...flags], log)
+  const access = version === 'current' || releasesFrom('19967ced').includes(version) ? bed.access : undefined
+  const worker = await startCommandWorker(installation, [...connectionFlags(bed), ...flags], log, access)
   onTestFinished(() => worker.end('SIGKILL'))
   return worker
 }

@@ -34,9 +34,7 @@ describeRollout('rollouts change the same machines in the same order as the rele
       const before = platform.acts().length
       const end = await bed.roll({ ...PATIENT, machines: platform.machines, pools, ...job })
       const acts = platform.acts().slice(before)
-      // The release deallocated a VM for a reboot, which gave up its hardware.
-      const asInRelease = name === 'azure-vm' ? acts.map((act) => act.replace('powerOff', 'deallocate')) : acts
-      answers.expectSame(`${name}: ${JSON.stringify(job)}`, { end, acts: asInRelease })
+      answers.expectSame(`${name}: ${JSON.stringify(job)}`, { end, acts })
     }
   })
 })

@@ -25,7 +25,7 @@ describeRollout('an installation of the chart', {}, (bed) => {
     'of the last release by Helm %i keeps its records through the same steps by Helm %i',
     async ([first, then], { skip }) => {
       if (!(await isInHistory(LAST_RELEASE))) skip(`the git history lacks ${LAST_RELEASE}; run git fetch --unshallow`)
-      await expectRecordsToSurvive(bed, 'd6cf829c', first, then)
+      await expectRecordsToSurvive(bed, LAST_RELEASE, first, then)
     },
   )
 

@@ -10,6 +10,8 @@ beforeAll(ensureHelms, 1_200_000)
 
 describeRollout('the records of an installation of an older chart', {}, (bed) => {
   it.each([
+    ['d6cf829c', 3, 3],
+    ['d6cf829c', 3, 4],
     ['d6cf829c', 4, 4],
     ['d6cf829c', 4, 3],
     ['28dbdbb5', 3, 3],

@@ -1,37 +1,17 @@
-import { expect, it, onTestFinished } from 'vitest'
-import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
+import { expect, it } from 'vitest'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { type PackageManager, startRepository } from '../../support/ssh/start-repository.js'
+import { startWithPackages } from '../../support/ssh/patch-bed.js'
 import { waitUntil } from '../../support/wait.js'
 
 const DONE = { kind: 'completed', result: { outcome: 'done' } }
-const LIMITS = { machineTimeout: '240s', batchTimeout: '400s', verify: { timeout: '120s', settle: 0 } }
 /** The SSH server has one child process for each connection. */
 const END_CONNECTIONS = 'kill -KILL $(pgrep -P "$(systemctl show -p MainPID --value ssh)")'
 
 describeRollout('the recipe patch', {}, (bed) => {
   const ssh = new HostsBed(bed)
-
-  async function startWith(manager: PackageManager, ...packages: ExamplePackage[]) {
-    await ssh.start({ nodes: ['w-1', 'w-2'] })
-    const { hosts } = ssh.hosts
-    const repository = await startRepository(ssh.hosts, manager)
-    onTestFinished(() => repository.close())
-    await repository.publish(packages)
-    const names = packages.map(({ name }) => name)
-    await Promise.all(hosts.map((host) => repository.installOn(host, names).then(() => host.run(`: >${SCRIPT_LOG}`))))
-    const nodes = hosts.map(({ name, address }) => `${name}=${address}`)
-    const spec = bed.spec({ machines: { provider: 'ssh', nodes }, task: 'patch', ...LIMITS })
-    return {
-      repository,
-      first: ssh.hosts.host('w-1'),
-      second: ssh.hosts.host('w-2'),
-      roll: async () => bed.endOf(await bed.start(spec)),
-    }
-  }
 
   async function cordoned(): Promise<string[]> {
     return (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
@@ -40,7 +20,12 @@ describeRollout('the recipe patch', {}, (bed) => {
   it.each(['apt', 'dnf'] as const)(
     'survives a killed worker, a lost connection and a power cut during an installation with %s',
     async (manager) => {
-      const { repository, first, second, roll } = await startWith(manager, aPackage('glibc', 1), aPackage('kubelet', 1))
+      const { repository, first, second, roll } = await startWithPackages(
+        ssh,
+        manager,
+        aPackage('glibc', 1),
+        aPackage('kubelet', 1),
+      )
       const barrier = new Barrier('glibc')
       const after = `${barrier.script}; touch /run/reboot-required`
       await repository.publish([aPackage('glibc', 2, { after }), aPackage('kubelet', 2)])
@@ -75,7 +60,7 @@ describeRollout('the recipe patch', {}, (bed) => {
   it.each(['apt', 'dnf'] as const)(
     'keeps a bad package at the first node over retries, until the repository of %s is repaired',
     async (manager) => {
-      const { repository, first, second, roll } = await startWith(manager, aPackage('openssl', 1))
+      const { repository, first, second, roll } = await startWithPackages(ssh, manager, aPackage('openssl', 1))
       await repository.publish([aPackage('openssl', 2, { after: 'exit 1' })])
       await bed.startWorker()
 

@@ -1,28 +1,30 @@
 import { expect, it } from 'vitest'
+import { LAST_RELEASE } from '../../compatibility/releases.js'
 import { beginAndKill, describeUpgrade, doneWith, expectReleased, PATIENT } from '../../compatibility/upgrade-bed.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { waitUntil } from '../../support/wait.js'
 
-describeUpgrade('the current worker with hosts of the release', '28dbdbb5', (bed) => {
-  const ssh = new HostsBed(bed)
+for (const release of ['28dbdbb5', LAST_RELEASE] as const)
+  describeUpgrade('the current worker with hosts of the release', release, (bed) => {
+    const ssh = new HostsBed(bed)
 
-  it('KTRW-05, CKS-24 continues from the state on the hosts, and restarts no service twice', async () => {
-    const healthy = '/run/healthy'
-    await ssh.start({ nodes: ['w-1', 'w-2'] })
-    await ssh.release.install({
-      nodes: { kubelet: { version: '1', health: { command: `test -e ${healthy}`, timeout: 200 } } },
+    it('KTRW-05, CKS-24 continues from the state on the hosts, and restarts no service twice', async () => {
+      const healthy = '/run/healthy'
+      await ssh.start({ nodes: ['w-1', 'w-2'] })
+      await ssh.release.install({
+        nodes: { kubelet: { version: '1', health: { command: `test -e ${healthy}`, timeout: 200 } } },
+      })
+      const isRestarted = async (): Promise<boolean> => (await ssh.starts('kubelet', ['w-1']))[0] === 1
+      const handle = await beginAndKill(bed, release, ssh.spec(PATIENT), (kill) =>
+        waitUntil(isRestarted, { for: 'the restart of the kubelet', timeoutMs: 180_000, everyMs: 500 }).then(kill),
+      )
+      for (const host of ssh.hosts.hosts) await host.run(`touch ${healthy}`)
+
+      await bed.startWorker()
+
+      expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
+      expect(await ssh.roll(PATIENT)).toMatchObject(doneWith(0))
+      expect(await ssh.starts('kubelet')).toEqual([1, 1])
+      await expectReleased(bed)
     })
-    const isRestarted = async (): Promise<boolean> => (await ssh.starts('kubelet', ['w-1']))[0] === 1
-    const handle = await beginAndKill(bed, '28dbdbb5', ssh.spec(PATIENT), (kill) =>
-      waitUntil(isRestarted, { for: 'the restart of the kubelet', timeoutMs: 180_000, everyMs: 500 }).then(kill),
-    )
-    for (const host of ssh.hosts.hosts) await host.run(`touch ${healthy}`)
-
-    await bed.startWorker()
-
-    expect(await bed.endOf(handle)).toMatchObject(doneWith(2))
-    expect(await ssh.roll(PATIENT)).toMatchObject(doneWith(0))
-    expect(await ssh.starts('kubelet')).toEqual([1, 1])
-    await expectReleased(bed)
   })
-})

@@ -7,6 +7,9 @@ import { freePort } from '../run/ports.js'
 import { waitUntil } from '../wait.js'
 import { TEST_ACCESS } from './access.js'
 
+/** The workers of the releases refuse a field that they do not know. */
+const OF_ALL_RELEASES = { ...TEST_ACCESS, tasks: undefined }
+
 /** The paths of a compiled `noderoll` command and of its workflow code. */
 export interface Installation {
   readonly command: string
@@ -24,12 +27,12 @@ export async function startCommandWorker(
   { command, bundle }: Installation,
   flags: readonly string[],
   onLog: (text: string) => void,
+  access: object = OF_ALL_RELEASES,
 ): Promise<CommandWorker> {
   const port = await freePort()
   const folder = await mkdtemp(join(tmpdir(), 'noderoll-worker-'))
   const accessFile = join(folder, 'access.yaml')
-  // The workers of the releases refuse a field that they do not know.
-  await writeFile(accessFile, JSON.stringify({ ...TEST_ACCESS, tasks: undefined }))
+  await writeFile(accessFile, JSON.stringify(access))
   const child: ChildProcess = spawn(process.execPath, [command, 'worker', ...flags], {
     cwd: folder,
     stdio: ['ignore', 'ignore', 'pipe'],

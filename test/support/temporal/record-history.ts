@@ -11,8 +11,7 @@ const countByName = new Map<string, number>()
 
 /**
  * Saves a workflow history in the folder NODEROLL_RECORD_HISTORIES, if this variable is set. The file is named after
- * the test, and numbered because a test can have several runs. CONTRIBUTING.md describes how to record the files in
- * test/histories this way.
+ * the test, and numbered because a test can have several runs.
  */
 export async function recordHistory(history: History): Promise<void> {
   const folder = process.env.NODEROLL_RECORD_HISTORIES
@@ -26,10 +25,11 @@ export async function recordHistory(history: History): Promise<void> {
   const count = (countByName.get(name) ?? 0) + 1
   countByName.set(name, count)
   await mkdir(folder, { recursive: true })
-  await writeFile(
-    join(folder, `${name}-${count}.json.gz`),
-    gzipSync(JSON.stringify(JSON.parse(historyToJSON(history)), withoutLocalNames)),
-  )
+  await saveHistory(join(folder, `${name}-${count}.json.gz`), history)
+}
+
+export function saveHistory(file: string, history: History): Promise<void> {
+  return writeFile(file, gzipSync(JSON.stringify(JSON.parse(historyToJSON(history)), withoutLocalNames)))
 }
 
 /** Removes the host name, and stack traces because they contain local folder names. A replay needs neither. */

@@ -1,0 +1,50 @@
+import type { PlanReport } from '../../../src/api/activities.js'
+import type { Release } from '../releases.js'
+
+/** How the current answers differ on purpose from those of a release. */
+interface Differences {
+  /** The questions whose answers cannot be compared. */
+  readonly questions: readonly RegExp[]
+  /** Removes a difference from a field of both answers. */
+  readonly comparable?: (key: string, value: unknown) => unknown
+  readonly corrected?: (recorded: unknown) => unknown
+}
+
+/**
+ * These clusters have an unfinished change. The machines that it has reached now go first, and an undo touches no
+ * others. test/rollout/open-change and test/unit/core/change cover these answers.
+ */
+const CHANGED_ON_PURPOSE = [
+  /, (changed|half rebooted): (undo|undo of some|limit)$/,
+  /^azure-vmss.*, half rebooted: replace some$/,
+  /^azure-vmss, half rebooted: (?!status|reboot)/,
+]
+/** The release lacks these warnings, notes and lines of the impact. */
+const NEW_LINE = /^noderoll has not seen a new pod start|drains the next node onto them|could run nowhere after/
+/** The release always deallocated a VM for a reboot, so its notes on the hardware lack this condition. */
+const NEW_CONDITION = /^if the role lacks \S+\/powerOff\/action, /
+/** The release also has this note for nodes that change one at a time, and words it like a failure. */
+const SHARED_BUDGET = /: they share disruption budget /
+/** The release lacks this remedy at the end of a reason. */
+const NEW_REMEDY = /(;|, or) set acceptApiDowntime: true [^"]*/g
+
+export const KNOWN_DIFFERENCES: Partial<Record<Release, Differences>> = {
+  d6cf829c: { questions: CHANGED_ON_PURPOSE, comparable, corrected: withoutPreventedOutage },
+}
+
+function comparable(key: string, value: unknown): unknown {
+  if (typeof value === 'string') return value.replace(NEW_CONDITION, '').replaceAll(NEW_REMEDY, '')
+  if (!Array.isArray(value)) return value
+  // The release deallocated a VM for a reboot, which gave up its hardware.
+  if (key === 'acts') return value.map((act) => act.replace(/^powerOff /, 'deallocate '))
+  const known = value.filter((one) => !NEW_LINE.test(String(one)) && !SHARED_BUDGET.test(String(one)))
+  // The release repeats a warning for each role of a host.
+  return key === 'warnings' ? [...new Set(known)] : known
+}
+
+/** The release announced an outage of `db`, even if its budget allowed no eviction. */
+function withoutPreventedOutage(answer: unknown): unknown {
+  const { warnings, impact } = (answer ?? {}) as Partial<PlanReport>
+  if (!impact || !warnings?.some((one) => one.includes('budget default/db never allows an eviction'))) return answer
+  return { ...(answer as object), impact: impact.filter((one) => !one.includes('default/db will be down')) }
+}

@@ -1,0 +1,94 @@
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import type { WorkflowHandle } from '@temporalio/client'
+import { expect } from 'vitest'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
+import { PODS } from '../../support/rollout/batch-pods.js'
+import type { RolloutBed, RolloutEnd } from '../../support/rollout/rollout-bed.js'
+import { saveHistory } from '../../support/temporal/record-history.js'
+import { runsFrom } from '../../support/temporal/started-workflows.js'
+import { moduleOf, RECORDED_RELEASE, ROOT } from '../releases.js'
+import { type Readers, readingOf } from '../stored-objects.js'
+import { startWorkerOf } from '../upgrade-bed.js'
+
+const READERS = [
+  'providers/kubernetes/records/record-data',
+  'providers/kubernetes/nodes/node-record',
+  'core/groups/spare-mark',
+  'core/drain/detached',
+]
+
+/**
+ * Saves what a worker of a release does, for `npm run record-release`. In an ordinary test run, the scenes use the
+ * current worker and save nothing. So they still work at the next release.
+ */
+export class Recorder {
+  readonly #bed: RolloutBed
+
+  constructor(bed: RolloutBed) {
+    this.#bed = bed
+  }
+
+  async startWorker(): Promise<void> {
+    await startWorkerOf(this.#bed, RECORDED_RELEASE ?? 'current')
+  }
+
+  async rollout(name: string, spec: object, outcome = 'done'): Promise<RolloutEnd> {
+    return this.end(name, await this.#bed.start(spec), outcome)
+  }
+
+  async end(name: string, handle: WorkflowHandle, outcome = 'done'): Promise<RolloutEnd> {
+    const end = await this.#bed.endOf(handle)
+    expect(outcomeOf(end), sayEnd(end)).toBe(outcome)
+    await this.history(name, handle)
+    return end
+  }
+
+  async workflow(name: string, type: string, input: object): Promise<unknown> {
+    const handle = await this.#bed.startType(type, input)
+    const result = await handle.result()
+    await this.history(name, handle)
+    return result
+  }
+
+  async history(name: string, handle: WorkflowHandle): Promise<void> {
+    if (RECORDED_RELEASE === undefined) return
+    const first = (await handle.describe()).raw.workflowExecutionInfo?.firstRunId ?? ''
+    const runs = await runsFrom(this.#bed.client, handle.workflowId, first)
+    for (const [at, { history }] of runs.entries()) {
+      const file = `${RECORDED_RELEASE}-${name}${runs.length > 1 ? `-run-${at + 1}` : ''}.json.gz`
+      await saveHistory(join(ROOT, 'test/histories', file), history)
+    }
+  }
+
+  /** Saves the ConfigMap, the Lease and the marks, with what the release itself reads from them. */
+  async objects(name: string, mustContain: RegExp): Promise<void> {
+    const bed = this.#bed
+    const detached = await bed.kube.api.list(`${PODS}?labelSelector=noderoll.io/detached`)
+    const stored = {
+      data: (await bed.record()) ?? {},
+      lease: { holderIdentity: (await bed.leaseHolder()) ?? '' },
+      annotations: (await bed.nodes()).map(({ metadata }) => metadata.annotations ?? {}),
+      pods: detached.map(({ metadata: { labels = {}, annotations = {} } }) => ({ labels, annotations })),
+    }
+    expect(JSON.stringify(stored)).toMatch(mustContain)
+    const release = RECORDED_RELEASE
+    if (release === undefined) return
+    const readers: Readers = Object.assign({}, ...(await Promise.all(READERS.map((path) => moduleOf(release, path)))))
+    await saveFixture(`${name}.json`, `${JSON.stringify({ stored, read: readingOf(stored, readers) }, null, 2)}\n`)
+  }
+
+  /** Saves the state of the tasks and recipes on a host, as the text of each file. */
+  async files(name: string, host: SimulatedHost): Promise<void> {
+    const files: Record<string, string> = {}
+    for (const path of (await host.run('find /var/lib/noderoll/tasks -type f | sort')).split('\n'))
+      files[path] = Buffer.from(await host.run(`base64 '${path}'`), 'base64').toString()
+    if (RECORDED_RELEASE !== undefined) await saveFixture(`${name}.json.gz`, gzipSync(JSON.stringify(files)))
+  }
+}
+
+function saveFixture(name: string, content: string | Buffer): Promise<void> {
+  return writeFile(join(ROOT, 'test/compatibility/fixtures', `${RECORDED_RELEASE}-${name}`), content)
+}

@@ -1,0 +1,28 @@
+import { onTestFinished } from 'vitest'
+import type { ExamplePackage } from '../../../simulation/hosts/packages/package-format.js'
+import { SCRIPT_LOG } from './example-packages.js'
+import type { HostsBed } from './hosts-bed.js'
+import { type PackageManager, startRepository } from './start-repository.js'
+
+const LIMITS = { machineTimeout: '240s', batchTimeout: '400s', verify: { timeout: '120s', settle: 0 } }
+
+/** Starts w-1 and w-2 with these packages, and the repository that they come from. */
+export async function startWithPackages(ssh: HostsBed, manager: PackageManager, ...packages: ExamplePackage[]) {
+  const { bed } = ssh
+  await ssh.start({ nodes: ['w-1', 'w-2'] })
+  const { hosts } = ssh.hosts
+  const repository = await startRepository(ssh.hosts, manager)
+  onTestFinished(() => repository.close())
+  await repository.publish(packages)
+  const names = packages.map(({ name }) => name)
+  await Promise.all(hosts.map((host) => repository.installOn(host, names).then(() => host.run(`: >${SCRIPT_LOG}`))))
+  const nodes = hosts.map(({ name, address }) => `${name}=${address}`)
+  const spec = bed.spec({ machines: { provider: 'ssh', nodes }, task: 'patch', ...LIMITS })
+  return {
+    repository,
+    spec,
+    first: ssh.hosts.host('w-1'),
+    second: ssh.hosts.host('w-2'),
+    roll: async () => bed.endOf(await bed.start(spec)),
+  }
+}
