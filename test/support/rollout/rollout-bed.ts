@@ -151,8 +151,16 @@ export class RolloutBed {
       machine: { offering: 'small', rootDiskGiB: 50 },
       ...options,
     })
-    await this.#untilStaticPodsAreReady()
+    await Promise.all([this.#untilStaticPodsAreReady(), this.untilNodesTakePods()])
     return this.cluster
+  }
+
+  /** A new node keeps the taint `not-ready` for a moment after it is Ready. The scheduler would choose another node. */
+  async untilNodesTakePods(): Promise<void> {
+    const isHeldBack = ({ spec, status }: Node) =>
+      status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') &&
+      spec.taints?.some(({ key }) => key === 'node.kubernetes.io/not-ready')
+    await waitUntil(async () => !(await this.nodes()).some(isHeldBack), { for: 'all nodes to take pods' })
   }
 
   /** A Node is Ready before its static pods. What a test then compares with its start would depend on the timing. */

@@ -1,4 +1,9 @@
 import { createServer } from 'node:net'
+import { SLOTS } from './slots.js'
+
+/** Each test process has its own ports, and so has the global setup. A server that is down thus keeps its port. */
+const PORTS_PER_PROCESS = Math.floor(12_000 / (SLOTS + 1))
+const FIRST_PORT = 20_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % (SLOTS + 1)) * PORTS_PER_PROCESS
 
 const handedOut = new Set<number>()
 
@@ -8,12 +13,12 @@ const handedOut = new Set<number>()
  */
 export async function freePort(): Promise<number> {
   for (let attempt = 0; attempt < 100; attempt++) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000)
+    const port = FIRST_PORT + Math.floor(Math.random() * PORTS_PER_PROCESS)
     if (handedOut.has(port) || !(await isFree(port))) continue
     handedOut.add(port)
     return port
   }
-  throw new Error('no free port between 20000 and 32000')
+  throw new Error(`no free port between ${FIRST_PORT} and ${FIRST_PORT + PORTS_PER_PROCESS}`)
 }
 
 function isFree(port: number): Promise<boolean> {
