@@ -1,24 +1,37 @@
 // Runs the commands of `.ci/run` and `npm run test:release`, and adds up their results.
+
 import { spawn } from 'node:child_process'
 import { ROOT } from './install.mjs'
 import { CANNOT_RUN } from './real-cluster.mjs'
+import { addResult } from './results.mjs'
+import { namesOf } from './suite-progress.mjs'
 
 /** How long a command may take to stop its servers. */
 const GRACE_MS = 30_000
 
 /**
- * @typedef {import('./run-commands.mjs').Command} Command
+ * @typedef {object} Command
+ * @property {string} part
+ * @property {readonly string[]} words
+ * @property {readonly string[]} [files] test files, which follow the words
+ * @property {Readonly<Record<string, string>> | undefined} [env] defaults for variables that the user has not set
+ * @property {boolean} [printsCount] true if it prints `N passed, N failed`. Any other command counts as one test
+ * @property {string} [failsWith] for a command that must fail: the text that it must print
+ * @property {boolean} [isRequired] true if its failure ends the suite
+ *
+ * @typedef {{ eachMinutes: number, totalMinutes: number }} TimeLimits
  * @typedef {{ code: number | null, output: string, stoppedBy: string | null }} Ending
  */
 
 /**
- * If a command fails or hangs, the next one still runs. The last line is `N passed, N failed`.
+ * If a command fails or hangs, the next one still runs, unless it is required. The last line is `N passed, N failed`.
  * @param {readonly Command[]} commands
- * @param {import('./run-commands.mjs').TimeLimits} limits
+ * @param {TimeLimits} limits
  * @param {(text: string) => void} write
+ * @param {{ log?: import('./results.mjs').ResultLog, summary?: () => string[] }} [options]
  * @returns {Promise<boolean>} true if a test passed and none failed
  */
-export async function runCommands(commands, { eachMinutes, totalMinutes }, write) {
+export async function runCommands(commands, { eachMinutes, totalMinutes }, write, { log, summary = () => [] } = {}) {
   const endMs = performance.now() + totalMinutes * 60_000
   const total = { passed: 0, failed: 0 }
   const results = []
@@ -27,17 +40,23 @@ export async function runCommands(commands, { eachMinutes, totalMinutes }, write
     const title = titleOf(command)
     const beganMs = performance.now()
     write(`== ${title}\n`)
-    const ending = await run(command, Math.min(eachMinutes * 60_000, endMs - beganMs), write)
+    const { part, files } = command
+    const env = { ...command.env, ...(log && { NODEROLL_RESULT_LOG: JSON.stringify({ ...log, part }) }) }
+    const ending = await run({ ...command, env }, Math.min(eachMinutes * 60_000, endMs - beganMs), write)
     const { passed, failed, verdict } = judge(command, ending)
     total.passed += passed
     total.failed += failed
-    results.push(`== ${title}: ${verdict} after ${Math.round((performance.now() - beganMs) / 1000)} s`)
+    const seconds = Math.round((performance.now() - beganMs) / 1000)
+    const isStopped = ending.stoppedBy?.startsWith('SIG')
+    if (log && !files && !isStopped && passed + failed > 0)
+      addResult(log, { part, name: namesOf(command)[0], state: failed > 0 ? 'failed' : 'passed', seconds })
+    results.push(`== ${title}: ${verdict} after ${seconds} s`)
     write(`${results.at(-1)}\n\n`)
     if (failed > 0) failures.push(...(ending.output.match(/^FAILED .*/gm) ?? [`FAILED ${title}`]))
-    if (ending.stoppedBy?.startsWith('SIG')) break
+    if (isStopped || (failed > 0 && command.isRequired)) break
   }
   // Repeat the results at the end, because CI logs often keep only the last lines.
-  write(`${[...results, ...failures, `${total.passed} passed, ${total.failed} failed`].join('\n')}\n`)
+  write(`${[...summary(), ...results, ...failures, `${total.passed} passed, ${total.failed} failed`].join('\n')}\n`)
   return total.passed > 0 && total.failed === 0
 }
 

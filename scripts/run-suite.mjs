@@ -1,22 +1,73 @@
+// @ts-check
 // `.ci/run` runs the suite `ci`, and `npm run test:release` the suite `release`. Further arguments select parts.
-import { runCommands } from './run-commands.mjs'
-import { commandsOf, testFiles } from './suites.mjs'
+// `--continue` runs only what has failed or is missing. `--status` only shows the results so far.
 
-const LIMITS = {
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { cacheFolder } from './cache.mjs'
+import { git } from './git.mjs'
+import { ROOT } from './install.mjs'
+import { addResult, readResults } from './results.mjs'
+import { runCommands } from './run-commands.mjs'
+import { progressLines, resultsOf, slowestLines, withoutPassed } from './suite-progress.mjs'
+import { commandsOf, partsOf, testFiles } from './suites.mjs'
+
+const SETTINGS = {
   // On a new machine, one command also builds the control plane.
-  ci: { eachMinutes: 40, totalMinutes: 85 },
-  release: { eachMinutes: 180, totalMinutes: Number.POSITIVE_INFINITY },
+  ci: { limits: { eachMinutes: 40, totalMinutes: 85 }, command: '.ci/run' },
+  release: { limits: { eachMinutes: 240, totalMinutes: Number.POSITIVE_INFINITY }, command: 'npm run test:release --' },
+}
+const OPTIONS = ['--continue', '--status']
+
+const suite = process.argv[2] === 'ci' ? 'ci' : 'release'
+const args = process.argv.slice(3)
+const wanted = args.filter((arg) => !OPTIONS.includes(arg))
+const parts = partsOf(suite, testFiles())
+const unknown = wanted.find((part) => !parts.includes(part))
+if (unknown === undefined) process.exitCode = (await runSuite()) ? 0 : 1
+else {
+  console.error(`${unknown} is not a valid part. Use ${OPTIONS.join(' or ')}, and any of these: ${parts.join(', ')}`)
+  process.exitCode = 2
 }
 
-const [suite, ...wanted] = process.argv.slice(2)
-const commands = commandsOf(suite, testFiles())
-const parts = [...new Set(commands.map(({ part }) => part))]
-const unknown = wanted.find((part) => !parts.includes(part))
-if (unknown === undefined) {
-  const selected = commands.filter(({ part }) => wanted.length === 0 || wanted.includes(part))
-  const isOk = await runCommands(selected, LIMITS[suite], (text) => process.stdout.write(text))
-  process.exitCode = isOk ? 0 : 1
-} else {
-  console.error(`${unknown} is not a valid part. Use one or more of these: ${parts.join(', ')}`)
-  process.exitCode = 2
+/** @returns {Promise<boolean>} */
+async function runSuite() {
+  const all = commandsOf(suite, testFiles(), wanted)
+  // The cache outlives a fresh clone. Each version begins without results.
+  const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+  const log = { file: join(cacheFolder(), 'results', `${suite}-${version}.jsonl`), commit: thisCommit() }
+  const results = () => resultsOf(all, ofThisHistory(readResults(log.file), log.commit))
+  const progress = () => {
+    const now = results()
+    const again = `To run only the failed and missing ones: ${[SETTINGS[suite].command, ...wanted].join(' ')} --continue`
+    return [...progressLines(now), ...(withoutPassed(all, now).length > 0 ? [again] : [])]
+  }
+
+  const left = args.length === wanted.length ? all : withoutPassed(all, results())
+  if (args.includes('--status') || left.length === 0) {
+    console.log([...progress(), `Each result is in ${log.file}`].join('\n'))
+    return left.length === 0
+  }
+  if (args.includes('--continue')) console.log(`${progressLines(results()).join('\n')}\n`)
+  else for (const result of resultsOf(all, [])) addResult(log, result)
+  const summary = () => [...slowestLines(resultsOf(left, results())), ...progress()]
+  return runCommands(left, SETTINGS[suite].limits, (text) => process.stdout.write(text), { log, summary })
+}
+
+/** @returns {string} */
+function thisCommit() {
+  return git('describe', '--always', '--abbrev=8', '--exclude=*', '--dirty= with changes') ?? 'an unknown commit'
+}
+
+/**
+ * A later commit does not void a result. But the result of another branch says nothing about this one.
+ * @param {import('./results.mjs').Result[]} results
+ * @param {string} current
+ * @returns {import('./results.mjs').Result[]}
+ */
+function ofThisHistory(results, current) {
+  const own = [...new Set(results.map(({ commit }) => commit))].filter(
+    (commit) => commit === current || git('merge-base', '--is-ancestor', commit.split(' ')[0] ?? '', 'HEAD') !== null,
+  )
+  return results.filter(({ commit }) => own.includes(commit))
 }

@@ -126,15 +126,16 @@ const FOLDERS = {
   cluster: ['test/cluster/'],
 }
 
-/** The number of random cases before a release. CI uses the small defaults of the tests. */
-const LONG_RUNS = {
-  random: { NODEROLL_RANDOM_CASES: '50' },
-  chaos: { NODEROLL_CHAOS_RUNS: '30' },
-  chains: { NODEROLL_CHAIN_CASES: '500' },
-  ssh: { NODEROLL_RANDOM_CASES: '20' },
+/** The parts that share their servers, and so one run of vitest. `long` has the numbers of random cases for a release. */
+const RUNS = {
+  embedded: {
+    script: 'test',
+    parts: ['features', 'faults', 'random', 'chaos', 'chains', 'compatibility'],
+    long: { NODEROLL_RANDOM_CASES: '50', NODEROLL_CHAOS_RUNS: '30', NODEROLL_CHAIN_CASES: '500' },
+  },
+  'real and ssh': { script: 'test:real', parts: ['real', 'ssh'], long: { NODEROLL_RANDOM_CASES: '20' } },
+  cluster: { script: 'test:cluster', parts: ['cluster'], long: {} },
 }
-
-const SCRIPTS = { real: 'test:real', ssh: 'test:real', cluster: 'test:cluster' }
 
 /** The options of each demo. CI runs the first one. */
 export const DEMOS = [
@@ -178,30 +179,50 @@ export function filesOf(suite, files) {
 }
 
 /**
+ * @param {'ci' | 'release'} suite
+ * @param {readonly string[]} files
+ * @returns {string[]} the names that select some commands or files of the suite
+ */
+export function partsOf(suite, files) {
+  const all = ['check', 'test', ...Object.keys(FOLDERS), 'benchmarks', 'demos']
+  return all.filter((part) => commandsOf(suite, files, [part]).length > 0)
+}
+
+/**
  * Returns the commands of a suite, in their order. A part without files has no command.
  * @param {'ci' | 'release'} suite
  * @param {readonly string[]} files
+ * @param {readonly string[]} [wanted] only these parts. Default: all
  * @returns {import('./run-commands.mjs').Command[]}
  */
-export function commandsOf(suite, files) {
+export function commandsOf(suite, files, wanted = []) {
   const isRelease = suite === 'release'
+  const isWanted = (/** @type {string} */ part) => wanted.length === 0 || wanted.includes(part)
   const all = filesOf(suite, files)
   const quick = filesOf('test', files)
   const onBoth = all.filter((file) => ON_BOTH.some((path) => file.startsWith(path)))
   // In CI, the run on the real control plane is enough.
   const rest = all.filter((file) => !quick.includes(file) && (isRelease || !onBoth.includes(file)))
-  const tests = Object.keys(FOLDERS).flatMap((part) => {
-    const own = [...rest.filter((file) => rowOf(FOLDERS, file) === part), ...(part === 'real' ? onBoth : [])]
-    const env = isRelease ? LONG_RUNS[part] : {}
-    return own.length === 0 ? [] : [{ ...npmRun(part, SCRIPTS[part] ?? 'test'), files: own, env, printsCount: true }]
+  const tests = Object.entries(RUNS).map(([name, { script, parts, long }]) => {
+    const own = parts
+      .filter(isWanted)
+      .flatMap((part) => [...rest.filter((file) => rowOf(FOLDERS, file) === part), ...(part === 'real' ? onBoth : [])])
+    return {
+      ...npmRun(name, script),
+      files: own,
+      env: isRelease ? long : { NODEROLL_VARIANTS: 'none' },
+      printsCount: true,
+    }
   })
-  return [
-    npmRun('check', 'check'),
-    { ...npmRun('test', 'test'), printsCount: true },
+  /** @type {import('./run-commands.mjs').Command[]} */
+  const commands = [
+    { ...npmRun('check', 'check'), isRequired: true },
+    { ...npmRun('test', 'test'), files: quick, printsCount: true },
     ...tests,
     ...(isRelease ? benchmarks() : []).map((name) => npmRun('benchmarks', 'bench', name, '--tiny')),
     ...(isRelease ? DEMOS : DEMOS.slice(0, 1)).map(demo),
   ]
+  return commands.filter(({ part, files: own }) => own?.length !== 0 && (part in RUNS || isWanted(part)))
 }
 
 /**

@@ -6,8 +6,8 @@ import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { fastNode } from './current-node.mjs'
 import { ensureInstalled, ROOT } from './install.mjs'
+import { fastNode } from './programs/current-node.mjs'
 import { filesOf, ON_BOTH, testFiles } from './suites.mjs'
 
 ensureInstalled()
@@ -60,6 +60,7 @@ function vitest(node, args, env) {
   // user has chosen a reporter.
   const isNamed = args.some((arg) => /^--reporter(=|$)/.test(arg))
   const reporters = [...(isNamed ? [] : ['--reporter=default']), '--reporter=./scripts/count-reporter.mjs']
+  if (process.env.NODEROLL_RESULT_LOG) reporters.push('--reporter=./scripts/result-reporter.mjs')
   const program = join(ROOT, 'node_modules/vitest/vitest.mjs')
   const child = spawn(node, [program, 'run', ...reporters, ...args], {
     cwd: ROOT,

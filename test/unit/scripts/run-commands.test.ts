@@ -37,6 +37,12 @@ describe('the runner of CI and of a release', () => {
     })
   })
 
+  it('ends at once if a required command fails', async () => {
+    expect(await run([shell('false', { isRequired: true }), shell('true')])).toMatchObject({
+      count: '0 passed, 1 failed',
+    })
+  })
+
   it('fails if nothing has run', async () => {
     expect(await run([shell('exit 77')])).toMatchObject({ isOk: false })
   })
