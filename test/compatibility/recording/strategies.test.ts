@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { NoticeBed, VM } from '../../support/notices/notice-bed.js'
+import { GPU } from '../../support/offers.js'
 import { addBudget, BUDGETS, evictions, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowStartFirst } from '../../support/rollout/start-first-role.js'
@@ -13,19 +14,25 @@ describeRollout('the scenes of each strategy and job', {}, (bed) => {
   const azure = new NoticeBed(bed)
 
   it('a resize, its undo, a reboot, and the workflows that only read', async () => {
-    const { cloud } = await bed.startCluster({ control: 3, workers: 3 })
+    const { cloud, kubelets } = await bed.startCluster({ control: 3, workers: 3 })
+    kubelets.script('c-2', { devices: { [GPU]: 1 } })
+    await waitUntil(async () => (await bed.node('c-2')).status.capacity[GPU] === '1', { for: 'a GPU' })
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, replicas: 3 })
     await record.startWorker()
     const spec = bed.spec({ ...RESIZE, pools: { control: { offering: 'large' }, ...RESIZE.pools } })
     let saved: Promise<void> | undefined
     const save = () => {
-      saved = record.objects('machine-off', /changes.*offers.*noderoll.io\/acting/)
-      return saved
+      saved ??= record.objects('machine-off', /changes.*offers.*noderoll.io\/acting/)
+      return saved.catch(() => undefined)
     }
-    cloud.onRequest({ call: 'setOffering', machine: 'c-2' }, save, 'arrival')
+    cloud.onRequest({ call: 'setOffering', machine: 'w-3' }, save, 'arrival')
 
     await record.workflow('plan-rollout', 'planRollout', spec)
-    await record.rollout('only-stores', { ...spec, rollout: false }, 'stored')
+    await record.rollout(
+      'only-stores',
+      bed.spec({ pools: { control: { offering: 'large' } }, rollout: false }),
+      'stored',
+    )
     await record.rollout('restart', spec)
     await record.rollout('manual-undo', { ...spec, undo: true, only: ['worker'] })
     await record.rollout('power-cycle', bed.spec({ ...PATIENT, reboot: true, only: ['worker'], limit: 1 }))

@@ -30,7 +30,9 @@ describeRollout('the scenes on hosts', {}, (bed) => {
     await record.startWorker()
 
     await record.rollout('services', ssh.spec(PATIENT))
-    await ssh.release.install({ nodes: { kubelet: { version: '2', health: { command: 'false', timeout: 2 } } } })
+    await ssh.release.install({
+      nodes: { kubelet: { version: '2', health: { command: 'false', precheck: false, timeout: 2 } } },
+    })
     await record.rollout('services-restored', ssh.spec(PATIENT), 'MachineFailed')
 
     expect(await ssh.starts('kubelet')).toEqual([3, 1])

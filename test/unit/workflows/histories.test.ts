@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
+import { releasesFrom } from '../../compatibility/releases.js'
 import '../../support/temporal/quiet-runtime.js'
 import { replay } from '../../support/temporal/replay.js'
 
@@ -25,6 +26,15 @@ describe('recorded rollout histories from older versions', () => {
     const missing = names.filter((name) => !texts.some((text) => text.includes(`"${name}"`)))
 
     expect(missing.sort()).toEqual(NOT_RECORDED)
+  })
+
+  it.each(releasesFrom('19967ced'))('contain each workflow and strategy of the release %s', async (release) => {
+    const surface = await readFile(`${FOLDER}../compatibility/fixtures/${release}-surface.txt`, 'utf8')
+    const ofStrategies = ['resizeMachine', 'removeMachine', 'installServices', 'rebootHost', 'startTask']
+    const names = [...(surface.match(/(?<=^workflow )\w+$/gm) ?? []), ...ofStrategies]
+    const texts = await Promise.all(files.filter((file) => file.startsWith(release)).map(textOf))
+
+    expect(names.filter((name) => !texts.some((text) => text.includes(`"${name}"`)))).toEqual([])
   })
 
   it.each(files)('%s replays without an error', async (file) => {
