@@ -6,6 +6,8 @@ import type { SimulatedHost } from './simulated-hosts.js'
 
 /** Short times, so that the tests are fast. */
 const HEALTH = { delay: 0.1, interval: 0.1, timeout: 3, period: 0.3 }
+/** A service that no test has altered starts in the end, also on a busy computer. */
+const PATIENT = { ...HEALTH, timeout: 60 }
 
 export interface ExampleService {
   /** This text is added to the program file, so that each version has a different file. */
@@ -78,13 +80,14 @@ export class ExampleRelease {
       unit,
     ]
     await this.write(`${name}.service`, `${lines.join('\n')}\n`)
+    const isAltered = command !== undefined || unit !== '' || Object.keys(health).length > 0
     return {
       files: [
         { from: name, to: program, mode: '0755' },
         { from: `${name}.service`, to: `/etc/systemd/system/${name}.service` },
       ],
       ...(drain === undefined ? {} : { drain }),
-      health: { command: 'true', ...HEALTH, ...health },
+      health: { command: 'true', ...(isAltered ? HEALTH : PATIENT), ...health },
     }
   }
 }

@@ -179,7 +179,8 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     await runWorkload(api, 'Deployment', 'web', { on: {}, preferred: 'w-2' })
     await untilReadyReplicas(api, 'web', 1)
     bed.cluster.kubelets.script('w-1', { failingApps: ['web'] })
-    const quick = { workloads: { timeout: '3s' }, drain: { timeout: '10s' } }
+    bed.expiresAt = /^awaitWorkloads.*web.*w-1/
+    const quick = { workloads: { timeout: '30s' } }
 
     expect(await task.roll(quick)).toMatchObject({ type: 'WorkloadsUnhealthy' })
     expect(await task.roll(quick)).toMatchObject({ kind: 'failed' })

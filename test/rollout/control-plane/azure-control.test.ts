@@ -53,9 +53,9 @@ describeRollout('a rollout of Azure VMs in a cluster with etcd and PodDisruption
     azure.arm.onRequest({ call: 'start', vm: 'c-2' }, () => azure.arm.nodes.scriptEtcd('c-2', { healthy: false }))
     await bed.startWorker()
 
+    bed.expiresAt = /its etcd member is unhealthy/
     const end = await azure.roll({
       pools: { control: { offering: D4 } },
-      verify: { timeout: '2s', settle: 0 },
     })
 
     expect(end).toMatchObject({
@@ -78,7 +78,8 @@ describeRollout('a rollout of Azure VMs in a cluster with etcd and PodDisruption
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
 
-    const end = await azure.roll({ pools: { worker: { offering: D4 } }, drain: { timeout: '5s' } })
+    bed.expiresAt = /^drain.*protected by budget/
+    const end = await azure.roll({ pools: { worker: { offering: D4 } } })
 
     expect(end).toMatchObject({
       kind: 'failed',

@@ -48,7 +48,8 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
 
-    const end = await bed.roll({ ...TO_LARGE, drain: { timeout: '5s' } })
+    bed.expiresAt = /^drain.*protected by budget/
+    const end = await bed.roll(TO_LARGE)
 
     expect(end).toMatchObject({
       kind: 'failed',
@@ -237,7 +238,8 @@ describeRollout('a rollout that drains nodes', { keepsWorker: true }, (bed) => {
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
 
-    const end = await bed.roll({ ...TO_LARGE, drain: { timeout: '5s' } })
+    bed.expiresAt = /blocked by finalizer/
+    const end = await bed.roll(TO_LARGE)
 
     expect(end).toMatchObject({
       kind: 'failed',

@@ -38,7 +38,8 @@ describeRollout('an undo', { keepsWorker: true }, (bed) => {
       const taints = [{ key: 'broken', effect: 'NoSchedule' }]
       if (step === 'verifyHealth') await patchNode(bed, node?.node ?? '', { spec: { taints } })
     }
-    expect(await azure.roll({ pools, verify: { timeout: 1, settle: 0 } })).toMatchObject({ type: 'VerifyFailed' })
+    bed.expiresAt = /^verifyHealth.*broken/
+    expect(await azure.roll({ pools })).toMatchObject({ type: 'VerifyFailed' })
     bed.beforeStep = null
 
     const plan = await planOf(bed, azure.spec({ pools, undo: true }))

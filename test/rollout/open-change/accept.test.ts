@@ -60,9 +60,9 @@ describeRollout('a failure that stays', { keepsWorker: true }, (bed) => {
     bed.breaksOnPurpose('ingress', 'it fails on every node')
     await runWorkload(api, 'DaemonSet', 'ingress', { on: {}, replicas: 3 })
     makeChangeBad(bed, hasOffering('large'), { failingApps: ['ingress'] })
-    const verify = { timeout: '2s', settle: 0 }
-    await bed.roll({ pools, verify })
-    const ignoring = { pools, verify, workloads: { timeout: '2s', recovery: 'ignore' as const } }
+    bed.expiresAt = /^verifyHealth.*ingress/
+    await bed.roll({ pools })
+    const ignoring = { pools, workloads: { recovery: 'ignore' as const } }
     expect([outcomeOf(await bed.roll(ignoring)), stopped(bed)]).toEqual(['VerifyFailed', ['w-1']])
 
     await setReady(api, 'ingress', false, 'w-3')

@@ -9,7 +9,6 @@ import { serving, setReady, untilReadyReplicas } from '../../support/rollout/wor
 import { waitUntil } from '../../support/wait.js'
 
 const pools = { worker: { offering: 'large' } }
-const IMPATIENT = { pools, verify: { timeout: '2s', settle: 0 } }
 
 describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) => {
   const untilServing = (app: string, count: number) =>
@@ -20,19 +19,21 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
     await bed.startCluster({ workers })
     await bed.startWorker()
     await runWorkload(bed.kube.api, 'DaemonSet', 'ingress', { on: {}, replicas: workers })
+    bed.expiresAt = /^verifyHealth.*ingress/
     return makeChangeBad(bed, hasOffering('large'), { failingApps: ['ingress'] })
   }
 
   it('CKS-30 stays at its first node in each retry, and continues after a repair', async () => {
     const repair = await startWithBadChange(3)
 
-    const outcomes = await rollRepeatedly(bed, bed.spec(IMPATIENT), 3)
+    const outcomes = await rollRepeatedly(bed, bed.spec({ pools }), 3)
 
     expect(outcomes).toEqual(['VerifyFailed', 'VerifyFailed', 'VerifyFailed'])
     expect(offerings(bed)).toEqual(['large', 'small', 'small'])
     expect((await bed.record())?.lastError).toContain('ingress')
 
     repair()
+    bed.expiresAt = null
     await untilServing('ingress', 3)
     const end = await bed.roll({ pools })
 
@@ -43,15 +44,16 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
   it('fails again although no node is left to change', async () => {
     await startWithBadChange(1)
 
-    expect(await rollRepeatedly(bed, bed.spec(IMPATIENT), 2)).toEqual(['VerifyFailed', 'VerifyFailed'])
+    expect(await rollRepeatedly(bed, bed.spec({ pools }), 2)).toEqual(['VerifyFailed', 'VerifyFailed'])
   })
 
   it('continues when the workload has been deleted', async () => {
     await startWithBadChange(2)
-    await bed.roll(IMPATIENT)
+    await bed.roll({ pools })
 
     await bed.kube.api.ok('DELETE', '/apis/apps/v1/namespaces/default/daemonsets/ingress')
     await untilServing('ingress', 0)
+    bed.expiresAt = null
 
     expect(sayEnd(await bed.roll({ pools }))).toMatch(/^done/)
     expect(offerings(bed)).toEqual(['large', 'large'])
@@ -59,7 +61,8 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
 
   it('takes corrected settings to the broken node first', async () => {
     await startWithBadChange(3)
-    await bed.roll({ ...IMPATIENT, nodes: ['w-2'] })
+    await bed.roll({ pools, nodes: ['w-2'] })
+    bed.expiresAt = null
 
     const end = await bed.roll({ pools: { worker: { offering: 'huge' } } })
 
@@ -71,10 +74,10 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
   it('appears in the result, the status and the plan, also after a release', async () => {
     await startWithBadChange(2)
 
-    const end = await bed.roll(IMPATIENT)
+    const end = await bed.roll({ pools })
     await (await bed.startType('releaseCluster', bed.target())).result()
     const status = await (await bed.startType('clusterStatus', bed.target())).result()
-    const plan = await planOf(bed, bed.spec(IMPATIENT))
+    const plan = await planOf(bed, bed.spec({ pools }))
 
     const id = leftOpenBy(end)[0]?.failure?.id
     const failure = { id, type: 'VerifyFailed', message: expect.stringContaining('ingress') }
@@ -85,7 +88,7 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
 
   it('continues after a person has accepted the failure, but only past this failure', async () => {
     await startWithBadChange(3)
-    const idOf = async () => leftOpenBy(await bed.roll(IMPATIENT))[0]?.failure?.id
+    const idOf = async () => leftOpenBy(await bed.roll({ pools }))[0]?.failure?.id
     const accept = async (id: string | undefined) =>
       bed.endOf(await bed.startType('acceptFailure', { spec: bed.target(), id, by: 'ops', reason: 'not in use' }))
     const first = await idOf()
@@ -116,15 +119,17 @@ describeRollout('a change that breaks a workload', { keepsWorker: true }, (bed) 
       if (node?.node !== 'w-3') return
       await setReady(api, 'web', false, 'w-1')
       await untilReadyReplicas(api, 'web', replicas - 1)
+      bed.expiresAt = /^awaitWorkloads.*web/
     }
 
-    const end = await bed.roll({ pools, workloads: { timeout: '5s' } })
+    const end = await bed.roll({ pools, workloads: { timeout: '1m' } })
 
     expect(outcomeOf(end), sayEnd(end)).toBe('WorkloadsUnhealthy')
     expect(await serving(api, 'web')).toHaveLength(replicas - 1)
     expect(nodes.filter((node) => stopped(bed).includes(node))).toEqual(['w-1'])
 
     bed.beforeStep = null
+    bed.expiresAt = null
     await setReady(api, 'web', true)
 
     expect(sayEnd(await bed.roll({ pools }))).toMatch(/^done/)

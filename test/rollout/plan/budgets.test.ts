@@ -91,7 +91,8 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     bed.cluster.cloud.machine('w-3').offering = 'large'
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
-    const spec = { pools: { worker: { offering: 'large' } }, drain: { timeout: '2s' } }
+    bed.expiresAt = /^drain.*protected by budget/
+    const spec = { pools: { worker: { offering: 'large' } } }
 
     const plan = await bed.endOf(await bed.startType('planRollout', bed.spec(spec)))
     const end = await bed.roll(spec)

@@ -75,7 +75,8 @@ describeRollout('local volumes on machines whose disks noderoll erases', { keeps
       for (const name of azure.nodeNames().slice(1)) bed.cluster.kubelets.script(name, { doesNotRegister: true })
     })
 
-    const end = await roll({ ...spec, machineTimeout: '1s', verify: { timeout: '1s', settle: 0 } })
+    bed.expiresAt = /has not joined the cluster/
+    const end = await roll(spec)
 
     expect([end.kind, azure.machines()]).toEqual(['failed', ['workers/0', 'workers/1']])
   })

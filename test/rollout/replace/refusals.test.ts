@@ -30,7 +30,8 @@ describeRollout('a replacement that cannot continue', { keepsWorker: true }, (be
     })
     await bed.startWorker()
 
-    const end = await azure.roll({ ...WORKER, machineTimeout: '6s', verify: { timeout: '2s', settle: 0 } })
+    bed.expiresAt = /workers000003 is not Ready/
+    const end = await azure.roll(WORKER)
 
     expect(end).toMatchObject({
       kind: 'failed',
@@ -67,8 +68,8 @@ describeRollout('a replacement that cannot continue', { keepsWorker: true }, (be
     })
     await bed.startWorker()
 
-    const limits = { machineTimeout: '6s', verify: { timeout: '2s', settle: 0 } }
-    const end = await azure.roll({ pools: { worker: { maxSurge: 0, maxUnavailable: 1 } }, ...limits })
+    bed.expiresAt = /workers000003 is not Ready/
+    const end = await azure.roll({ pools: { worker: { maxSurge: 0, maxUnavailable: 1 } } })
 
     expect(end).toMatchObject({
       kind: 'failed',
@@ -104,7 +105,8 @@ describeRollout('a replacement that cannot continue', { keepsWorker: true }, (be
     useNewImage(azure)
     await bed.startWorker()
 
-    const end = await azure.roll({ ...WORKER, drain: { timeout: '3s' } })
+    bed.expiresAt = /^drain.*protected by budget/
+    const end = await azure.roll(WORKER)
 
     expect(end).toMatchObject({ kind: 'failed', type: 'DrainBlocked', result: { done: { count: 0 } } })
     expect(end.kind === 'failed' && end.result.warnings.join()).toContain('The next rollout uses workers000003')

@@ -43,6 +43,7 @@ export class AzureBed {
       // Azure allows 25 reads a second. The worker speeds up by the same factor as the simulated minute.
       NODEROLL_AZURE_REQUESTS_PER_SECOND: String((25 * 60_000) / arm.settings.minuteMs),
     })
+    await this.bed.untilNodesTakePods()
   }
 
   spec(changes: Partial<RolloutRequest> = {}): RolloutRequest {

@@ -5,6 +5,7 @@ import { createWorker } from '../../../src/worker/create-worker.js'
 import { workflowBundle } from '../temporal/bundle.js'
 import { TEST_ACCESS } from './access.js'
 import { answerAs } from './answer-as.js'
+import { expiringAt } from './expiry.js'
 import { beforeEachStep, type StepHook } from './step-hook.js'
 
 export interface LocalWorkerSettings {
@@ -17,6 +18,7 @@ export interface LocalWorkerSettings {
   readonly temporalClusterId?: string | null
   /** Returns the function to run before each activity, or null to run none. */
   readonly beforeStep?: () => StepHook | null
+  readonly expiresAt?: () => RegExp | null
 }
 
 /** A worker in the process of the test. It needs less CPU time than a `WorkerProcess`, which must load all code again. */
@@ -26,6 +28,7 @@ export interface LocalWorker {
 
 export async function startLocalWorker(settings: LocalWorkerSettings): Promise<LocalWorker> {
   const { address, namespace, taskQueue, access = TEST_ACCESS, temporalClusterId = null } = settings
+  const { beforeStep = () => null, expiresAt = () => null } = settings
   const connection = await NativeConnection.connect({ address })
   if (temporalClusterId !== null) answerAs(connection, temporalClusterId)
   const worker = await createWorker({
@@ -38,7 +41,7 @@ export async function startLocalWorker(settings: LocalWorkerSettings): Promise<L
     notices: settings.notices,
     shutdownGraceSeconds: 1,
     // Run workflows in the main thread. This saves 0.2 s of CPU time for each worker.
-    more: { debugMode: true, interceptors: { activity: [beforeEachStep(settings.beforeStep ?? (() => null))] } },
+    more: { debugMode: true, interceptors: { activity: [beforeEachStep(beforeStep), expiringAt(expiresAt)] } },
   })
   const running = worker.run()
   return {

@@ -82,6 +82,8 @@ export class RolloutBed {
   cluster!: SimulatedCluster
   /** The function that the worker runs before each activity. If null, it runs none. */
   beforeStep: StepHook | null = null
+  /** A step runs out of time as soon as it waits for this. Use it instead of a short limit (expiry.ts). */
+  expiresAt: RegExp | null = null
   private readonly options: RolloutBedOptions
   private connection!: Connection
   private worker: LocalWorker | null = null
@@ -181,6 +183,7 @@ export class RolloutBed {
     this.access = TEST_ACCESS
     this.temporalClusterId = null
     this.beforeStep = null
+    this.expiresAt = null
     const leftRunning = await this.workflows.terminate()
     // Activities of a terminated workflow can still be running. Stop their worker, so that they do not affect the next
     // test.
@@ -213,7 +216,15 @@ export class RolloutBed {
       await this.judge?.watchActivity()
       await this.beforeStep?.(activity, job)
     }
-    this.worker = await startLocalWorker({ address, namespace, taskQueue, access, temporalClusterId, beforeStep })
+    this.worker = await startLocalWorker({
+      address,
+      namespace,
+      taskQueue,
+      access,
+      temporalClusterId,
+      beforeStep,
+      expiresAt: () => this.expiresAt,
+    })
   }
 
   /** Makes new rollouts connect to the API server through this proxy, or directly if `proxy` is null. */

@@ -3,6 +3,7 @@ import { isCordoned, patchNode, untilReadiness } from '../rollout/batch-nodes.js
 import { PODS } from '../rollout/batch-pods.js'
 import { describeRollout } from '../rollout/describe-rollout.js'
 import { marksOf, type RolloutBed } from '../rollout/rollout-bed.js'
+import { variants } from '../run/variants.js'
 import { startOldPool, type Way } from './strategy-bed.js'
 
 interface BadNode {
@@ -70,30 +71,37 @@ const BAD_NODES: readonly BadNode[] = [
 export function describeBadNodes(way: Way): void {
   describeRollout(`a change with ${way}`, { keepsWorker: true }, (bed) => {
     const rows = BAD_NODES.filter(({ only = way }) => only === way)
-    it.each(rows)('CKS-18, K2 stops at the first node that $that', async ({ set, reason, settle = 0 }) => {
-      const pool = await startOldPool(bed, way, 2)
-      let bad = ''
-      bed.beforeStep = async (step, { node }) => {
-        if (step === 'revertServices') await set(bed, bad, false)
-        if (step !== 'verifyHealth' || bad !== '') return
-        bad = node?.node ?? ''
-        await untilReadiness(bed, bad, true)
-        await set(bed, bad, true)
-      }
-      await bed.startWorker()
+    it.each([...rows.slice(0, 1), ...variants(...rows.slice(1))])(
+      'CKS-18, K2 stops at the first node that $that',
+      async ({ set, reason, settle = 0 }) => {
+        const pool = await startOldPool(bed, way, 2)
+        let bad = ''
+        bed.beforeStep = async (step, { node }) => {
+          if (step === 'revertServices') {
+            bed.expiresAt = null
+            await set(bed, bad, false)
+          }
+          if (step !== 'verifyHealth' || bad !== '') return
+          bad = node?.node ?? ''
+          await untilReadiness(bed, bad, true)
+          await set(bed, bad, true)
+          bed.expiresAt = new RegExp(`^verifyHealth.*${reason}`)
+        }
+        await bed.startWorker()
 
-      // Without surge, the limit allows two deletions, but the second must wait for the first new node.
-      const atOnce = way === 'replace without surge' ? 2 : 1
-      const verify = { timeout: way === 'services' ? '7s' : '2s', settle }
-      const end = await bed.endOf(await bed.start(pool.spec(atOnce, { verify })))
+        // Without surge, the limit allows two deletions, but the second must wait for the first new node.
+        const atOnce = way === 'replace without surge' ? 2 : 1
+        const verify = { timeout: '30s', settle }
+        const end = await bed.endOf(await bed.start(pool.spec(atOnce, { verify })))
 
-      expect(end).toMatchObject({ kind: 'failed', type: 'VerifyFailed', message: expect.stringContaining(reason) })
-      expect(await pool.takenDown()).toHaveLength(way === 'replace' ? 0 : 1)
-      const cordoned = (await bed.nodes()).filter(isCordoned)
-      // The old files of a host return, and with them its node.
-      const left = way === 'services' ? [] : [bad]
-      expect([cordoned.map(({ metadata }) => metadata.name), await pool.upToDate()]).toEqual([left, left])
-      for (const node of cordoned) expect(marksOf(node)).toContain('noderoll.io/failure')
-    })
+        expect(end).toMatchObject({ kind: 'failed', type: 'VerifyFailed', message: expect.stringContaining(reason) })
+        expect(await pool.takenDown()).toHaveLength(way === 'replace' ? 0 : 1)
+        const cordoned = (await bed.nodes()).filter(isCordoned)
+        // The old files of a host return, and with them its node.
+        const left = way === 'services' ? [] : [bad]
+        expect([cordoned.map(({ metadata }) => metadata.name), await pool.upToDate()]).toEqual([left, left])
+        for (const node of cordoned) expect(marksOf(node)).toContain('noderoll.io/failure')
+      },
+    )
   })
 }

@@ -123,8 +123,8 @@ async function play(bed: RolloutBed, pool: OldPool, { size, atOnce, troubles }: 
     await patchNode(bed, node.node, { spec: { taints: [TAINT] } })
   }
   await bed.startWorker()
-  const timeout = troubles.some(({ what }) => what === 'bad node') ? '8s' : '60s'
-  const limits = { verify: { timeout, settle: 0 }, batchTimeout: '5m', machineTimeout: '2m' }
+  bed.expiresAt = new RegExp(`^verifyHealth.*${TAINT.key}`)
+  const limits = { verify: { timeout: '60s', settle: 0 }, batchTimeout: '5m', machineTimeout: '2m' }
   const started = await bed.start(pool.spec(atOnce, { ...limits, ...rules.spec }))
   let hasEnded = false
   background.push(rules.operate(bed, handle, () => hasEnded))
