@@ -125,6 +125,8 @@ async function run({ words: [program, ...args], files = [], env }, limitMs, writ
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
   for (const signal of signals) process.on(signal, stop)
   ending.code = await new Promise((resolve) => child.on('close', resolve))
+  // Temporal's workers handle SIGTERM, so the test processes of a stopped vitest would stay.
+  if (ending.stoppedBy !== null) kill()
   for (const signal of signals) process.off(signal, stop)
   for (const timer of timers) clearTimeout(timer)
   return ending

@@ -5,17 +5,19 @@ import { join } from 'node:path'
 import { ROOT } from './install.mjs'
 
 /**
- * Each suite also runs the suites above it. The longest path that matches a test file decides. So a new file runs in
- * CI, unless this table names the file or its folder.
+ * Each suite also runs the suites above it. The longest path that matches a test file decides. So CI is a fixed set:
+ * a new file runs only before a release, unless this table names the file or its folder. Slow files come first.
  */
 export const SUITES = {
   // `npm run test:unit`
   unit: ['test/unit/'],
   // `npm test`: the main job with each provider that needs no root, the main path of the CLI, and cheap tests.
   test: [
+    'test/cli/commands.test.ts',
+    'test/rollout/change/cloudstack.test.ts',
+    'test/rollout/open-change/workloads.test.ts',
     'test/rollout/change/success.test.ts',
     'test/rollout/change/azure-vm.test.ts',
-    'test/rollout/change/cloudstack.test.ts',
     'test/rollout/replace/surge.test.ts',
     'test/rollout/replace/in-place.test.ts',
     'test/rollout/jobs/reboot.test.ts',
@@ -23,9 +25,7 @@ export const SUITES = {
     'test/rollout/drain/drain.test.ts',
     'test/rollout/release/cancel.test.ts',
     'test/rollout/steering/stages.test.ts',
-    'test/rollout/open-change/workloads.test.ts',
     'test/cli/change-text.test.ts',
-    'test/cli/commands.test.ts',
     'test/cli/help.test.ts',
     'test/cli/job-options.test.ts',
     'test/cli/progress-lines.test.ts',
@@ -48,57 +48,80 @@ export const SUITES = {
     'test/worker/world.test.ts',
     'test/client/connection-settings.test.ts',
   ],
-  // `.ci/run`
-  ci: ['test/', 'test/cluster/upgrade.test.ts'],
-  // `npm run test:release`: tests that need much CPU time, and seldom find a fault that the other tests miss.
-  release: [
-    // Tests of the simulations, and of the test tools that need a real control plane or hosts.
-    'test/simulation/',
-    'test/real/cloudstack/',
-    'test/real/control-plane.test.ts',
-    'test/real/hosts.test.ts',
-    'test/real/kubectl/proxy.test.ts',
-    'test/real/kubectl/tables.test.ts',
-    'test/real/microsoft.test.ts',
-    // More kill points and variants. CI kills workers with the strategies `restart` and `replace`, and during a notice.
-    'test/faults/chaos/',
-    'test/faults/cli/outage.test.ts',
-    'test/faults/cli/unreachable.test.ts',
-    'test/faults/rollout/cloudstack-crash.test.ts',
-    'test/faults/rollout/scale-set-crash-in-place.test.ts',
-    'test/faults/rollout/scale-set-crash-no-surge.test.ts',
-    'test/faults/random/reimage.test.ts',
-    'test/faults/random/replace-without-surge.test.ts',
-    'test/real/ssh/crash.test.ts',
-    'test/real/ssh/kubeadm-programs.test.ts',
-    'test/real/ssh/one-control-node.test.ts',
-    'test/real/ssh/random.test.ts',
-    'test/real/ssh/task-example.test.ts',
-    // Slow variants on hosts. CI runs bad nodes, chains and the plans of releases with the other providers, and the
-    // programs and the recipe of `patch` on hosts.
-    'test/real/ssh/bad-nodes.test.ts',
-    'test/real/ssh/chains.test.ts',
+  // `.ci/run`: the main good and bad case of each provider and job, and a test of each guarantee.
+  ci: [
+    // Upgrades, crashes and random troubles.
+    'test/compatibility/steering.test.ts',
+    'test/compatibility/recording/steering.test.ts',
+    'test/compatibility/plans/plans.test.ts',
+    'test/compatibility/undo.test.ts',
+    'test/faults/rollout/azure-crash.test.ts',
+    'test/faults/chains/lane-1.test.ts',
+    'test/faults/chains/lane-2.test.ts',
+    'test/faults/random/restart.test.ts',
+    // The commands, as the manual prints them.
+    'test/cli/readme.test.ts',
+    'test/recipes/resize.test.ts',
+    'test/local/',
+    'test/cli/stock-lines.test.ts',
+    // Rollouts.
+    'test/rollout/replace/refusals.test.ts',
+    'test/rollout/start/refusals.test.ts',
+    'test/notices/events.test.ts',
+    'test/rollout/open-change/accept.test.ts',
+    'test/rollout/release/release-cluster.test.ts',
+    'test/rollout/control-plane/azure-control.test.ts',
+    'test/rollout/plan/budgets.test.ts',
+    'test/rollout/replace/data-loss.test.ts',
+    'test/rollout/verify/bad-nodes.test.ts',
+    'test/rollout/plan/plan-status.test.ts',
+    'test/rollout/steering/hooks.test.ts',
+    'test/rollout/start/access.test.ts',
+    'test/rollout/steering/gates.test.ts',
+    'test/rollout/monitoring/notifications.test.ts',
+    'test/rollout/steering/schedule.test.ts',
+    'test/rollout/plan/can-start.test.ts',
+    'test/rollout/replace/zones.test.ts',
+    // Hosts, a real control plane, the chart, and real kubelets.
+    'test/real/ssh/tasks.test.ts',
+    'test/real/ssh/services.test.ts',
     'test/real/ssh/patch.test.ts',
-    'test/real/ssh/plans.test.ts',
-    // Long tables of the errors of one cloud, and of what others do to a scale set.
-    'test/faults/rollout/azure-codes.test.ts',
-    'test/faults/rollout/cloudstack-errors.test.ts',
-    'test/faults/rollout/scale-set-disturbed.test.ts',
-    // The demo's terminal with the providers that no recipe uses.
-    'test/real/ssh/demo-release.test.ts',
-    'test/recipes/demo-cloudstack.test.ts',
-    // CI runs the same upgrades for the last release.
-    'test/compatibility/older-releases.test.ts',
-    'test/real/install/older-charts.test.ts',
-    // Tests that first install or build a large program.
-    'test/real/install/deploy.test.ts',
-    'test/real/install/global.test.ts',
-    'test/real/monitoring/report-page.test.ts',
-    'test/real/oldest-kubernetes.test.ts',
-    'test/real/ssh/ansible.test.ts',
-    'test/real/web-ui/',
-    // Each scenario needs a new cluster with real kubelets.
-    'test/cluster/',
+    'test/real/ssh/faults.test.ts',
+    'test/real/ssh/kubeadm-programs.test.ts',
+    'test/real/ssh/task-upgrade.test.ts',
+    'test/real/etcd/rollout.test.ts',
+    'test/real/ssh/reboot.test.ts',
+    'test/real/ssh/openssh.test.ts',
+    'test/real/install/chart.test.ts',
+    'test/rollout/drain/start-first.test.ts',
+    'test/activities/eviction-api.test.ts',
+    'test/cluster/upgrade.test.ts',
+    // Cheap tests.
+    'test/compatibility/surface.test.ts',
+    'test/compatibility/programs.test.ts',
+    'test/compatibility/frozen.test.ts',
+    'test/compatibility/newer-record.test.ts',
+    'test/client/',
+    'test/providers/',
+    'test/support/',
+    'test/activities/check-job.test.ts',
+    'test/cli/foreign-text.test.ts',
+    'test/cli/lines-view.test.ts',
+    'test/cli/live-text.test.ts',
+    'test/cli/pages.test.ts',
+    'test/cli/spec-argument.test.ts',
+    'test/worker/log.test.ts',
+  ],
+  // `npm run test:release`: all other tests. The folders that are named here begin first, because they are slow.
+  release: [
+    'test/faults/chaos/',
+    'test/faults/chains/',
+    'test/faults/random/',
+    'test/faults/',
+    'test/real/install/',
+    'test/real/ssh/',
+    'test/providers/endpoints/azure-identity.test.ts',
+    'test/',
   ],
 }
 

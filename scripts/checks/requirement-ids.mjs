@@ -1,3 +1,4 @@
+import { filesOf, testFiles } from '../suites.mjs'
 import { problemsAt } from './files.mjs'
 
 const DEFINITIONS = 'docs/requirements.md'
@@ -18,7 +19,7 @@ export function problems(files) {
     const undefinedIds = ids.filter((id) => !defined.has(id))
     return undefinedIds.length > 0 ? `${undefinedIds.join(', ')}: not in ${DEFINITIONS}` : null
   }
-  return files
+  const mistaken = files
     .filter(({ path }) => /\.(ts|mjs|md)$/.test(path))
     .flatMap((file) => [
       ...problemsAt(file, MENTION, ([id]) => unknown([id])),
@@ -26,4 +27,9 @@ export function problems(files) {
         ? problemsAt(file, TITLE, ([, ids]) => unknown(ids?.match(/B\d{2}|K\d/g) ?? []))
         : []),
     ])
+  const inCi = new Set(filesOf('ci', testFiles()))
+  const titles = files.filter(({ path }) => inCi.has(path)).flatMap(({ text }) => text.match(TITLE) ?? [])
+  const tested = new Set(titles.join().match(new RegExp(ID, 'g')))
+  const untested = [...defined].filter((id) => ID.test(id) && !tested.has(id))
+  return [...mistaken, ...untested.map((id) => `${id} has no test in CI; add its file to scripts/suites.mjs`)]
 }

@@ -4,6 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { cacheFolder, fillOnce, run } from '../../scripts/cache.mjs'
 import type { Installation } from '../support/rollout/command-worker.js'
+import { variants } from '../support/run/variants.js'
 
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 
@@ -19,6 +20,11 @@ export const RECORDED_RELEASE = RELEASES.find((release) => release === process.e
 /** Returns this release and all later ones. */
 export function releasesFrom(first: Release): Release[] {
   return RELEASES.slice(RELEASES.indexOf(first))
+}
+
+/** Like `releasesFrom`, but CI tests only the last release. */
+export function testedReleases(first: Release): Release[] {
+  return [...variants(...releasesFrom(first).slice(0, -1)), LAST_RELEASE]
 }
 
 /** False in a shallow clone and in a source archive. */

@@ -3,7 +3,7 @@ import type { RolloutRequest } from '../../src/spec/schema.js'
 import { stopped } from '../support/rollout/jobs.js'
 import { makeNotReady } from '../support/rollout/story-world.js'
 import { untilHold } from '../support/steering/holds.js'
-import { releasesFrom } from './releases.js'
+import { testedReleases } from './releases.js'
 import {
   beginAndKill,
   describeUpgrade,
@@ -18,7 +18,7 @@ import {
 const RESIZE = { ...PATIENT, pools: { worker: { offering: 'large' } }, checkInterval: '2s' }
 
 // The first two releases had no stages and jobs.
-for (const release of releasesFrom('d6cf829c'))
+for (const release of testedReleases('d6cf829c'))
   describeUpgrade('the current worker with stages and jobs of the release', release, (bed) => {
     async function killInHold(kind: 'soak' | 'approval', fields: Partial<RolloutRequest>) {
       await bed.startCluster({ workers: 2 })

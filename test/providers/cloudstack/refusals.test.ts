@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Machine } from '../../../src/core/model/machine.js'
 import type { MachineWants } from '../../../src/ports/machines.js'
 import type { Catalog } from '../../../src/providers/cloudstack/catalog.js'
-import { refusalsOf, togetherOf } from '../../../src/providers/cloudstack/refusals.js'
+import { clusterRefusals, refusalsOf, togetherOf } from '../../../src/providers/cloudstack/refusals.js'
 import { aChange, aMachine } from '../../support/builders.js'
 
 const CATALOG: Pick<Catalog, 'offerings' | 'groups'> = {
@@ -56,4 +56,11 @@ describe('the settings that CloudStack refuses', () => {
     expect(warnings).toEqual([expect.stringContaining('new worker nodes with offering small, not large')])
     expect(togetherOf([change], { ...cluster, workerofferingname: 'large' }).warnings).toEqual([])
   })
+})
+
+it.each([
+  ['Cluster API manages', { clustertype: 'ExternalManaged' }, /another tool manages/],
+  ['scales automatically', { autoscalingenabled: true }, /turn off autoscaling/],
+])('refuses a cluster that %s', (_, fields, says) => {
+  expect(clusterRefusals({ id: '8', name: 'blue', state: 'Running', ...fields })).toEqual([expect.stringMatching(says)])
 })

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { variants } from '../../support/run/variants.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { startWithPackages } from '../../support/ssh/patch-bed.js'
@@ -17,7 +18,7 @@ describeRollout('the recipe patch', {}, (bed) => {
     return (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
   }
 
-  it.each(['apt', 'dnf'] as const)(
+  it.each(['apt', ...variants('dnf')] as const)(
     'survives a killed worker, a lost connection and a power cut during an installation with %s',
     async (manager) => {
       const { repository, first, second, roll } = await startWithPackages(
@@ -57,7 +58,7 @@ describeRollout('the recipe patch', {}, (bed) => {
     },
   )
 
-  it.each(['apt', 'dnf'] as const)(
+  it.each(['apt', ...variants('dnf')] as const)(
     'keeps a bad package at the first node over retries, until the repository of %s is repaired',
     async (manager) => {
       const { repository, first, second, roll } = await startWithPackages(ssh, manager, aPackage('openssl', 1))

@@ -1,13 +1,13 @@
 import { readFile } from 'node:fs/promises'
 import { gunzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { releasesFrom } from '../../compatibility/releases.js'
+import { testedReleases } from '../../compatibility/releases.js'
 import { beginAndKill, describeUpgrade, doneWith, expectReleased } from '../../compatibility/upgrade-bed.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { startWithPackages } from '../../support/ssh/patch-bed.js'
 
-for (const release of releasesFrom('19967ced')) {
+for (const release of testedReleases('19967ced')) {
   describeUpgrade('the current worker with tasks of the release', release, (bed) => {
     const ssh = new HostsBed(bed)
 

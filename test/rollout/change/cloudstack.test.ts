@@ -283,7 +283,6 @@ describeRollout('a rollout of a CloudStack cluster', { keepsWorker: true }, (bed
     ['B27 CloudStack scales the cluster', {}, 'Scaling', /Scaling/],
     ['Cluster API manages the cluster', { clusterType: 'ExternalManaged' }, null, /another tool manages/],
     ['the old offering was deleted', { offeringDetails: { small: { state: 'Inactive' } } }, null, /allowOneWayChange/],
-    ['the cluster scales automatically', { autoscaling: true }, null, /turn off autoscaling/],
   ])('%s: refuses the rollout, and changes nothing', async (_, options, state, says) => {
     await cloudStack.startCluster({}, options)
     bed.cluster.cloud.setClusterOperation(CLUSTER, state)

@@ -130,15 +130,10 @@ describeRollout('the preflight of a batch', { keepsWorker: true }, (bed) => {
     expect(bed.acts(false)).toEqual([])
   })
 
-  it.each([
-    ['unhealthy', { healthy: false, reason: 'NOSPACE' }, 'c-3 is unhealthy'],
-    ['a learner', { learner: true }, 'c-3 is a learner'],
-    ['behind the leader', { lag: 5_000 }, 'c-3 lags '],
-    ['missing from the member list', { listed: false }, 'c-3 is missing from the member list'],
-    ['unreachable', { joinMs: 3_600_000 }, 'c-3 is unreachable'],
-  ])('CKS-13, B07 fails without any change while the etcd member of c-3 is %s', async (_state, sick, said) => {
+  // test/unit/core/safety/quorum.test.ts has the other states of a member.
+  it('CKS-13, B07 fails without any change while the etcd member of c-3 is unhealthy', async () => {
     await bed.startCluster({ control: 3, workers: 0 })
-    Object.assign(member('c-3'), sick)
+    Object.assign(member('c-3'), { healthy: false, reason: 'NOSPACE' })
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
 
@@ -147,7 +142,9 @@ describeRollout('the preflight of a batch', { keepsWorker: true }, (bed) => {
     expect(end).toMatchObject({
       kind: 'failed',
       type: 'PreflightFailed',
-      message: expect.stringContaining(`etcd needs 2 of 3 voters to be healthy, and only 1 would remain (${said}`),
+      message: expect.stringContaining(
+        'etcd needs 2 of 3 voters to be healthy, and only 1 would remain (c-3 is unhealthy',
+      ),
     })
     expect(bed.acts(false)).toEqual([])
     expect(await nodeWrites(bed, position)).toEqual([])

@@ -7,9 +7,8 @@ const FILES = testFiles()
 
 /** Returns the parts that run the file. */
 function partsOf(suite: 'ci' | 'release', file: string): string[] {
-  const inTest = filesOf('test', [file])
   return commandsOf(suite, [file])
-    .filter(({ part, files = [] }) => (part === 'test' ? inTest : files).includes(file))
+    .filter(({ files = [] }) => files.includes(file))
     .map(({ part }) => part)
 }
 
@@ -33,24 +32,28 @@ describe('the suites', () => {
 
   it.each([
     ['test/unit/core', ['test']],
-    ['test/rollout/replace', ['features']],
-    ['test/new-subject', ['features']],
-    ['test/faults/rollout', ['faults']],
-    ['test/faults/chains', ['chains']],
-    ['test/compatibility', ['compatibility']],
-    ['test/providers/kubernetes', ['real']],
-    ['test/real/etcd', ['real']],
-    ['test/real/ssh', ['ssh']],
+    ['test/providers/cloudstack', ['embedded']],
+    ['test/providers/kubernetes', ['real and ssh']],
+    ['test/rollout/replace', []],
+    ['test/new-subject', []],
+    ['test/real/ssh', []],
     ['test/cluster', []],
   ])('run a new file in %s in these parts of CI: %j', (folder, parts) => {
     expect(partsOf('ci', `${folder}/new.test.ts`)).toEqual(parts)
   })
 
   it('run many random cases only before a release', () => {
-    const envOf = (suite: 'ci' | 'release') =>
-      commandsOf(suite, ['test/faults/chains/new.test.ts']).find(({ part }) => part === 'chains')?.env
+    const envOf = (suite: 'ci' | 'release') => commandsOf(suite, FILES, ['chains'])[0]?.env?.NODEROLL_CHAIN_CASES
 
-    expect([envOf('ci'), envOf('release')]).toEqual([{}, { NODEROLL_CHAIN_CASES: '500' }])
+    expect([envOf('ci'), envOf('release')]).toEqual([undefined, '500'])
+  })
+
+  it('run the selected parts that share their servers together', () => {
+    const commands = commandsOf('release', FILES, ['chaos', 'random'])
+
+    expect(commands.map(({ files }) => files?.toSorted())).toEqual([
+      FILES.filter((file) => /faults.(chaos|random)/.test(file)),
+    ])
   })
 
   it('run each benchmark before a release', () => {
