@@ -8,6 +8,11 @@ const isThisFile = (/** @type {string} */ path) => path === 'scripts/checks/forb
 /** @type {Rule[]} */
 const RULES = [
   {
+    pattern: /(?<![\w.])(?!this\.\w+[ +[-]|this\.monitored\.)\w+(?:\.\w+)+(?: (?:[-+]|\?\?|\|\|)?= |\+\+|--)/g,
+    why: 'each piece of the workflow has one owner: call a method of that owner',
+    in: (path) => path.startsWith('src/workflows/') && !path.endsWith('.generated.ts'),
+  },
+  {
     pattern: /(?:(?<![\w.$}/-])|(?<=file:\/\/))\/(?:root|home\/[\w.-]+|Users\/[\w.-]+)\//g,
     why: 'a path of one machine',
     in: (path) => !path.startsWith('test/fixtures/') && path !== 'package-lock.json',

@@ -8,7 +8,6 @@ import { NO_SETTINGS } from '../core/model/pool.js'
 import { asStepOf } from './node/step-failed.js'
 import { verifyNewNode } from './node/verify.js'
 import type { Rollout } from './rollout.js'
-import { verifiedMachines } from './spares.js'
 import { SLACK_SECONDS, step } from './steps.js'
 
 export function readPeers({ spec, spares }: Rollout, job: NodeJob): Promise<Offer> {
@@ -32,13 +31,13 @@ export async function checkOfNewNode(
 
 /** Waits for the new nodes that no replacement has verified, such as those of a terminated rollout, and verifies them. */
 export async function completeGroups(rollout: Rollout): Promise<void> {
-  const { spec, id, control } = rollout
+  const { spec, id, cluster } = rollout
   const budgetSeconds = spec.limits.machineSeconds + spec.limits.verifySeconds + SLACK_SECONDS
-  const completing = step('completeGroups', { summary: control.cluster, budgetSeconds }, { spec, rollout: id })
-  await asStepOf(control.cluster, 'verify', completing)
+  const completing = step('completeGroups', { summary: cluster, budgetSeconds }, { spec, rollout: id })
+  await asStepOf(cluster, 'verify', completing)
   for (;;) {
-    const finding = step('findUnverified', { summary: control.cluster }, { spec, known: verifiedMachines(control) })
-    const found = await asStepOf(control.cluster, 'verify', finding)
+    const finding = step('findUnverified', { summary: cluster }, { spec, known: rollout.spares.verified })
+    const found = await asStepOf(cluster, 'verify', finding)
     if (found.length === 0) return
     const ends = await Promise.allSettled(found.map((one) => verifyOne(rollout, one.node, one)))
     for (const end of ends) if (end.status === 'rejected') throw end.reason

@@ -2,7 +2,7 @@ import { allHandlersFinished, condition, continueAsNew, setCurrentDetails, workf
 import type { RolloutSpec } from '../core/spec.js'
 import { START_STATE } from '../core/steering/state.js'
 import { type Disturbed, EMPTY_LEDGER } from '../core/workloads/ledger.js'
-import type { Carried, Control } from './control.js'
+import { type Carried, carriedOf, type RolloutState } from './state/rollout-state.js'
 
 const VERSION = 3
 
@@ -25,12 +25,12 @@ export type NextRun =
   | (Carried & { readonly version?: undefined; readonly spec: RolloutSpec })
 
 /** Continues the rollout in a new run with an empty history. No node may be in progress. */
-export async function continueInNewRun(spec: RolloutSpec, control: Control): Promise<never> {
-  await condition(() => allHandlersFinished() && control.monitor.isIdle)
+export async function continueInNewRun(spec: RolloutSpec, state: RolloutState): Promise<never> {
+  await condition(() => allHandlersFinished() && state.display.monitor.isIdle)
   setCurrentDetails('The rollout continues in a newer run. Open that run to see its progress.')
   // Released workers ignore `version`, and would roll without the newer checks. They cannot read a text as `spec`, so
   // they fail the workflow task before any activity, and Temporal gives the task to another worker.
-  const next = { version: VERSION, spec: 'needs a newer noderoll worker', rollout: { spec, state: control.carried() } }
+  const next = { version: VERSION, spec: 'needs a newer noderoll worker', rollout: { spec, state: carriedOf(state) } }
   return continueAsNew(null, next satisfies NextRun)
 }
 

@@ -6,7 +6,7 @@ import type { PoolCounts, Skip } from '../core/choice/batch.js'
 import { withoutPassedBudgets } from '../core/drain/disruption-budgets.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
 import { isRolled, type RolloutSpec } from '../core/spec.js'
-import type { Control } from './control.js'
+import type { RolloutState } from './state/rollout-state.js'
 
 /** The state in which noderoll left a failed node, as text for operators. */
 const OUTCOMES = {
@@ -48,7 +48,7 @@ export type Ending =
   | { readonly kind: 'failed'; readonly failures: readonly BatchFailure[] }
 
 /** Returns why the rollout stopped and which nodes it skipped, as text for `lastError` (CKS-21, CKS-25), or null. */
-export function lastErrorOf(ending: Ending, { cancel, view }: Control): string | null {
+export function lastErrorOf(ending: Ending, { requests: { cancel }, fleet: { view } }: RolloutState): string | null {
   const failures = ending.kind === 'failed' ? ending.failures : []
   const quarantined = (view.quarantined ?? []).filter(({ name }) => !failures.some(({ node }) => node === name))
   const reasons: string[] = []
@@ -74,34 +74,34 @@ function saySkips(skips: readonly Skip[], count: number): string {
 export function resultOf(
   { target, only, job }: RolloutSpec,
   ending: Ending,
-  control: Control,
+  { fleet, display, change: { known } }: RolloutState,
   released: Released | null,
 ): RolloutResult {
-  const found = released?.pools ?? control.view.counts.map((counts) => ({ ...counts, settings: null }))
+  const found = released?.pools ?? fleet.view.counts.map((counts) => ({ ...counts, settings: null }))
   const counted =
-    job?.reboot || job?.task ? found.map((pool) => withOpenReboots(pool, control.view.counts, released)) : found
+    job?.reboot || job?.task ? found.map((pool) => withOpenReboots(pool, fleet.view.counts, released)) : found
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
-  const warnings = ending.kind === 'done' ? withoutPassedBudgets(control.warnings) : control.warnings
-  const { accepted, added, change, deleted } = control
+  const warnings = ending.kind === 'done' ? withoutPassedBudgets(display.warnings) : display.warnings
+  const [{ added, deleted }, { accepted }, change] = [fleet, known, display.description]
   return {
     cluster: target.cluster,
     outcome: ending.kind,
     state: released?.state ?? null,
-    done: control.undoing?.done ?? control.done,
+    done: fleet.undoing?.done ?? fleet.done,
     ...(change && { change }),
     ...(deleted.count > 0 && { deleted }),
     ...(added.count > 0 && { added }),
-    ...(control.undoing && { undone: control.done }),
-    skipped: bounded(control.view.skipped),
+    ...(fleet.undoing && { undone: fleet.done }),
+    skipped: bounded(fleet.view.skipped),
     failed: ending.kind === 'failed' ? bounded(ending.failures.map(failedNode)) : [],
     leftCordoned: released?.leftCordoned ?? [],
     pools,
     warnings: bounded([...pools.flatMap(leftOut), ...(released?.surplus ?? []), ...warnings]),
     capacity: released?.capacity ?? null,
-    lastError: released?.lastError ?? control.lastError,
+    lastError: released?.lastError ?? display.lastError,
     ...(released?.openChanges && { openChanges: released.openChanges }),
     ...(accepted.length > 0 && { accepted }),
-    ...(control.steering.approvals.length > 0 && { approvals: control.steering.approvals }),
+    ...(known.steering.approvals.length > 0 && { approvals: known.steering.approvals }),
   }
 }
 

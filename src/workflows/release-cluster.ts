@@ -2,7 +2,7 @@ import { CancellationScope } from '@temporalio/workflow'
 import type { Released } from '../api/activities.js'
 import { failedOf } from '../api/failures.js'
 import { withActivityErrors } from './activity-errors.js'
-import { afterTakeover, releaseLease, thisRollout } from './begin.js'
+import { afterTakeover, releaseLease, thisRollout } from './phases/begin.js'
 import { step } from './steps.js'
 
 /** Time limit for the final cleanup of the cluster, in seconds. */

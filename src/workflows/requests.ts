@@ -13,22 +13,21 @@ import {
 import type { PoolCounts } from '../core/choice/batch.js'
 import { unavailableClamp } from '../core/choice/budget.js'
 import type { MaxUnavailable } from '../core/model/pool.js'
-import type { Control } from './control.js'
+import type { RolloutState } from './state/rollout-state.js'
 import { handleApprovals } from './steering/approve.js'
 
 /**
  * Handles signals, queries and updates. Call it at the start of the workflow, so that early requests do not fail.
  * Signal handlers must ignore invalid content, because an error in a signal handler would block the workflow.
  */
-export function handleRequests(control: Control): void {
+export function handleRequests(state: RolloutState): void {
+  const { requests, fleet, display } = state
   setHandler(
     cancelSignal,
     (request) => {
       const now = request?.now === true
       const by = typeof request?.by === 'string' ? request.by : null
-      if (control.cancel.kind === 'now' || (control.cancel.kind !== 'no' && !now)) return
-      control.cancel = { kind: now ? 'now' : 'betweenBatches', by, at: new Date().toISOString() }
-      control.show()
+      if (requests.askToCancel(now, by)) display.show()
     },
     {
       description:
@@ -36,8 +35,8 @@ export function handleRequests(control: Control): void {
     },
   )
   const setPaused = (paused: boolean) => {
-    control.paused = paused
-    control.show()
+    requests.setPaused(paused)
+    display.show()
   }
   setHandler(pauseSignal, () => setPaused(true), {
     description: 'Finish the nodes in progress, then wait for the signal resume. The rollout keeps the Lease',
@@ -48,19 +47,19 @@ export function handleRequests(control: Control): void {
     (told) => {
       if (typeof told?.subject !== 'string' || !Array.isArray(told.why)) return
       const waitsFor = told.why.filter((one) => typeof one === 'string')
-      control.nodes.hear(told.subject, waitsFor)
-      control.show()
+      fleet.nodes.hear(told.subject, waitsFor)
+      display.show()
     },
     { description: 'Only for noderoll itself: its activities report what they wait for' },
   )
-  setHandler(progressQuery, (request) => control.progressWithLog(request?.stepsAfter), {
+  setHandler(progressQuery, (request) => display.progressWithLog(request?.stepsAfter), {
     description: 'Show the nodes in progress, the pools, and what the rollout waits for',
   })
-  setHandler(planQuery, () => control.plan, {
+  setHandler(planQuery, () => display.plan, {
     description: 'Show the plan that noderoll made at the start of the rollout',
   })
-  handleApprovals(control)
-  setHandler(setMaxUnavailableUpdate, (request) => setMaxUnavailable(request, control), {
+  handleApprovals(state)
+  setHandler(setMaxUnavailableUpdate, (request) => setMaxUnavailable(request, state), {
     description:
       'Change how many workers may be unavailable at the same time, for example {"pool": "worker", "maxUnavailable": 2}',
     validator: (request) => {
@@ -70,11 +69,14 @@ export function handleRequests(control: Control): void {
 }
 
 /** Sets the new limit and describes it for each pool. Throws `InvalidSpec` if no pool matches. */
-async function setMaxUnavailable(request: SetMaxUnavailable, control: Control): Promise<{ inForce: string }> {
+async function setMaxUnavailable(
+  request: SetMaxUnavailable,
+  { requests, fleet, display }: RolloutState,
+): Promise<{ inForce: string }> {
   const pools = (): readonly PoolCounts[] =>
-    control.view.counts.length > 0 ? control.view.counts : (control.plan?.pools ?? [])
+    fleet.view.counts.length > 0 ? fleet.view.counts : (display.plan?.pools ?? [])
   // Wait until the pools are known, because this update can arrive before the rollout has a plan.
-  await condition(() => pools().length > 0 || control.phase === 'ended')
+  await condition(() => pools().length > 0 || display.phase === 'ended')
   const value = mustBeMaxUnavailable(request.maxUnavailable)
   const { pool: wanted } = request
   const named = pools().filter(({ pool, type }) => type === 'worker' && (wanted === undefined || wanted === pool))
@@ -83,8 +85,7 @@ async function setMaxUnavailable(request: SetMaxUnavailable, control: Control): 
     const { count, clamped } = unavailableClamp(value, machines)
     return `pool ${pool}: ${clamped ?? `at most ${count} of ${machines} workers may be unavailable`}`
   })
-  const changed = Object.fromEntries(named.map(({ pool }) => [pool, value]))
-  control.position = { ...control.position, maxUnavailable: { ...control.position.maxUnavailable, ...changed } }
+  requests.setMaxUnavailable(Object.fromEntries(named.map(({ pool }) => [pool, value])))
   return { inForce: `${inForce.join('; ')}. This applies from the next node on` }
 }
 

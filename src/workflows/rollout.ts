@@ -1,6 +1,9 @@
-import { TemporalFailure } from '@temporalio/common'
-import { CancellationScope, condition, isCancellation } from '@temporalio/workflow'
+import { ActivityFailure, TemporalFailure } from '@temporalio/common'
+import { CancellationScope, condition, isCancellation, setHandler } from '@temporalio/workflow'
 import type { InFleet, RolloutId } from '../api/activities.js'
+import { failedOf } from '../api/failures.js'
+import { admissionQuery } from '../api/messages.js'
+import type { Choice } from '../api/workloads.js'
 import { admit } from '../core/admission/admit.js'
 import { countingGates } from '../core/admission/object-gate.js'
 import type { Admission, Intent, SteeringFacts } from '../core/admission/rule.js'
@@ -8,9 +11,10 @@ import type { RolloutSpec } from '../core/spec.js'
 import { type Gate, isObjectGate, type ObjectGate } from '../core/steering/gate.js'
 import { NO_STEERING, type SteeringPolicy } from '../core/steering/policy.js'
 import type { GateReading } from '../core/steering/state.js'
-import type { Control } from './control.js'
+import { asStepOf, failureOf } from './node/step-failed.js'
 import type { BatchFailure, Ending } from './outcome.js'
 import { Spares } from './spares.js'
+import type { RolloutState } from './state/rollout-state.js'
 import { TurnQueue } from './turn-queue.js'
 import { WorkloadTracker } from './workloads/tracker.js'
 
@@ -18,85 +22,135 @@ import { WorkloadTracker } from './workloads/tracker.js'
 export class Withdrawn extends Error {}
 
 /** What the scheduler and the nodes of one workflow run share. */
-export class Rollout {
+export class Rollout implements RolloutState {
   /** The spec without `settles`. */
   readonly wholeSpec: RolloutSpec
   readonly id: RolloutId
-  readonly control: Control
+  readonly cluster: string
+  readonly requests: RolloutState['requests']
+  readonly change: RolloutState['change']
+  readonly steering: RolloutState['steering']
+  readonly fleet: RolloutState['fleet']
+  readonly display: RolloutState['display']
   readonly spares: Spares
   readonly turns = new TurnQueue()
   readonly workloads: WorkloadTracker
   readonly policy: SteeringPolicy
-  /** The reading of the gates that is in progress. */
-  gateReading: Promise<readonly GateReading[]> | null = null
-  objectReading: Promise<void> | null = null
   /** True while the latest choice has machines of a failed change. The gates must not block their repair. */
   isRepairing = false
   /** The failures by node, in the order in which they happened. */
   private readonly failures = new Map<string, BatchFailure>()
   private isCancelledByTemporal = false
+  private gateReading: Promise<readonly GateReading[]> | null = null
+  private objectReading: Promise<void> | null = null
+  private turn: Promise<unknown> = Promise.resolve()
 
-  constructor(spec: RolloutSpec, id: RolloutId, control: Control) {
+  constructor(spec: RolloutSpec, id: RolloutId, state: RolloutState) {
     this.wholeSpec = spec
     this.id = id
-    this.control = control
+    this.cluster = spec.target.cluster
+    this.requests = state.requests
+    this.change = state.change
+    this.steering = state.steering
+    this.fleet = state.fleet
+    this.display = state.display
     this.policy = spec.steering ?? NO_STEERING
-    this.spares = new Spares(control)
-    this.workloads = new WorkloadTracker(() => this.spec, control)
+    this.spares = new Spares(state)
+    this.workloads = new WorkloadTracker(() => this.spec, state)
   }
 
   get spec(): RolloutSpec {
-    return this.control.settling === null ? this.wholeSpec : { ...this.wholeSpec, settles: true }
+    return this.change.isSettling ? { ...this.wholeSpec, settles: true } : this.wholeSpec
   }
 
   /** The gate of a failure counts until it has passed, even if this spec has changed or removed it. */
   get gates(): readonly Gate[] {
-    const owed = this.control.settling?.gates ?? []
+    const owed = this.change.known.settling?.gates ?? []
     return [...owed, ...this.policy.gates.filter(({ name }) => !owed.some((gate) => gate.name === name))]
   }
 
   get objectGates(): readonly ObjectGate[] {
     const isRepair = this.isRepairing || Boolean(this.wholeSpec.job?.undo)
-    return countingGates(this.gates.filter(isObjectGate), this.control.steering, isRepair)
+    return countingGates(this.gates.filter(isObjectGate), this.steering.state, isRepair)
+  }
+
+  /** Nodes that ask at the same time share one reading. `read` must not fail. */
+  shareGateReading(read: () => Promise<readonly GateReading[]>): Promise<readonly GateReading[]> {
+    if (this.gateReading !== null) return this.gateReading
+    this.gateReading = read()
+    void this.gateReading.then(() => {
+      this.gateReading = null
+    })
+    return this.gateReading
+  }
+
+  shareObjectReading(read: () => Promise<void>): Promise<void> {
+    this.objectReading ??= read().finally(() => {
+      this.objectReading = null
+    })
+    return this.objectReading
+  }
+
+  /** Runs one task at a time. A task starts when the previous task has ended, even after a failure. */
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.turn.then(work)
+    this.turn = result.catch(() => undefined)
+    return result
+  }
+
+  hearChoice({ kind, view }: Choice): void {
+    this.fleet.look(view)
+    this.isRepairing = this.change.known.settling?.hasFailed === true && kind !== 'done'
   }
 
   storeChange(): Promise<void> {
-    return this.control.changeLog.store({ target: this.spec.target, rollout: this.id })
+    return this.change.store({ target: this.spec.target, rollout: this.id })
+  }
+
+  async storeChangeOrFail(): Promise<void> {
+    const stored = asStepOf(this.cluster, 'plan', this.storeChange())
+    await stored.catch((error: unknown) => this.fail({ ...failureOf(error), outcome: 'stopped' }))
   }
 
   /** Like `storeChange`, but a failure or `cancel --now` ends the wait with `Withdrawn`. The write itself goes on. */
   async untilStored(): Promise<void> {
-    if (this.control.changeLog.pending.length === 0) return
+    const stored = this.storeChange()
+    if (this.change.pending.length === 0) return
     let hasEnded = false
     const end = (): void => {
       hasEnded = true
     }
-    const stored = this.storeChange()
     stored.then(end, end)
     await condition(() => hasEnded || !this.admits('takeDown'))
     if (!hasEnded) this.mustAdmit('takeDown')
     await stored
   }
 
-  /** Makes Temporal's cancellation of `scope` work like `cancel --now`. */
-  cancelWith(scope: CancellationScope): void {
+  /** Only the admission interrupts these steps, so that no machine stays off. Temporal's cancel works like `cancel --now`. */
+  underAdmission<T>(steps: () => Promise<T>): Promise<T> {
+    setHandler(admissionQuery, () => this.admission('takeDown'), {
+      description: 'Only for noderoll itself: its activities ask whether they may still take a node out of service',
+    })
+    const scope = CancellationScope.current()
     this.isCancelledByTemporal = scope.consideredCancelled
     scope.cancelRequested.catch(() => {
       this.isCancelledByTemporal = true
     })
+    return CancellationScope.nonCancellable(steps)
   }
 
   admission(intent: Intent): Admission {
-    const { cluster, paused } = this.control
-    const cancel = this.isCancelledByTemporal ? 'now' : this.control.cancel.kind
+    const { cluster } = this
+    const { paused } = this.requests
+    const cancel = this.isCancelledByTemporal ? 'now' : this.requests.cancel.kind
     const steering = this.steeringFacts(intent)
     return admit({ cluster, paused, cancel, failed: [...this.failures.keys()], steering }, intent)
   }
 
   steeringFacts(intent: Intent): SteeringFacts {
-    const state = this.control.steering
+    const state = this.steering.state
     const pool = intent === 'cordon' ? state.rollingPool : state.nextPool
-    const { hold } = this.control
+    const { hold } = this.display
     const gatedSinceMs = hold?.kind === 'gate' ? Date.parse(hold.since) : undefined
     return { policy: this.policy, state, pool, nowMs: Date.now(), gatedSinceMs, objectGates: this.objectGates }
   }
@@ -145,14 +199,22 @@ export class Rollout {
     this.failures.set(failure.node, failure)
   }
 
-  get fleet(): InFleet {
-    return { spec: this.spec, position: this.control.position, running: this.control.running }
+  /** Records the failure of the plan or of a choice, unless the admission has interrupted it. */
+  failPlanning(error: unknown): void {
+    if (error instanceof Withdrawn) return
+    if (!(error instanceof ActivityFailure)) throw error
+    const failed = failedOf(error, 'the choice of the next nodes')
+    this.fail({ ...failed, node: this.cluster, step: 'plan', outcome: 'untouched' })
+  }
+
+  get inFleet(): InFleet {
+    return { spec: this.spec, position: this.fleet.position, running: this.fleet.nodes.running }
   }
 
   /** How the rollout ends if it ends now. A failure takes precedence over a cancellation. */
   get ending(): Ending {
     if (this.failures.size > 0) return { kind: 'failed', failures: [...this.failures.values()] }
     const natively = this.isCancelledByTemporal
-    return natively || this.control.cancel.kind !== 'no' ? { kind: 'cancelled', natively } : { kind: 'done' }
+    return natively || this.requests.cancel.kind !== 'no' ? { kind: 'cancelled', natively } : { kind: 'done' }
   }
 }

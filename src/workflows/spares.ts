@@ -2,18 +2,13 @@ import type { Healthy, VerifyJob } from '../api/verify-activities.js'
 import type { BatchNode } from '../core/choice/batch.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
 import type { Offer } from '../core/model/offer.js'
-import { noteOffer } from './change/note-offer.js'
-import type { Control } from './control.js'
 import { SharedSteps } from './shared-steps.js'
-
-/** Returns the ids of the new machines of all groups that have passed the verification. */
-export function verifiedMachines({ groups }: Control): string[] {
-  return Object.values(groups).flatMap(({ verified }) => verified)
-}
+import type { RolloutState } from './state/rollout-state.js'
 
 /** The new nodes of a rollout. Several old nodes can wait for the same new nodes, but each is verified only once. */
 export class Spares {
-  private readonly control: Control
+  private readonly change: RolloutState['change']
+  private readonly fleet: RolloutState['fleet']
   private readonly verifications = new SharedSteps<void>()
   private readonly reads = new SharedSteps<Offer>()
   /** Verified nodes that no old node counts on yet. */
@@ -21,32 +16,37 @@ export class Spares {
   /** The old nodes that wait for a new node, in order. */
   private queue: readonly BatchNode[] = []
 
-  constructor(control: Control) {
-    this.control = control
+  constructor({ change, fleet }: RolloutState) {
+    this.change = change
+    this.fleet = fleet
+  }
+
+  /** The ids of the new machines of all groups that have passed the verification. */
+  get verified(): string[] {
+    return Object.values(this.change.known.groups).flatMap(({ verified }) => verified)
   }
 
   /** Reads the old nodes of a group only once, because the rollout deletes them. */
   async peersOf(group: string, read: () => Promise<Offer>): Promise<Offer> {
-    const known = this.control.groups[group]
+    const known = this.change.known.groups[group]
     if (known !== undefined) return known.peers
     const peers = await this.reads.run(group, read)
-    this.control.groups[group] ??= { peers, verified: [] }
+    this.change.observe({ kind: 'peersRead', group, peers })
     return peers
   }
 
   /** Returns the ids of the machines of this group that have passed the verification. */
   verifiedIn(group: string): readonly string[] {
-    return this.control.groups[group]?.verified ?? []
+    return this.change.known.groups[group]?.verified ?? []
   }
 
   async verifyOnce(spare: VerifyJob, verify: () => Promise<Healthy>): Promise<void> {
     const { machineId, pool, group = '' } = spare.node
     if (this.verifiedIn(group).includes(machineId)) return
     const record = (healthy: Healthy): void => {
-      this.control.groups[group]?.verified.push(machineId)
-      this.control.changeLog.add({ kind: 'touched', pool, machineId })
-      this.control.add(spare.node)
-      noteOffer(this.control, spare, healthy)
+      this.change.apply({ kind: 'touched', pool, machineId, newIn: group })
+      this.fleet.add(spare.node)
+      this.change.keepOffer(spare, healthy)
       this.free = [...this.free, spare]
     }
     await this.verifications.run(machineId, () => verify().then(record))
@@ -64,7 +64,7 @@ export class Spares {
 
   turnOf({ machineId, group = '' }: BatchNode): SpareTurn {
     const isFree = (id: string): boolean => this.free.some(({ node }) => node.machineId === id)
-    const inProgress = this.control.running.map((one) => one.machineId)
+    const inProgress = this.fleet.nodes.running.map((one) => one.machineId)
     const ahead = this.queue.filter((one) => one.group === group).findIndex((one) => one.machineId === machineId)
     return { taken: [...this.verifiedIn(group).filter((id) => !isFree(id)), ...inProgress], ahead }
   }
@@ -78,7 +78,6 @@ export class Spares {
 
   /** Call this if the old node stays. The next old node then finds the spare, and verifies it again. */
   forget({ node: { machineId, group = '' } }: VerifyJob): void {
-    const known = this.control.groups[group]
-    if (known !== undefined) known.verified = known.verified.filter((id) => id !== machineId)
+    this.change.observe({ kind: 'spareUnused', group, machineId })
   }
 }

@@ -9,8 +9,11 @@ import { type Change, type ChangeFailure, FIRST_STAGE, type OwedHook, union } fr
 import { keyOf } from './machine-key.js'
 
 /** What a rollout tells its changes. Each event may arrive twice. One without a pool is for all its changes. */
-export type ChangeEvent = { readonly pool?: string } & (
-  | { readonly kind: 'touched'; readonly machineId: string; readonly stage?: number }
+export type ChangeEvent = {
+  readonly pool?: string
+} & /** `newIn` is the group of a new machine that has passed its verification. */
+(
+  | { readonly kind: 'touched'; readonly machineId: string; readonly stage?: number; readonly newIn?: string }
   /** The machine has stayed as it was, or is gone without a replacement. */
   | { readonly kind: 'untouched'; readonly machineId: string }
   | { readonly kind: 'verified'; readonly machineId: string; readonly offer: VerifiedOffer }

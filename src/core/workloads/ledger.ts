@@ -98,7 +98,7 @@ export function withOpenChanged(
   return { ...ledger, open: ledger.open.map((one) => (ids.includes(one.id) ? change(one) : one)) }
 }
 
-interface ChangedNow {
+export interface ChangedNow {
   readonly pool: string
   /** Null if a new node replaces the old one. */
   readonly name: string | null

@@ -23,23 +23,23 @@ const AFTER_ACT: readonly BatchFailure['outcome'][] = [
  * is no failure of the change.
  */
 export function noteFailure(rollout: Rollout): void {
-  const { ending, control, policy } = rollout
+  const { ending, change, steering, fleet, cluster, policy } = rollout
   const failures = ending.kind === 'failed' ? ending.failures : []
   const cause = failures.find(({ type, outcome }) => OF_CHECKS.includes(type) || AFTER_ACT.includes(outcome))
-  const { soak, hasChanged } = control.steering
+  const { soak, hasChanged } = steering.state
   const isOfGate = cause?.type === 'GateFailed'
-  if (cause === undefined || (isOfGate && !hasChanged && soak === null && control.settling === null)) return
+  if (cause === undefined || (isOfGate && !hasChanged && soak === null && !change.isSettling)) return
   const failure = {
     id: failureIdOf(rollout.id),
     type: cause.type,
-    message: (cause.node === control.cluster ? cause.message : withNode(cause)).slice(0, LONGEST_MESSAGE),
+    message: (cause.node === cluster ? cause.message : withNode(cause)).slice(0, LONGEST_MESSAGE),
     at: new Date().toISOString(),
     nodes: failures.filter(({ outcome }) => AFTER_ACT.includes(outcome)).map(({ node }) => node),
     soakSeconds: null,
     gates: isOfGate || cause.type === 'SoakFailed' ? openGates(rollout) : [],
   }
-  control.changeLog.add({ kind: 'failed', failure, ...(control.lastPool !== null && { blamed: control.lastPool }) })
+  change.apply({ kind: 'failed', failure, ...(fleet.batch && { blamed: fleet.batch.pool }) })
   if (soak === null) return
-  const soakSeconds = Math.max(currentStage(policy, control.steering, soak.pool).soakSeconds, soak.leftMs / 1000)
-  control.changeLog.add({ kind: 'failed', pool: soak.pool, blamed: soak.pool, failure: { ...failure, soakSeconds } })
+  const soakSeconds = Math.max(currentStage(policy, steering.state, soak.pool).soakSeconds, soak.leftMs / 1000)
+  change.apply({ kind: 'failed', pool: soak.pool, blamed: soak.pool, failure: { ...failure, soakSeconds } })
 }

@@ -10,18 +10,18 @@ export function writeAhead({ name, job, rollout }: RollingNode): Promise<void> {
 
 /** Stores that the machine gets the change, before it does. So no later rollout can take it for an unchanged one. */
 export async function noteTouched(node: RollingNode): Promise<void> {
-  const { control, spec } = node.rollout
+  const { change, steering, spec } = node.rollout
   const { pool, machineId, how } = node.job.node
   if (how === 'return') return
   const usesStage = spec.steering !== undefined && takesDown(node.job.node)
-  const stage = usesStage && { stage: positionIn(control.steering, pool).index }
-  control.changeLog.add({ kind: 'touched', pool, machineId, ...stage })
-  node.isNoted = true
+  const stage = usesStage && { stage: positionIn(steering.state, pool).index }
+  change.apply({ kind: 'touched', pool, machineId, ...stage })
+  node.markNoted()
   await writeAhead(node)
 }
 
 /** While a rollout settles a change, each of its machines was touched before. */
-export function noteUntouched({ isNoted, job, rollout: { control } }: RollingNode): void {
+export function noteUntouched({ isNoted, job, rollout: { change } }: RollingNode): void {
   const { pool, machineId } = job.node
-  if (isNoted && control.settling === null) control.changeLog.add({ kind: 'untouched', pool, machineId })
+  if (isNoted && !change.isSettling) change.apply({ kind: 'untouched', pool, machineId })
 }

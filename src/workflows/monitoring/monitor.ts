@@ -38,23 +38,21 @@ export interface Monitored {
 }
 
 interface Watched {
-  readonly monitored: Monitored
-  readonly view: FleetView
-  readonly change: ChangeDescription | undefined
+  readonly description: ChangeDescription | undefined
   progress(): Progress
-}
-
-export function startMonitored(): Monitored {
-  return { timing: startTiming(Date.now()), hasStarted: false, holdId: null, blockedAtMs: [] }
 }
 
 /** Turns the progress of a rollout into metrics and notifications. Never influences the rollout. */
 export class Monitor {
+  readonly monitored: Monitored
   private readonly rollout: Watched
+  private readonly fleet: { readonly view: FleetView }
   private subscriptions: readonly Subscription[] = []
   private starting = 0
 
-  constructor(rollout: Watched) {
+  constructor(rollout: Watched, fleet: { readonly view: FleetView }, earlier: Monitored | undefined) {
+    this.monitored = earlier ?? { timing: startTiming(Date.now()), hasStarted: false, holdId: null, blockedAtMs: [] }
+    this.fleet = fleet
     this.rollout = rollout
   }
 
@@ -68,9 +66,14 @@ export class Monitor {
     setHandler(
       metricsQuery,
       () => {
-        const { view, monitored } = this.rollout
+        const { view } = this.fleet
         const quarantined = view.quarantined?.length ?? 0
-        return { progress: this.rollout.progress(), timing: monitored.timing, skipped: skippedIn(view), quarantined }
+        return {
+          progress: this.rollout.progress(),
+          timing: this.monitored.timing,
+          skipped: skippedIn(view),
+          quarantined,
+        }
       },
       { description: 'Only for noderoll itself: its workers read the metrics of the rollout' },
     )
@@ -85,12 +88,11 @@ export class Monitor {
   }
 
   see(progress: Progress): void {
-    const { monitored } = this.rollout
     const { cluster, phase, hold = null } = progress
-    monitored.timing = withProgress(monitored.timing, progress, Date.now())
+    this.monitored.timing = withProgress(this.monitored.timing, progress, Date.now())
     if (phase === 'starting') return
-    if (!monitored.hasStarted && phase !== 'ended') {
-      monitored.hasStarted = true
+    if (!this.monitored.hasStarted && phase !== 'ended') {
+      this.monitored.hasStarted = true
       this.send('started', [`To follow it, run: noderoll watch ${cluster}`])
     }
     // The history already shows each pause, as signals.
@@ -116,10 +118,9 @@ export class Monitor {
 
   /** Writes each hold into the history, where `noderoll report` finds it. */
   private recordHold(hold: Hold | null): void {
-    const { monitored } = this.rollout
     const holdId = hold && `${hold.kind} ${hold.since}`
-    if (holdId === monitored.holdId) return
-    monitored.holdId = holdId
+    if (holdId === this.monitored.holdId) return
+    this.monitored.holdId = holdId
     upsertMemo({ hold: hold && { kind: hold.kind, reason: hold.reason.slice(0, LONGEST_REASON) } })
     if (hold?.kind !== 'approval') return
     const limit = hold.until === null ? [] : [`Without an approval, the rollout stops at ${hold.until}`]
@@ -128,17 +129,20 @@ export class Monitor {
   }
 
   private async reportBlocks(subscription: Subscription, index: number): Promise<never> {
-    const { monitored } = this.rollout
     const dueMs = (): number | null =>
-      blockedAtMs(monitored.timing, subscription.blockedAfterSeconds * 1000, monitored.blockedAtMs[index] ?? undefined)
+      blockedAtMs(
+        this.monitored.timing,
+        subscription.blockedAfterSeconds * 1000,
+        this.monitored.blockedAtMs[index] ?? undefined,
+      )
     for (;;) {
       const atMs = this.subscriptions.length === 0 ? null : dueMs()
       if (atMs === null) await condition(() => this.subscriptions.length > 0 && dueMs() !== null)
       else if (atMs > Date.now())
         await sleep(Math.ceil(atMs - Date.now()), { summary: 'check whether the rollout is blocked' })
       else {
-        monitored.blockedAtMs[index] = Date.now()
-        this.send('blocked', whyBlocked(monitored.timing, this.rollout.progress(), Date.now()), [subscription])
+        this.monitored.blockedAtMs[index] = Date.now()
+        this.send('blocked', whyBlocked(this.monitored.timing, this.rollout.progress(), Date.now()), [subscription])
       }
     }
   }
@@ -147,7 +151,7 @@ export class Monitor {
     if (to.length === 0) return
     const { cluster } = this.rollout.progress()
     const title = `Rollout of ${cluster} ${TITLES[event]}`
-    const { change } = this.rollout
+    const { description: change } = this.rollout
     const content = change ? { lines: [`Change: ${sayChange(change)}`, ...lines], change } : { lines }
     this.starting++
     void notify(to, { kind: 'rollout', event, cluster, title, ...content }).then(() => this.starting--)

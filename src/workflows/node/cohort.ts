@@ -32,7 +32,7 @@ export class Cohort {
     this.checked ??= rollout.whileAdmitted('begin', async () => {
       const { workedSeconds } = await asStepOf(summary, 'preflight', timedStep('preflightBatch', options, this.input()))
       // Remove from `progress` what the preflight was waiting for.
-      rollout.control.enter('rolling')
+      rollout.display.enter('rolling')
       if (this.intent === 'cordon') await askAdmission(rollout, 'cordon')
       return workedSeconds
     })
@@ -43,9 +43,9 @@ export class Cohort {
   cordon(): Promise<readonly Cordoned[]> {
     const { rollout, token, batch } = this
     const summary = sayBatch(batch)
-    this.cordoned ??= rollout.control.inTurn(() => {
+    this.cordoned ??= rollout.inTurn(() => {
       rollout.mustAdmit(this.intent)
-      if (batch.again) rollout.control.tryAgain(batch)
+      if (batch.again) rollout.fleet.tryAgain(batch)
       const input = { ...this.input(), target: rollout.spec.target, token }
       return rollout.whileAdmitted('takeDown', () =>
         asStepOf(summary, 'cordon', step('cordonNodes', { summary }, input)),
@@ -56,7 +56,7 @@ export class Cohort {
 
   private input() {
     const { batch } = this
-    const { fleet, id } = this.rollout
+    const { inFleet: fleet, id } = this.rollout
     const running = fleet.running.filter((other) => !batch.nodes.some(({ machineId }) => machineId === other.machineId))
     return { ...fleet, running, rollout: id, batch }
   }

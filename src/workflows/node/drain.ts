@@ -32,7 +32,7 @@ export async function evictPods(node: RollingNode, isRepeated = false): Promise<
     const settled = { ...policy, loadBalancerSettleSeconds: 0 }
     round = await evictRound(node, { ...input, policy: settled, pace: { ...pace, start: 'continued' } })
   }
-  node.secondsLeft -= round.workedSeconds
+  node.spend(round.workedSeconds)
   node.enter('drained')
 }
 
@@ -47,7 +47,7 @@ async function evictRound(node: RollingNode, input: DrainJob): Promise<{ output:
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
   const activity = activityFor(policy)
   const round = await rollout.whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
-  rollout.control.warn(round.output.warnings ?? [])
+  rollout.display.warn(round.output.warnings ?? [])
   return round
 }
 
@@ -65,7 +65,7 @@ export async function reattachPods({ name, job, rollout, drainPolicy }: RollingN
   if (!drainPolicy.startFirst) return
   try {
     const { warnings } = await CancellationScope.nonCancellable(() => step('reattachPods', { summary: name }, job))
-    rollout.control.warn(warnings)
+    rollout.display.warn(warnings)
   } catch (error) {
     if (!(error instanceof ActivityFailure)) throw error
   }

@@ -1,4 +1,3 @@
-import { uuid4 } from '@temporalio/workflow'
 import type { HookCall } from '../../api/steering.js'
 import type { OwedHook } from '../../core/change/change.js'
 import { takesDown } from '../../core/choice/batch.js'
@@ -16,7 +15,7 @@ const LAST_CALL_SECONDS = 60
 export async function hookBeforeDrain(node: RollingNode): Promise<void> {
   const { rollout } = node
   if (rollout.policy.hooks === null) return
-  node.hookId = uuid4()
+  node.beginHooks()
   owe(node, callOf(node, 'afterVerify', {}))
   await writeAhead(node)
   const call = callOf(node, 'beforeDrain', {})
@@ -30,7 +29,7 @@ export async function hookAfter(node: RollingNode, end: NodeEnd): Promise<NodeEn
   const { rollout, name } = node
   const call = callOf(node, 'afterVerify', { result: end })
   if (call === null) return end
-  const shown = rollout.control.nodes.shown.find((one) => one.node === name)?.step
+  const shown = rollout.fleet.nodes.shown.find((one) => one.node === name)?.step
   if (end !== 'failed') node.enter('hook')
   try {
     await rollout
@@ -39,12 +38,12 @@ export async function hookAfter(node: RollingNode, end: NodeEnd): Promise<NodeEn
         if (!(error instanceof Withdrawn)) throw error
         return send({ ...call, limitSeconds: Math.min(call.limitSeconds, LAST_CALL_SECONDS) })
       })
-    rollout.control.changeLog.add({ kind: 'hookDone', id: call.id })
+    rollout.change.apply({ kind: 'hookDone', id: call.id })
   } catch (error) {
     const failed = failureOf(error)
-    rollout.control.changeLog.add({ kind: 'hookRefused', id: call.id, result: end })
+    rollout.change.apply({ kind: 'hookRefused', id: call.id, result: end })
     if (rollout.admits('takeDown')) rollout.fail({ ...failed, outcome: end === 'done' ? 'givenBack' : 'stopped' })
-    else rollout.control.warn([failed.message])
+    else rollout.display.warn([failed.message])
   }
   if (end === 'unchanged' && shown !== undefined) node.enter(shown)
   return end
@@ -52,14 +51,14 @@ export async function hookAfter(node: RollingNode, end: NodeEnd): Promise<NodeEn
 
 /** Makes the call that an earlier turn of a node still owes. Its id stays the same. */
 export async function repeatHook(rollout: Rollout, hook: OwedHook): Promise<void> {
-  const { changeLog } = rollout.control
+  const { change } = rollout
   const { id, endpoint, limitSeconds, data } = hook
   try {
     await send({ hook: 'afterVerify', id, endpoint, limitSeconds, data })
-    changeLog.add({ kind: 'hookDone', id })
+    change.apply({ kind: 'hookDone', id })
   } catch (error) {
     rollout.fail({ ...failureOf(error), outcome: 'hookOwed' })
-    changeLog.add({ kind: 'hookRefused', id, result: data.result ?? 'done' })
+    change.apply({ kind: 'hookRefused', id, result: data.result ?? 'done' })
   }
 }
 
@@ -67,7 +66,7 @@ function owe({ job, rollout }: RollingNode, call: HookCall | null): void {
   if (call === null) return
   const { pool, machineId } = job.node
   const { id, endpoint, limitSeconds, data } = call
-  rollout.control.changeLog.add({ kind: 'hookOwed', pool, hook: { id, endpoint, limitSeconds, machineId, data } })
+  rollout.change.apply({ kind: 'hookOwed', pool, hook: { id, endpoint, limitSeconds, machineId, data } })
 }
 
 function callOf(node: RollingNode, hook: HookCall['hook'], more: Readonly<Record<string, string>>): HookCall | null {

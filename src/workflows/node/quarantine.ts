@@ -13,13 +13,13 @@ export async function quarantine({ name, job, rollout }: RollingNode, failed: Fa
   const isBlocked = failed.type === 'DrainBlocked' || failed.type === 'DrainRefused'
   if (onBlocked !== 'quarantine' || job.node.type !== 'worker' || !isBlocked) return failed
   // Send one request at a time, because two parallel requests could both use the last free place in quarantine.
-  const answer = await rollout.control
+  const answer = await rollout
     .inTurn(() => step('quarantineNode', { summary: name }, { ...job, reason: failed.message, limit }))
     .catch((error: unknown) => ({ kind: 'failed' as const, why: failedOf(error, `quarantine of ${name}`).message }))
   const also = (why: string): FailedStep => ({ ...failed, message: `${failed.message}; ${why}` })
   switch (answer.kind) {
     case 'quarantined':
-      rollout.control.quarantine(job, failed.message)
+      rollout.fleet.quarantine(job.node, failed.message)
       return null
     case 'full':
       return also(

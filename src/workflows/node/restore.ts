@@ -44,7 +44,7 @@ async function withdraw(node: RollingNode, strategy: Strategy, reason: Withdrawn
   }
   if (node.job.baseline.uid !== null && takesDown(node.job.node)) {
     const what = undone === 'left' ? 'could not restore these nodes' : 'returned these nodes to their previous state'
-    node.rollout.control.warn([`noderoll ${what}: ${node.name}; evicted pods stay on their new nodes`])
+    node.rollout.display.warn([`noderoll ${what}: ${node.name}; evicted pods stay on their new nodes`])
   }
   return 'unchanged'
 }
@@ -62,7 +62,7 @@ export async function undo(node: RollingNode): Promise<Undone['kind']> {
   const input = { target: job.target, rollout: job.rollout, token: job.token, jobs: [job] }
   const [undone] = await step('undoNodes', options, input).catch((error: unknown) => {
     // A warning is enough: if the machine is unchanged, the final cleanup of the rollout uncordons the node.
-    node.rollout.control.warn([failedOf(error, `restoring ${node.name}`).message])
+    node.rollout.display.warn([failedOf(error, `restoring ${node.name}`).message])
     return []
   })
   const kind = undone?.kind ?? (mayBeOff ? 'acted' : 'left')

@@ -1,3 +1,4 @@
+import { uuid4 } from '@temporalio/workflow'
 import type { NodeJob } from '../../api/activities.js'
 import type { FailureType } from '../../api/failures.js'
 import type { VerifiedNode, VerifyJob } from '../../api/verify-activities.js'
@@ -17,6 +18,9 @@ export type NodeEnd = 'done' | 'unchanged' | 'failed'
  */
 type Reached = 'nothing' | 'cordon' | 'takeDown' | 'alreadyChanged'
 
+/** For this time, the choice of a node knows its pods well enough. */
+const FRESH_MS = 30_000
+
 /** One node in progress. */
 export class RollingNode {
   readonly name: string
@@ -24,7 +28,7 @@ export class RollingNode {
   readonly rollout: Rollout
   readonly chosenAtMs = Date.now()
   /** When its choice, or its turn to drain, last read the workloads of the node. */
-  workloadsReadAtMs = this.chosenAtMs
+  private workloadsReadAtMs = this.chosenAtMs
   job: NodeJob
   drainPolicy: DrainPolicy
   reached: Reached = 'nothing'
@@ -55,9 +59,55 @@ export class RollingNode {
     return this.job.node.node !== null
   }
 
+  /** Nothing needs a donor to be empty, so no pod is forced out. No choice has read its workloads. */
+  serveAsDonor(): void {
+    this.drainPolicy = { ...this.drainPolicy, onBlocked: 'stop' }
+    this.workloadsReadAtMs = 0
+  }
+
+  reach(reached: Reached): void {
+    this.reached = reached
+  }
+
+  spend(seconds: number): void {
+    this.secondsLeft -= seconds
+  }
+
+  /** `token` is that of an earlier turn of this node. */
+  useBaseline(baseline: NodeJob['baseline'], token: string = this.job.token): void {
+    this.job = { ...this.job, baseline, token }
+  }
+
+  countOn(spare: VerifyJob | undefined): void {
+    this.spare = spare
+  }
+
+  gotItsTurn(): void {
+    this.workloadsReadAtMs = Date.now()
+  }
+
+  /** Returns false if the last reading of its workloads is too old for the drain. */
+  relyOnLastReading(): boolean {
+    const isFresh = Date.now() - this.workloadsReadAtMs < FRESH_MS
+    this.areWorkloadsChecked = isFresh && !this.job.node.surge
+    return isFresh
+  }
+
+  beginHooks(): void {
+    this.hookId = uuid4()
+  }
+
+  markNoted(): void {
+    this.isNoted = true
+  }
+
+  pass(check: VerifyJob, node: VerifiedNode | null): void {
+    this.passed = node && { check, node }
+  }
+
   /** Shows the step in `progress`. */
   enter(step: NodeStep): void {
-    this.rollout.control.step(this.job, step)
+    this.rollout.fleet.step(this.job.node, step)
   }
 
   /** Shows the step, and waits for its activity. Throws `StepFailed`. */

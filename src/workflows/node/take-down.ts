@@ -31,14 +31,14 @@ export async function takeDown(node: RollingNode, activity: keyof typeof WORDS, 
       const tooLate = `${node.name} was not ${done}: ${sayTooLate(notAfterSeconds, changeReserveSeconds)}`
       if (notAfterSeconds <= 0) throw node.failure(at, 'BatchTimedOut', tooLate)
     }
-    node.reached = 'takeDown'
+    node.reach('takeDown')
     const input = { ...job, spec, notAfterSeconds, asksAdmission: true as const, ...(spare && { spare }) }
     const answer = await node.run(at, step(activity, { summary, budgetSeconds: machineSeconds + SLACK_SECONDS }, input))
     switch (answer.kind) {
       case 'stopped':
         return
       case 'alreadyDone':
-        node.reached = 'alreadyChanged'
+        node.reach('alreadyChanged')
         return
       case 'notAdmitted':
         throw new Withdrawn(answer.why)

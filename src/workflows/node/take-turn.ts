@@ -16,11 +16,11 @@ export async function takeTurnAfter(node: RollingNode, prepare: () => Promise<vo
   const { rollout } = node
   const { takesTurn, machineId } = node.job.node
   if (!takesTurn) return prepare()
-  rollout.control.nodes.queued.add(machineId)
+  rollout.fleet.nodes.enqueue(machineId)
   try {
     await prepare()
     await rollout.whileAdmitted('begin', () => untilTurn(node))
-    node.workloadsReadAtMs = Date.now()
+    node.gotItsTurn()
   } finally {
     leaveQueue(rollout, machineId)
   }
@@ -28,9 +28,9 @@ export async function takeTurnAfter(node: RollingNode, prepare: () => Promise<vo
 
 async function untilTurn(node: RollingNode): Promise<void> {
   const { rollout, job, name } = node
-  const { turns, control } = rollout
+  const { turns, fleet } = rollout
   node.enter('waiting')
-  control.nodes.hear(name, [TURN])
+  fleet.nodes.hear(name, [TURN])
   turns.join(job.node)
   while (turns.waiting.includes(job.node)) {
     rollout.mustAdmit('begin')
@@ -40,23 +40,23 @@ async function untilTurn(node: RollingNode): Promise<void> {
 }
 
 async function grantTurns({ rollout, cohort }: RollingNode): Promise<void> {
-  const { spec, control, workloads, turns } = rollout
+  const { spec, fleet, display, workloads, turns } = rollout
   const { least, most, perSecondWaited } = STEP_SECONDS
   const limitSeconds = Math.min(most, Math.max(least, ((Date.now() - turns.movedAtMs) / 1000) * perSecondWaited))
   const waiting = { ...cohort.batch, nodes: turns.waiting }
-  const ahead = control.running.filter(({ isQueued }) => !isQueued)
+  const ahead = fleet.nodes.running.filter(({ isQueued }) => !isQueued)
   const options = { summary: sayBatch(waiting), budgetSeconds: spec.limits.preflightSeconds + most + SLACK_SECONDS }
   const input = { spec, waiting, ahead, disturbance: workloads.disturbance, limitSeconds }
   const turn = await step('awaitTurn', options, input)
   workloads.hear(turn.workloads, waiting.pool)
   for (const machineId of turn.granted) leaveQueue(rollout, machineId)
-  for (const name of turns.waiting.map(batchNodeName)) control.nodes.hear(name, [TURN, ...(turn.why[name] ?? [])])
-  control.show()
+  for (const name of turns.waiting.map(batchNodeName)) fleet.nodes.hear(name, [TURN, ...(turn.why[name] ?? [])])
+  display.show()
   // No node is ahead, so nothing else limits this wait.
   if (turn.workloads?.awaited.length) await awaitRecovery(rollout, turn.workloads.awaited)
 }
 
-function leaveQueue({ control, turns }: Rollout, machineId: string): void {
+function leaveQueue({ fleet, turns }: Rollout, machineId: string): void {
   turns.leave(machineId)
-  control.nodes.queued.delete(machineId)
+  fleet.nodes.dequeue(machineId)
 }

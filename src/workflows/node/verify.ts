@@ -1,7 +1,6 @@
 import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
 import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
 import { batchNodeName } from '../../core/choice/batch.js'
-import { noteOffer } from '../change/note-offer.js'
 import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { markFailed } from './mark-failed.js'
@@ -37,8 +36,8 @@ export async function uncordon(node: RollingNode): Promise<void> {
 
 async function verifyOwn(node: RollingNode, check: VerifyJob): Promise<void> {
   const healthy = await verifyHealth(node.rollout, check, node.name)
-  noteOffer(node.rollout.control, check, healthy)
-  node.passed = healthy.node && { check, node: healthy.node }
+  node.rollout.change.keepOffer(check, healthy)
+  node.pass(check, healthy.node)
 }
 
 async function verifySpare(node: RollingNode, spare: VerifyJob): Promise<void> {
@@ -64,6 +63,6 @@ async function verifyHealth(rollout: Rollout, check: VerifyJob, summary: string)
   const reportSeconds = check.needsKubeletReport ? NODE_MONITOR_SECONDS : 0
   const options = { summary, budgetSeconds: verifySeconds + reportSeconds + settleSeconds + SLACK_SECONDS }
   const healthy = await asStepOf(batchNodeName(check.node), 'verify', step('verifyHealth', options, check))
-  rollout.control.warn(healthy.warnings)
+  rollout.display.warn(healthy.warnings)
   return healthy
 }

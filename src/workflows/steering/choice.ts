@@ -1,15 +1,7 @@
 import type { Choice } from '../../api/workloads.js'
 import { batchNodeName, leftToRoll, takesDown } from '../../core/choice/batch.js'
 import { sayReasons } from '../../core/progress.js'
-import { withSlotTaken } from '../../core/steering/object-watch.js'
-import {
-  firstNodesOf,
-  leftInStage,
-  positionIn,
-  withNodeDone,
-  withPosition,
-  withStagesEnded,
-} from '../../core/steering/stages.js'
+import { firstNodesOf, leftInStage } from '../../core/steering/stages.js'
 import type { SteeringState } from '../../core/steering/state.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import type { RollingNode } from '../node/rolling-node.js'
@@ -19,40 +11,40 @@ import { noteChoice } from './object-gates.js'
 
 /** Asks the admission about a choice. Nodes that only return to service always pass. */
 export async function isAdmitted(rollout: Rollout, choice: Choice): Promise<boolean> {
-  const { spec, control, policy } = rollout
+  const { spec, change, steering, policy } = rollout
   if (spec.steering === undefined) return true
   noteChoice(rollout, choice)
   const pool = choice.kind === 'batch' && choice.batch.nodes.some(takesDown) ? choice.batch.pool : null
-  control.steering = { ...control.steering, nextPool: pool }
+  steering.expectNodeOf(pool)
   if (pool === null && choice.kind !== 'done') return true
   // While a rollout settles a change, the other nodes of its stages are still to come.
-  control.steering = withStagesEnded(policy, control.steering, (other) => other !== pool && control.settling === null)
+  steering.endStages(policy, (other) => other !== pool && !change.isSettling)
   if (pool !== null) {
     const machines = choice.view.counts.find((one) => one.pool === pool)?.machines
-    control.steering = withPosition(control.steering, pool, positionIn(control.steering, pool, machines))
-    control.steering = { ...control.steering, next: nextInStage(rollout, choice) }
+    steering.enterPool(pool, machines)
+    steering.announce(nextInStage(rollout, choice))
   }
   return (await askAdmission(rollout, 'takeSlot')).kind === 'yes'
 }
 
-function nextInStage({ policy, control }: Rollout, choice: Choice): SteeringState['next'] {
+function nextInStage({ policy, steering }: Rollout, choice: Choice): SteeringState['next'] {
   if (choice.kind !== 'batch') return undefined
   const { pool, nodes } = choice.batch
   const due = leftToRoll(choice.view.counts.filter((one) => one.pool === pool))
   const skipped = choice.view.skipped.filter((one) => one.pool === pool).length
-  const count = Math.max(1, Math.min(leftInStage(policy, control.steering, pool), due - skipped))
+  const count = Math.max(1, Math.min(leftInStage(policy, steering.state, pool), due - skipped))
   const first = nodes.slice(0, count)
   return { count, names: first.map(batchNodeName), change: sayReasons([...new Set(first.map(({ why }) => why))], 2) }
 }
 
 /** Keeps as many of the admitted nodes as their stage has room for. */
-export function withinStage({ control, policy }: Rollout, choice: Choice, inProgress: number): Choice {
-  const pool = control.steering.nextPool
+export function withinStage({ steering, fleet, policy }: Rollout, choice: Choice, inProgress: number): Choice {
+  const pool = steering.state.nextPool
   if (choice.kind !== 'batch' || pool === null) return choice
-  control.steering = { ...withSlotTaken(control.steering), nextPool: null, rollingPool: pool }
-  const room = leftInStage(policy, control.steering, pool) - inProgress
+  steering.takeSlot(pool)
+  const room = leftInStage(policy, steering.state, pool) - inProgress
   // The other nodes now wait for the next stage, whatever else has kept them out of this choice.
-  if (room <= choice.batch.nodes.length) control.look({ ...choice.view, waits: [] })
+  if (room <= choice.batch.nodes.length) fleet.look({ ...choice.view, waits: [] })
   if (room <= 0) return { kind: 'full', until: 'oneEnds', view: choice.view }
   const batch = firstNodesOf(choice.batch, room)
   if (choice.workloads === undefined) return { ...choice, batch }
@@ -60,14 +52,14 @@ export function withinStage({ control, policy }: Rollout, choice: Choice, inProg
   return { ...choice, batch, workloads: { ...choice.workloads, byNode: Object.fromEntries(kept) } }
 }
 
-export function countInStage({ rollout: { spec, control }, job, chosenAtMs, spare }: RollingNode): void {
+export function countInStage({ rollout: { spec, change, steering }, job, chosenAtMs, spare }: RollingNode): void {
   // A machine that its group did not need leaves no new node for the soak to watch.
   if (spec.steering !== undefined && isToDelete(job.node) && spare === undefined) {
-    control.changeLog.add({ kind: 'untouched', pool: job.node.pool, machineId: job.node.machineId })
+    change.apply({ kind: 'untouched', pool: job.node.pool, machineId: job.node.machineId })
     return
   }
-  const { steering } = control
-  const unfinished = steering.unfinished.filter((id) => id !== job.node.machineId)
-  if (spec.steering === undefined || (!takesDown(job.node) && unfinished.length === steering.unfinished.length)) return
-  control.steering = withNodeDone({ ...steering, unfinished }, job.node.pool, (Date.now() - chosenAtMs) / 1000)
+  const { machineId, pool } = job.node
+  if (spec.steering === undefined || !(takesDown(job.node) || steering.state.unfinished.includes(machineId))) return
+  change.observe({ kind: 'finished', machineId })
+  steering.countNode(pool, (Date.now() - chosenAtMs) / 1000)
 }

@@ -1,6 +1,4 @@
-import { withDonorTried } from '../../core/admission/soak.js'
 import type { BatchNode } from '../../core/choice/batch.js'
-import { withNodeReturned } from '../../core/steering/object-watch.js'
 import { Cohort } from '../node/cohort.js'
 import { cordon, preflight } from '../node/cordon.js'
 import { evictPods, reattachPods } from '../node/drain.js'
@@ -14,24 +12,21 @@ import { checkSoak } from './soak.js'
 
 /** Gives an empty canary pods: drains an unchanged node, and returns it to service. No node may be in progress. */
 export async function drainDonor(rollout: Rollout, donor: BatchNode): Promise<void> {
-  const { control, spec } = rollout
+  const { steering, fleet, display } = rollout
   const batch = { pool: donor.pool, type: donor.type, recovery: false, nodes: [donor] }
   const node = new RollingNode(donor, new Cohort(batch, rollout), rollout)
-  // Nothing needs this node to be empty, so no pod is forced out.
-  node.drainPolicy = { ...spec.drain, onBlocked: 'stop' }
-  // No choice has read its workloads.
-  node.workloadsReadAtMs = 0
-  control.endHold()
-  control.steering = { ...control.steering, rollingPool: donor.pool }
-  control.nodes.begin(batch)
+  node.serveAsDonor()
+  display.endHold()
+  steering.beginDonor(donor.pool)
+  fleet.nodes.begin(batch)
 
   const hadItsTurn = await movePods(node)
   await undo(node)
   await hookAfter(node, 'unchanged')
 
   rollout.workloads.ended(node.job)
-  if (node.reached !== 'nothing') control.steering = withNodeReturned(control.steering, Date.now())
-  control.steering = withDonorTried(control.steering, hadItsTurn ? [node.name] : [], Date.now())
+  if (node.reached !== 'nothing') steering.nodeReturned()
+  steering.endDonor(hadItsTurn ? [node.name] : [])
 }
 
 /** A drain that fails is left to the soak, which finds out whether the change is the cause. */
@@ -47,7 +42,7 @@ async function movePods(node: RollingNode): Promise<boolean> {
     if (error instanceof Withdrawn) return rollout.admits('cordon')
     const failed = failureOf(error)
     if (failed.type === 'HookFailed') rollout.fail({ ...failed, outcome: 'putBack' })
-    else rollout.control.warn([`noderoll could not move all pods of ${name} to the canary: ${failed.message}`])
+    else rollout.display.warn([`noderoll could not move all pods of ${name} to the canary: ${failed.message}`])
   }
   return true
 }
@@ -58,7 +53,7 @@ async function drainOntoCanary(node: RollingNode): Promise<void> {
   try {
     await evictPods(node)
   } catch (error) {
-    const { soak } = rollout.control.steering
+    const { soak } = rollout.steering.state
     // Check now, because the return of a detached pod removes its failing successor from the canary.
     if (soak !== null && error instanceof StepFailed && error.failed.type === 'DrainBlocked') {
       const harmed = rollout.workloads.evictedFrom(name).map(({ id }) => ({ id, why: `${id} has moved`, sinceMs }))

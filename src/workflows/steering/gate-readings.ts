@@ -9,10 +9,9 @@ export function validMs({ policy }: Rollout): number {
 }
 
 /** A gate whose failure a person has accepted counts again after its first good reading. */
-export function endWaivers({ control }: Rollout, readings: readonly GateReading[]): void {
-  const { waivedGates } = control.steering
+export function endWaivers({ change, steering }: Rollout, readings: readonly GateReading[]): void {
+  const { waivedGates } = steering.state
   const names = readings.flatMap(({ name, verdict }) => (verdict === 'pass' && waivedGates.includes(name) ? name : []))
   if (names.length === 0) return
-  control.changeLog.add({ kind: 'gatesPassed', names })
-  control.steering = { ...control.steering, waivedGates: waivedGates.filter((name) => !names.includes(name)) }
+  change.apply({ kind: 'gatesPassed', names })
 }

@@ -14,12 +14,12 @@ import { readObjectGates } from './object-gates.js'
 /** Reads both kinds of gates for one check of a soak. */
 export async function readGates(rollout: Rollout): Promise<readonly GateReading[]> {
   const [ofMetrics] = await Promise.all([readMetricGates(rollout), readObjectGates(rollout)])
-  return [...ofMetrics, ...readingsForSoak(rollout.objectGates, rollout.control.steering)]
+  return [...ofMetrics, ...readingsForSoak(rollout.objectGates, rollout.steering.state)]
 }
 
 /** Returns the gates whose latest reading did not pass. */
 export function openGates(rollout: Rollout): Gate[] {
-  const { steering } = rollout.control
+  const steering = rollout.steering.state
   const isOpen = ({ name }: Gate): boolean => steering.gates.some((one) => one.name === name && one.verdict !== 'pass')
   const ofObjects = rollout.objectGates.filter((gate) => readingOf(steering, gate)?.passes === false)
   return [...metricGates(rollout).filter(isOpen), ...ofObjects]
@@ -31,20 +31,20 @@ function metricGates({ gates, isRepairing }: Rollout): MetricGate[] {
 
 /** Nodes that ask at the same time share one reading, so the cancellation of one node must not interrupt it. */
 export async function readMetricGates(rollout: Rollout): Promise<readonly GateReading[]> {
-  const { control } = rollout
+  const { steering } = rollout
   const gates = metricGates(rollout)
   if (gates.length === 0) {
-    control.steering = { ...control.steering, gates: [] }
+    steering.gatesRead([])
     return []
   }
   const options = { summary: sayNames(gates.map(({ name }) => name)), budgetSeconds: OLDEST_READING_SECONDS }
-  rollout.gateReading ??= CancellationScope.nonCancellable(() => step('readGates', options, { gates })).catch(
-    (error: unknown) => gates.map((gate) => unknownGate(gate, failedOf(error, 'its query').message)),
+  const all = await rollout.shareGateReading(() =>
+    CancellationScope.nonCancellable(() => step('readGates', options, { gates })).catch((error: unknown) =>
+      gates.map((gate) => unknownGate(gate, failedOf(error, 'its query').message)),
+    ),
   )
-  const all = await rollout.gateReading
-  rollout.gateReading = null
   endWaivers(rollout, all)
-  const readings = all.filter(({ name }) => !control.steering.waivedGates.includes(name))
-  control.steering = { ...control.steering, gates: readings, gatesDueMs: Date.now() + validMs(rollout) }
+  const readings = all.filter(({ name }) => !steering.state.waivedGates.includes(name))
+  steering.gatesRead(readings, Date.now() + validMs(rollout))
   return readings
 }

@@ -3,7 +3,6 @@ import { approvalRequest } from '../../core/admission/approval-request.js'
 import type { Hold, HoldKind } from '../../core/admission/hold.js'
 import type { Held } from '../../core/admission/rule.js'
 import { nextCheckMs } from '../../core/admission/soak.js'
-import type { Control } from '../control.js'
 import type { Rollout } from '../rollout.js'
 
 /** Shows a hold. Returns when the admission may answer differently, or when `mustWake` is true. */
@@ -15,21 +14,22 @@ export async function waitOnHold(rollout: Rollout, held: Held, mustWake: () => b
   const wakeAtMs = askAgainAtMs(rollout, held)
   // Temporal limits a summary to 400 bytes, and the reason can contain the labels of a metric.
   const summary = held.why.slice(0, 100)
-  await rollout.control.showHold(shown(held, rollout.control), () =>
+  await rollout.display.showHold(shown(held, rollout), () =>
     wakeAtMs === null ? condition(isOver) : condition(isOver, Math.max(1, wakeAtMs - Date.now()), { summary }),
   )
 }
 
 /** Soaks and the time limits of approvals go on during a pause. */
-function askAgainAtMs({ control, policy }: Rollout, { by, untilMs }: Held): number | null {
-  const { soak, question } = control.steering
+function askAgainAtMs({ steering, policy }: Rollout, { by, untilMs }: Held): number | null {
+  const { soak, question } = steering.state
   const opensMs = (by === 'window' || by === 'gate') && untilMs !== null ? untilMs : Number.POSITIVE_INFINITY
   if (soak !== null) return Math.min(nextCheckMs(soak, policy.checkSeconds), opensMs)
   if (question !== null) return question.untilMs
   return by === 'gate' ? Math.min(Date.now() + policy.checkSeconds * 1000, opensMs) : untilMs
 }
 
-function shown({ by: kind, why: reason, untilMs }: Held, { cluster, hold, steering }: Control): Hold {
+function shown({ by: kind, why: reason, untilMs }: Held, rollout: Rollout): Hold {
+  const [{ cluster }, { hold }, steering] = [rollout, rollout.display, rollout.steering.state]
   const since = hold?.kind === kind ? hold.since : new Date().toISOString()
   const common = { kind, reason, since, until: untilMs === null ? null : new Date(untilMs).toISOString() }
   const stage = steering.question?.stage

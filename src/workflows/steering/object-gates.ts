@@ -4,47 +4,44 @@ import type { Choice } from '../../api/workloads.js'
 import { unknownGate } from '../../core/admission/gate.js'
 import { sayNames } from '../../core/progress.js'
 import { isObjectGate, type ObjectGate } from '../../core/steering/gate.js'
-import { readingOf, watchOf, withReadings, withWatch } from '../../core/steering/object-watch.js'
+import { readingOf, watchOf } from '../../core/steering/object-watch.js'
 import type { ObjectWatch } from '../../core/steering/state.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'
 import { endWaivers, OLDEST_READING_SECONDS, validMs } from './gate-readings.js'
 
 /** Tells the gates on objects what the scheduler wants to do next. */
-export function noteChoice({ control }: Rollout, choice: Choice): void {
-  const { settling, steering } = control
-  const isDisturbed = watchOf(steering).isDisturbed || settling !== null
+export function noteChoice({ change, steering }: Rollout, choice: Choice): void {
+  const { settling } = change.known
+  const isDisturbed = watchOf(steering.state).isDisturbed || settling !== null
   // After a rollout has settled a change, its next node or its end waits anyway.
   const endWaits = settling === null ? isDisturbed : settling.gates.some(isObjectGate)
   let next: ObjectWatch['next'] = 'other'
   if (choice.kind === 'done' && endWaits) next = 'end'
   if (choice.kind === 'batch' && choice.batch.recovery && !choice.batch.again) next = 'recovery'
-  control.steering = withWatch(steering, { isDisturbed, next })
+  steering.expectOfObjects({ isDisturbed, next })
 }
 
-export function areObjectsDue({ control: { steering }, gates }: Rollout): boolean {
-  const isUnread = (gate: ObjectGate): boolean => readingOf(steering, gate) === undefined
-  return Date.now() >= watchOf(steering).dueMs || gates.filter(isObjectGate).some(isUnread)
+export function areObjectsDue({ steering: { state }, gates }: Rollout): boolean {
+  const isUnread = (gate: ObjectGate): boolean => readingOf(state, gate) === undefined
+  return Date.now() >= watchOf(state).dueMs || gates.filter(isObjectGate).some(isUnread)
 }
 
 /** Nodes that ask at the same time share one reading, so the cancellation of one node must not interrupt it. */
 export async function readObjectGates(rollout: Rollout): Promise<void> {
   const gates = rollout.gates.filter(isObjectGate)
   if (gates.length === 0) return
-  rollout.objectReading ??= CancellationScope.nonCancellable(() => read(rollout, gates)).finally(() => {
-    rollout.objectReading = null
-  })
-  await rollout.objectReading
+  await rollout.shareObjectReading(() => CancellationScope.nonCancellable(() => read(rollout, gates)))
 }
 
 async function read(rollout: Rollout, gates: readonly ObjectGate[]): Promise<void> {
-  const { control, spec } = rollout
+  const { steering, spec } = rollout
   const beganMs = Date.now()
   const options = { summary: sayNames(gates.map(({ name }) => name)), budgetSeconds: OLDEST_READING_SECONDS }
   const found = await step('readObjectGates', options, { target: spec.target, gates }).catch((error: unknown) =>
     gates.map((gate) => unknownGate(gate, failedOf(error, 'the read of its objects').message)),
   )
   const times = { beganMs, endedMs: Date.now(), validMs: validMs(rollout) }
-  control.steering = withReadings(control.steering, gates, found, times)
+  steering.objectsRead(gates, found, times)
   endWaivers(rollout, found)
 }

@@ -3,7 +3,7 @@ import { failure } from '../../api/failures.js'
 import type { SteeringActivities, SteeringPlan } from '../../api/steering.js'
 import { bounded } from '../../core/progress.js'
 import type { RolloutSpec } from '../../core/spec.js'
-import type { Control } from '../control.js'
+import type { RolloutState } from '../state/rollout-state.js'
 import { step } from '../steps.js'
 import { withCheckTime } from '../task-steps.js'
 
@@ -12,13 +12,13 @@ export function planSteering(spec: RolloutSpec): ReturnType<SteeringActivities['
 }
 
 /** Throws `SettingsRefused` if a gate, a hook or the windows cannot work. */
-export async function checkSteering(spec: RolloutSpec, control: Control): Promise<void> {
+export async function checkSteering(spec: RolloutSpec, { steering, display }: RolloutState): Promise<void> {
   const { plan, state } = await planSteering(spec)
   if (plan.refusals.length > 0)
     throw failure('SettingsRefused', `${plan.refusals.join('. ')}. Nothing was changed`, plan.refusals)
-  control.steering = { ...control.steering, calendar: state.calendar, recordedSeconds: state.recordedSeconds }
+  steering.planWith({ calendar: state.calendar, recordedSeconds: state.recordedSeconds })
   // A running rollout shows its gates in the progress. The warnings of the plan would outlive their cause.
-  control.steeringPlan = { ...plan, warnings: [], predictedFailures: [] }
+  display.steeringPlanned({ ...plan, warnings: [], predictedFailures: [] })
 }
 
 export function withSteering(plan: PlanReport, added: SteeringPlan | null): PlanReport {

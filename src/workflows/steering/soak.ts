@@ -2,7 +2,7 @@ import { ActivityFailure } from '@temporalio/common'
 import { failedOf } from '../../api/failures.js'
 import { afterCheck, hasPassed, type SoakCheck, type SoakReport } from '../../core/admission/soak.js'
 import { MOST_DONORS } from '../../core/steering/donor.js'
-import { currentStage, positionIn, sayStage, withPosition, withSoakPassed } from '../../core/steering/stages.js'
+import { currentStage, positionIn, sayStage } from '../../core/steering/stages.js'
 import type { GateReading, Soak } from '../../core/steering/state.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
@@ -12,41 +12,45 @@ import { readGates } from './gates.js'
 
 /** Checks the changed nodes, their workloads and the gates once. Ends the soak if it has passed. */
 export async function checkSoak(rollout: Rollout, before: Soak): Promise<void> {
-  const { spec, policy, control } = rollout
+  const { spec, policy, steering, cluster } = rollout
   const { pool } = before
-  const stage = sayStage(control.steering, pool)
+  const stage = sayStage(steering.state, pool)
   const [report, gates] = await Promise.all([readReport(rollout, before, stage), readGates(rollout)])
   const limits = { checkSeconds: policy.checkSeconds, recoverySeconds: workloadPolicy(spec).timeoutSeconds }
   const soak = afterCheck(before, { report, gates, nowMs: Date.now() }, limits)
-  control.steering = { ...control.steering, soak }
+  steering.soakChecked(soak)
   if (hasPassed(soak)) pass(rollout, soak, gates)
   // An undo takes the changed nodes back by itself.
   else if (soak.failure !== null && policy.onSoakFailure === 'stop') {
     const harmed = rollout.workloads.open(soak.harmed.map(({ id }) => id))
-    if (harmed.length > 0) await noteUnfitNodes(rollout, control.cluster, pool, harmed)
+    if (harmed.length > 0) await noteUnfitNodes(rollout, cluster, pool, harmed)
   }
 }
 
-function pass({ policy, control }: Rollout, { pool, sawPods, observed }: Soak, gates: readonly GateReading[]): void {
-  const { steering, view } = control
-  const wasEmpty = !sawPods && view.counts.some((one) => one.pool === pool && one.type === 'worker')
+function pass(
+  { policy, steering, fleet, display }: Rollout,
+  { pool, sawPods, observed }: Soak,
+  gates: readonly GateReading[],
+): void {
+  const { state } = steering
+  const wasEmpty = !sawPods && fleet.view.counts.some((one) => one.pool === pool && one.type === 'worker')
   const lastSoak = observed && {
     ...observed,
-    stage: positionIn(steering, pool).index,
-    seconds: currentStage(policy, steering, pool).soakSeconds,
+    stage: positionIn(state, pool).index,
+    seconds: currentStage(policy, state, pool).soakSeconds,
     gates: gates.map(({ name }) => name),
     wasEmpty,
   }
-  control.steering = withSoakPassed(policy, withPosition(steering, pool, { lastSoak }), pool)
+  steering.passSoak(policy, pool, lastSoak)
   if (wasEmpty)
-    control.warn([
-      `no workload ran on the changed nodes during the soak of ${sayStage(steering, pool)}, so it proves little`,
+    display.warn([
+      `no workload ran on the changed nodes during the soak of ${sayStage(state, pool)}, so it proves little`,
     ])
 }
 
 async function readReport(rollout: Rollout, { pool, donors }: Soak, summary: string): Promise<SoakCheck['report']> {
-  const { ledger, position, steering } = rollout.control
-  const { movesNoPods } = currentStage(rollout.policy, steering, pool)
+  const [{ ledger }, { position }, { state }] = [rollout.change.known, rollout.fleet, rollout.steering]
+  const { movesNoPods } = currentStage(rollout.policy, state, pool)
   const mayMovePods = donors !== undefined && donors.tried.length < MOST_DONORS && !movesNoPods
   const search = mayMovePods && { donorSearch: { position, tried: donors.tried } }
   const input = { spec: rollout.spec, workloads: ledger.open, changes: ledger.changes, pool, ...search }

@@ -26,7 +26,7 @@ export const replace: Strategy = {
     }),
   takeDown: (node) => takeDown(node, 'removeMachine'),
   async bringUp(node) {
-    if (!node.job.node.surge) node.spare = await addVerifiedNode(node)
+    if (!node.job.node.surge) node.countOn(await addVerifiedNode(node))
   },
   async toVerify(node) {
     if (takesDown(node.job.node)) return []
@@ -42,10 +42,10 @@ export const replace: Strategy = {
 async function addSpare(node: RollingNode): Promise<void> {
   const { rollout } = node
   const { pool } = node.job.node
-  const surge = rollout.control.position.maxSurge?.[pool]
-  const isSameSurge = (): boolean => rollout.control.position.maxSurge?.[pool] === surge
+  const surge = rollout.fleet.position.maxSurge?.[pool]
+  const isSameSurge = (): boolean => rollout.fleet.position.maxSurge?.[pool] === surge
   try {
-    node.spare = await rollout.whileAdmitted('begin', () => addVerifiedNode(node), isSameSurge)
+    node.countOn(await rollout.whileAdmitted('begin', () => addVerifiedNode(node), isSameSurge))
   } catch (error) {
     const isFull = error instanceof StepFailed && error.failed.type === 'CapacityUnavailable'
     throw isFull && (!isSameSurge() || reduceSurge(node, error.message)) ? new Withdrawn(error.message) : error
@@ -55,22 +55,22 @@ async function addSpare(node: RollingNode): Promise<void> {
 /** A bad model must cost at most one node. So only the first node is deleted before a new node has been verified. */
 async function untilFirstIsVerified({ name, job, rollout }: RollingNode): Promise<void> {
   const { machineId, group = '' } = job.node
-  const { control, spares } = rollout
-  const mayGo = (): boolean => spares.verifiedIn(group).length > 0 || control.running[0]?.machineId === machineId
-  control.nodes.hear(name, ['the first new node must pass its verification'])
+  const { fleet, spares } = rollout
+  const mayGo = (): boolean => spares.verifiedIn(group).length > 0 || fleet.nodes.running[0]?.machineId === machineId
+  fleet.nodes.hear(name, ['the first new node must pass its verification'])
   await rollout.whileAdmitted('begin', () => condition(mayGo))
 }
 
 /** Reduces the surge of a pool. Returns false if the spec does not allow a smaller one. */
-function reduceSurge({ job, rollout: { spec, control } }: RollingNode, why: string): boolean {
+function reduceSurge({ job, rollout: { spec, fleet, display } }: RollingNode, why: string): boolean {
   const { pool } = job.node
   const written = spec.pools.find(({ name }) => name === pool)?.limits
   const limits = spec.workerLimit ? overLimits(written, spec.workerLimit) : written
-  const next = smallerSurge({ name: pool, ...(limits && { limits }) }, control.position, control.view.counts)
+  const next = smallerSurge({ name: pool, ...(limits && { limits }) }, fleet.position, fleet.view.counts)
   if (next === null) return false
-  control.limitSurge(pool, next)
+  fleet.limitSurge(pool, next)
   const how = next === 1 ? 'adds only one machine at a time' : 'deletes each old machine before it adds a new one'
-  control.warn([`pool ${pool}: ${why}. So noderoll now ${how}`])
+  display.warn([`pool ${pool}: ${why}. So noderoll now ${how}`])
   return true
 }
 
@@ -88,7 +88,7 @@ function addVerifiedNode(node: RollingNode): Promise<VerifyJob | undefined> {
 }
 
 function addMachine(node: RollingNode): Promise<readonly string[] | undefined> {
-  const { fleet, spares } = node.rollout
+  const { inFleet: fleet, spares } = node.rollout
   const { machineSeconds, verifySeconds } = fleet.spec.limits
   const budgetSeconds = machineSeconds + verifySeconds + SLACK_SECONDS
   const options = { summary: `replacement for ${node.name}`, budgetSeconds }
@@ -99,7 +99,7 @@ function addMachine(node: RollingNode): Promise<readonly string[] | undefined> {
 /** Returns a verification for each new node of the group that has not passed one yet. */
 async function findSpares(node: RollingNode, counted: readonly string[]): Promise<VerifyJob[]> {
   const { job, rollout } = node
-  const inProgress = rollout.control.running.map(({ machineId }) => machineId)
+  const inProgress = rollout.fleet.nodes.running.map(({ machineId }) => machineId)
   const known = [...rollout.spares.verifiedIn(job.node.group ?? ''), ...inProgress]
   const options = { summary: `replacement for ${node.name}` }
   const spares = await node.run('verify', step('findSpares', options, { ...job, spec: rollout.spec, known, counted }))

@@ -70,7 +70,7 @@ async function startsWithNewOffering(node: RollingNode, failed: FailedStep): Pro
     await resizeAndStart(node, { ...node.job, node: { ...planned, wants: { ...NO_SETTINGS, offerings } } })
     return true
   } catch (error) {
-    node.rollout.control.warn([failureOf(error).message])
+    node.rollout.display.warn([failureOf(error).message])
     return false
   }
 }

@@ -5,7 +5,7 @@ import { step } from '../steps.js'
 
 /** Returns true if the pods of these workloads cannot start on some changed nodes. The rollout takes those back. */
 export async function noteUnfitNodes(
-  { control, workloads }: Rollout,
+  { display, workloads }: Rollout,
   subject: string,
   pool: string,
   disturbed: readonly Disturbed[],
@@ -13,7 +13,7 @@ export async function noteUnfitNodes(
   const input = workloads.recoveryJob({ kind: 'beforeChange', pool }, disturbed)
   const unfit = await asStepOf(subject, 'recovery', step('findUnfitNodes', { summary: subject }, input)).catch(
     (error: unknown) => {
-      control.warn([failureOf(error).message])
+      display.warn([failureOf(error).message])
       return []
     },
   )

@@ -4,16 +4,12 @@ import { sayNames } from '../../core/progress.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
 import { writeAhead } from '../change/write-ahead.js'
-import type { Control } from '../control.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { asStepOf, failureOf, StepFailed } from '../node/step-failed.js'
 import type { FailedStep } from '../outcome.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { noteUnfitNodes } from './note-unfit-nodes.js'
-
-/** For this time, the choice of a node knows its pods well enough. */
-const FRESH_MS = 30_000
 
 /** Stores the baselines of a cordoned node. Reads them again if the node has waited since its choice, as for a spare. */
 export async function noteWorkloads(node: RollingNode): Promise<void> {
@@ -23,33 +19,30 @@ export async function noteWorkloads(node: RollingNode): Promise<void> {
   if (job.node.surge) workloads.changed(job, chosenAtMs)
   if (!workloads.isOn || !takesDown(job.node) || !node.hasNode) return
   const read = () => asStepOf(name, 'drain', step('readWorkloads', { summary: name }, { spec, nodeName: name }))
-  const isFresh = Date.now() - node.workloadsReadAtMs < FRESH_MS
-  node.areWorkloadsChecked = isFresh && !job.node.surge
-  if (!isFresh) workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
-  if (rollout.control.changeLog.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
+  if (!node.relyOnLastReading()) workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
+  if (rollout.change.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
 }
 
 /** An empty node can pass all checks and start no pod. Until a changed node has started one, waits for evicted pods. */
 export async function awaitEvictedPods({ name, job, rollout }: RollingNode): Promise<void> {
-  const { control, workloads } = rollout
+  const { change, workloads } = rollout
   const { pool } = job.node
   if (!isDrained(job.node)) return
   workloads.drained(name)
   const evicted = workloads.evictedFrom(name)
-  if (evicted.length === 0 || control.ledger.pools[pool] !== 'changed') return
+  if (evicted.length === 0 || change.known.ledger.pools[pool] !== 'changed') return
   const end = await rollout.whileAdmitted('takeDown', () =>
     waitFor(rollout, name, { kind: 'beforeChange', pool }, evicted),
   )
   if (end !== 'proven') return
-  control.ledger = { ...control.ledger, pools: { ...control.ledger.pools, [pool]: 'proven' } }
-  control.changeLog.add({ kind: 'ranPod', pool })
+  change.apply({ kind: 'ranPod', pool })
 }
 
 /** A trial that leaves its nodes empty has shown less than its "done" suggests. */
-export function warnOfUntriedNodes(control: Control): void {
-  for (const { pool, type } of control.view.counts)
-    if (type === 'worker' && control.ledger.pools[pool] === 'changed')
-      control.warn([
+export function warnOfUntriedNodes({ change, fleet, display }: Rollout): void {
+  for (const { pool, type } of fleet.view.counts)
+    if (type === 'worker' && change.known.ledger.pools[pool] === 'changed')
+      display.warn([
         `noderoll has not seen a new pod start on a changed node of pool ${pool}. The next rollout checks this before it changes another machine`,
       ])
 }
@@ -59,35 +52,33 @@ export async function explainBlockedDrain(
   { name, job, rollout }: RollingNode,
   failed: FailedStep,
 ): Promise<FailedStep> {
-  const { control, workloads } = rollout
+  const { change, workloads } = rollout
   const { pool } = job.node
   const evicted = workloads.evictedFrom(name)
-  if (failed.type !== 'DrainBlocked' || evicted.length === 0 || control.ledger.pools[pool] !== 'changed') return failed
+  if (failed.type !== 'DrainBlocked' || evicted.length === 0 || change.known.ledger.pools[pool] !== 'changed')
+    return failed
   return (await noteUnfitNodes(rollout, name, pool, evicted)) ? { ...failed, type: 'WorkloadsUnhealthy' } : failed
 }
 
 /** Waits for the workloads that keep the next node from starting. No node may be in progress. */
 export async function awaitRecovery(rollout: Rollout, ids: readonly WorkloadId[]): Promise<void> {
-  const { control, workloads } = rollout
+  const { cluster, workloads } = rollout
   await failRolloutOnError(rollout, async () => {
-    await rollout.whileAdmitted('begin', () =>
-      waitFor(rollout, control.cluster, { kind: 'beforeNode' }, workloads.open(ids)),
-    )
+    await rollout.whileAdmitted('begin', () => waitFor(rollout, cluster, { kind: 'beforeNode' }, workloads.open(ids)))
     workloads.recovered(ids)
     // The next choice must not wait again for a workload that this wait has excused.
-    await asStepOf(control.cluster, 'recovery', rollout.storeChange())
+    await asStepOf(cluster, 'recovery', rollout.storeChange())
   })
 }
 
 /** Throws `StepFailed` if a node that the change has touched, or a workload that it has disturbed, is broken. */
 export async function confirmWorkloads(rollout: Rollout): Promise<void> {
-  const { cluster, ledger } = rollout.control
-  await waitFor(rollout, cluster, { kind: 'atEnd' }, ledger.open)
+  await waitFor(rollout, rollout.cluster, { kind: 'atEnd' }, rollout.change.known.ledger.open)
 }
 
 /** Throws `StepFailed` if the workloads do not recover. */
 async function waitFor(
-  { spec, control, workloads }: Rollout,
+  { spec, change, display, workloads }: Rollout,
   subject: string,
   occasion: Occasion,
   disturbed: readonly Disturbed[],
@@ -97,12 +88,12 @@ async function waitFor(
   const options = { summary, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
   const waiting = step('awaitWorkloads', options, workloads.recoveryJob(occasion, disturbed))
   const answer = await asStepOf(subject, 'recovery', waiting)
-  control.enter(control.phase)
+  display.enter(display.phase)
   switch (answer.kind) {
     case 'recovered':
     case 'proven':
-      control.warn(answer.warnings)
-      if (answer.excused?.length) control.changeLog.add({ kind: 'excused', ids: answer.excused })
+      display.warn(answer.warnings)
+      if (answer.excused?.length) change.apply({ kind: 'excused', ids: answer.excused })
       return answer.kind
     case 'broken':
       workloads.foundUnfit(answer.unfit)

@@ -8,13 +8,10 @@ import {
   type Disturbs,
   disturbanceOf,
   type WorkloadNews,
-  withChange,
   withDisturbed,
-  withOpenChanged,
-  withRecovered,
 } from '../../core/workloads/ledger.js'
 import { isDaemonSet, type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
-import type { Control } from '../control.js'
+import type { RolloutState } from '../state/rollout-state.js'
 
 /** Keeps the ledger of a rollout up to date: which workloads its nodes disturb, and which nodes it has changed. */
 export class WorkloadTracker {
@@ -22,14 +19,14 @@ export class WorkloadTracker {
   /** Changed nodes on which no pod starts, by machine id. */
   readonly unfit = new Map<string, UnfitNode>()
   private readonly spec: () => RolloutSpec
-  private readonly control: Control
+  private readonly state: RolloutState
   /** The workloads of the nodes that are in progress or in quarantine. */
   private readonly byNode = new Map<string, readonly WorkloadId[]>()
   private readonly emptied = new Set<string>()
 
-  constructor(spec: () => RolloutSpec, control: Control) {
+  constructor(spec: () => RolloutSpec, state: RolloutState) {
     this.spec = spec
-    this.control = control
+    this.state = state
     this.isOn = workloadPolicy(spec()).recovery === 'wait'
   }
 
@@ -38,7 +35,7 @@ export class WorkloadTracker {
     if (!this.isOn) return undefined
     const overdueBeforeMs = Date.now() - workloadPolicy(this.spec()).timeoutSeconds * 1000
     return {
-      ...disturbanceOf(this.control.ledger, new Set([...this.byNode.values()].flat()), overdueBeforeMs),
+      ...disturbanceOf(this.state.change.known.ledger, new Set([...this.byNode.values()].flat()), overdueBeforeMs),
       occupied: [...this.byNode.keys()].filter((name) => !this.emptied.has(name)),
     }
   }
@@ -46,18 +43,16 @@ export class WorkloadTracker {
   /** Records the result of a choice, right before its nodes start. */
   hear(news: WorkloadNews | undefined, pool?: string): void {
     if (news === undefined) return
-    const { control } = this
     const held = new Set([...this.byNode.values()].flat())
     this.recovered(news.recovered.filter((id) => !held.has(id)))
-    control.ledger = withOpenChanged(control.ledger, news.progressing, (one) => ({ ...one, dueSinceMs: Date.now() }))
-    control.ledger = withDisturbed(
-      control.ledger,
-      (news.relapsed ?? []).map((one) => ({ ...one, dueSinceMs: Date.now() })),
-    )
-    this.disturb(news, pool)
+    const [{ change }, atMs] = [this.state, Date.now()]
+    change.observe({ kind: 'progressed', ids: news.progressing, atMs })
+    change.observe({ kind: 'relapsed', workloads: (news.relapsed ?? []).map((one) => ({ ...one, dueSinceMs: atMs })) })
+    if (pool === undefined) this.state.display.warn(news.warnings)
+    else this.disturb(news, pool)
   }
 
-  disturb({ byNode, warnings }: Disturbs, pool: string | undefined): void {
+  disturb({ byNode, warnings }: Disturbs, pool: string): void {
     for (const [name, workloads] of Object.entries(byNode)) {
       this.byNode.set(
         name,
@@ -65,17 +60,17 @@ export class WorkloadTracker {
       )
       this.emptied.delete(name)
     }
-    const { ledger, changeLog } = this.control
+    const { change } = this.state
+    const { ledger } = change.known
     // A workload that is still open already has its baseline.
     const known = new Set(ledger.open.map(({ id }) => id))
     const workloads = withDisturbed(ledger, Object.values(byNode).flat()).open.filter(({ id }) => !known.has(id))
-    if (pool !== undefined && workloads.length > 0) changeLog.add({ kind: 'disturbed', pool, workloads })
-    this.control.ledger = withDisturbed(ledger, workloads)
-    this.control.warn(warnings)
+    if (workloads.length > 0) change.apply({ kind: 'disturbed', pool, workloads })
+    this.state.display.warn(warnings)
   }
 
   recovered(ids: readonly WorkloadId[]): void {
-    this.control.ledger = withRecovered(this.control.ledger, ids)
+    this.state.change.observe({ kind: 'recovered', ids })
   }
 
   drained(name: string): void {
@@ -93,29 +88,27 @@ export class WorkloadTracker {
   /** Records that the node, or its replacement, runs with the new settings. */
   changed({ node, token }: BatchJob, sinceMs: number): void {
     if (node.node === null || node.isUnchanged) return
-    const change = { pool: node.pool, name: isToDelete(node) ? null : node.node, token, sinceMs }
-    this.control.ledger = withChange(this.control.ledger, change)
+    const name = isToDelete(node) ? null : node.node
+    this.state.change.observe({ kind: 'changed', pool: node.pool, name, token, sinceMs })
   }
 
   /** From now on, the pods of this node must run again, unless it stays cordoned in quarantine. */
   ended({ node }: BatchJob): void {
-    const { control } = this
     const name = batchNodeName(node)
     const ids = this.byNode.get(name) ?? []
     this.drained(name)
-    if (control.view.quarantined?.some((one) => one.name === name)) return
+    if (this.state.fleet.view.quarantined?.some((one) => one.name === name)) return
     this.byNode.delete(name)
     this.emptied.delete(name)
-    const how = node.keepsPods ? { inPlace: true as const } : {}
-    control.ledger = withOpenChanged(control.ledger, ids, (one) => ({ dueSinceMs: Date.now(), ...one, ...how }))
+    this.state.change.observe({ kind: 'due', ids, atMs: Date.now(), inPlace: node.keepsPods === true })
   }
 
   open(ids: readonly WorkloadId[]): Disturbed[] {
-    return this.control.ledger.open.filter(({ id }) => ids.includes(id))
+    return this.state.change.known.ledger.open.filter(({ id }) => ids.includes(id))
   }
 
   recoveryJob(occasion: Occasion, workloads: readonly Disturbed[]): RecoveryJob {
-    const { ledger, running } = this.control
+    const [{ ledger }, { running }] = [this.state.change.known, this.state.fleet.nodes]
     const inProgress = running.flatMap(({ node, isQueued }) => (isQueued ? [] : (node ?? [])))
     return { spec: this.spec(), occasion, workloads, changes: ledger.changes, inProgress }
   }

@@ -13,7 +13,8 @@ export async function restartHere(job: NodeJob): Promise<string> {
   const rollout = {
     spec,
     id: job.rollout,
-    control: { step: nothing, warn: nothing },
+    fleet: { step: nothing },
+    display: { warn: nothing },
     mustAdmit: nothing,
     untilCaughtUp: nothing,
   }

@@ -1,5 +1,5 @@
-import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../core/choice/batch.js'
-import { isEnded, type LoggedStep, type NodeProgress, type NodeStep } from '../core/progress.js'
+import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../../core/choice/batch.js'
+import { isEnded, type LoggedStep, type NodeProgress, type NodeStep } from '../../core/progress.js'
 
 interface Tracked {
   readonly of: BatchNode
@@ -12,7 +12,7 @@ export class NodeSteps {
   /** What the whole rollout waits for, for example the preflight. */
   waitsFor: readonly string[] = []
   /** Ids of the machines whose nodes do not have their turn to drain yet. */
-  readonly queued = new Set<string>()
+  private readonly queued = new Set<string>()
   /** All steps of this run, after the last steps of the run before it. */
   readonly log: LoggedStep[]
   private readonly nodes = new Map<string, Tracked>()
@@ -41,6 +41,18 @@ export class NodeSteps {
     const node = this.nodes.get(subject)
     if (node === undefined) this.waitsFor = waitsFor
     else this.nodes.set(subject, { ...node, shown: { ...node.shown, waitsFor } })
+  }
+
+  endWaitOfRollout(): void {
+    this.waitsFor = []
+  }
+
+  enqueue(machineId: string): void {
+    this.queued.add(machineId)
+  }
+
+  dequeue(machineId: string): void {
+    this.queued.delete(machineId)
   }
 
   get running(): RunningNode[] {

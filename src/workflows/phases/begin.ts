@@ -1,16 +1,14 @@
 import { ActivityFailure } from '@temporalio/common'
 import { CancellationScope, isCancellation, sleep, workflowInfo } from '@temporalio/workflow'
-import type { InCluster, RolloutId } from '../api/activities.js'
-import { failedOf, failure, RELEASE_COMMAND } from '../api/failures.js'
-import { TAKEOVER_SECONDS } from '../api/timing.js'
-import type { RolloutSpec } from '../core/spec.js'
-import { isObjectGate } from '../core/steering/gate.js'
-import { NO_STEERING } from '../core/steering/policy.js'
-import { inherit } from './change/inherit.js'
-import type { Control } from './control.js'
-import { checkSteering } from './steering/plan.js'
-import { SLACK_SECONDS, step } from './steps.js'
-import { activityFor, prepareTask, withCheckTime } from './task-steps.js'
+import type { InCluster, RolloutId } from '../../api/activities.js'
+import { failedOf, failure, RELEASE_COMMAND } from '../../api/failures.js'
+import { TAKEOVER_SECONDS } from '../../api/timing.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { inherit } from '../change/inherit.js'
+import type { RolloutState } from '../state/rollout-state.js'
+import { checkSteering } from '../steering/plan.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+import { activityFor, prepareTask, withCheckTime } from '../task-steps.js'
 
 export function thisRollout(): RolloutId {
   const { workflowId, firstExecutionRunId } = workflowInfo()
@@ -21,25 +19,22 @@ export function thisRollout(): RolloutId {
  * Begins a rollout, and returns its checked spec. Checks the settings before and after taking the Lease, because
  * another rollout may change the cluster between the two checks. If a step fails, undoes the earlier steps (CKS-07).
  */
-export async function begin(request: unknown, rollout: RolloutId, control: Control): Promise<RolloutSpec> {
+export async function begin(request: unknown, rollout: RolloutId, state: RolloutState): Promise<RolloutSpec> {
   const { spec: asked, searchAttributes } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
   let spec = asked
-  control.cluster = spec.target.cluster
-  control.searchAttributes = searchAttributes
-  control.monitor.subscribe(spec)
-  control.enter('starting')
+  state.display.specChecked(spec, searchAttributes)
   const { target } = spec
   const summary = target.cluster
   const check = (when: string): Promise<void> =>
     step(activityFor(spec, 'checkSettings'), withCheckTime(spec, `${summary}, ${when}`), { spec, rollout })
   await check('before taking the Lease')
-  if (spec.rollout && spec.steering) await checkSteering(spec, control)
+  if (spec.rollout && spec.steering) await checkSteering(spec, state)
   try {
     const { tookOver } = await step('takeLease', { summary }, { target, rollout, takeOver: null })
     if (spec.rollout) await step('beginRollout', { summary: `${summary} → Updating` }, { spec, rollout })
     await check('after taking the Lease')
-    spec = await inherit(spec, rollout, control)
-    if (spec.steering !== asked.steering) await checkSteering(spec, control)
+    spec = await inherit(spec, rollout, state)
+    if (spec.steering !== asked.steering) await checkSteering(spec, state)
     // Finish these steps even after a cancellation. The rollout then ends before the first batch (CKS-20).
     const stored = await CancellationScope.nonCancellable(async () => {
       const store = spec.job ? activityFor(spec, 'storeJob') : 'storeSettings'
@@ -52,37 +47,14 @@ export async function begin(request: unknown, rollout: RolloutId, control: Contr
       const copy = { summary: `copy the new files to the hosts of ${summary}`, budgetSeconds }
       await step('prepareHosts', copy, { spec, rollout })
     }
-    control.warn(stored?.warnings ?? [])
+    state.display.warn(stored?.warnings ?? [])
     const begun = { ...spec, ...(stored?.job && { job: stored.job }) }
-    control.warn(await prepareTask(begun, rollout))
+    state.display.warn(await prepareTask(begun, rollout))
     return begun
   } catch (error) {
     await putBack(spec, rollout, error)
     throw error
   }
-}
-
-/**
- * Restores the settings that this rollout has changed, under its own Lease. Returns the spec that rolls the changed
- * nodes back. No node may be in progress.
- */
-export async function beginUndo(
-  changed: RolloutSpec,
-  rollout: RolloutId,
-  control: Control,
-  why: string,
-): Promise<RolloutSpec> {
-  const { gates, checkSeconds, hooks } = changed.steering ?? NO_STEERING
-  const steering = { ...NO_STEERING, gates: gates.filter(isObjectGate), checkSeconds, hooks }
-  const spec: RolloutSpec = { ...changed, steering, job: { undo: 'own', skipNodes: changed.job?.skipNodes ?? [] } }
-  const options = { summary: `undo the change of ${spec.target.cluster}` }
-  await step('checkSettings', options, { spec, rollout })
-  await control.changeLog.store({ target: spec.target, rollout })
-  control.turnBack(why)
-  await inherit(spec, rollout, control)
-  const { job, warnings = [] } = await step('storeJob', options, { spec, rollout })
-  control.warn(warnings)
-  return { ...spec, ...(job && { job }) }
 }
 
 /**

@@ -1,3 +1,4 @@
+import { CancellationScope } from '@temporalio/workflow'
 import { Cohort } from '../node/cohort.js'
 import { compensate } from '../node/compensate.js'
 import { markFailed } from '../node/mark-failed.js'
@@ -6,19 +7,22 @@ import type { Rollout } from '../rollout.js'
 import { strategyOf } from '../strategies/table.js'
 
 /** Cordons the verified nodes on which no pod starts. If their strategy still can, it undoes their change (K2). */
-export async function takeBackUnfitNodes(rollout: Rollout): Promise<void> {
-  const { control } = rollout
+export function takeBackUnfitNodes(rollout: Rollout): Promise<void> {
+  return CancellationScope.nonCancellable(() => takeBack(rollout))
+}
+
+async function takeBack(rollout: Rollout): Promise<void> {
+  const { change, fleet } = rollout
   for (const { node: unfit, baseline } of rollout.workloads.unfit.values()) {
     const { pool, type, why } = unfit
     const node = new RollingNode(unfit, new Cohort({ pool, type, recovery: false, nodes: [unfit] }, rollout), rollout)
-    const token = new Map(control.ledger.tokens).get(node.name)
-    node.job = { ...node.job, baseline, ...(token && { token }) }
+    const token = new Map(change.known.ledger.tokens).get(node.name)
+    node.useBaseline(baseline, token)
     const strategy = strategyOf(unfit)
     const canUndo = strategy.compensatesLater && token !== undefined
     const advice = canUndo ? '' : '. Delete the pods that are stuck on this node, so that they start on another node'
     const failure = node.failure('verify', 'VerifyFailed', `${why}${advice}`)
-    if (token !== undefined)
-      control.done = { count: control.done.count - 1, names: control.done.names.filter((name) => name !== node.name) }
+    if (token !== undefined) fleet.takeBack(node.name)
     node.enter('failed')
     await markFailed(rollout, node.job, failure.failed)
     if (canUndo) await compensate(node, strategy, failure)

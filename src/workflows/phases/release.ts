@@ -1,0 +1,83 @@
+import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio/workflow'
+import type { Concluded, Released } from '../../api/activities.js'
+import { failedOf, RELEASE_COMMAND } from '../../api/failures.js'
+import type { RolloutResult } from '../../api/results.js'
+import type { Proof } from '../../core/change/verdict.js'
+import { averageSeconds } from '../../core/choice/node-times.js'
+import { skippedIn } from '../../core/progress.js'
+import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from '../outcome.js'
+import type { Rollout } from '../rollout.js'
+import { step } from '../steps.js'
+import { releaseLease } from './begin.js'
+
+/** Cleans up after every end of a rollout. Returns its result, or throws its failure. Without a proof, it is not done. */
+export async function release(rollout: Rollout, claimed: Ending, proof: Proof | null): Promise<RolloutResult> {
+  const released = await cleanUp(rollout, claimed, proof)
+  const ending = 'why' in released ? claimed : judged(claimed, released, rollout)
+  const result = resultOf(rollout.spec, ending, rollout, 'why' in released ? null : released)
+  if (ending.kind === 'failed') throw rolloutFailure(result, ending.failures, skippedIn(rollout.fleet.view))
+  if ('why' in released) throw notReleased(result, released.why)
+  if (ending.kind === 'cancelled' && ending.natively)
+    throw new CancelledFailure('The rollout was cancelled, and its final cleanup succeeded', [result])
+  return result
+}
+
+/** Ends a request that only stores settings. */
+export async function releaseAfterStoring(rollout: Rollout): Promise<RolloutResult> {
+  const { spec, id } = rollout
+  await releaseLease({ target: spec.target, rollout: id, putBack: false }, spec.limits.releaseSeconds)
+  return { ...resultOf(spec, { kind: 'done' }, rollout, await countOutOfDate(rollout)), outcome: 'stored' }
+}
+
+/** A rollout that has had no failure is done only if the verdict after its cleanup says so. */
+function judged(ending: Ending, { verdict }: Concluded, { cluster }: Rollout): Ending {
+  if (ending.kind !== 'done' || verdict === undefined || verdict.isDone) return ending
+  const message = verdict.lacks.join('; ')
+  return {
+    kind: 'failed',
+    failures: [{ node: cluster, step: 'verify', type: 'VerifyFailed', message, outcome: 'stopped' }],
+  }
+}
+
+/** The final cleanup: uncordons the healthy nodes and releases the Lease. A cancellation does not interrupt it. */
+async function cleanUp(
+  rollout: Rollout,
+  ending: Ending,
+  proof: Proof | null,
+): Promise<Concluded | { readonly why: string }> {
+  const { display, fleet, id } = rollout
+  const { target, limits } = rollout.spec
+  display.explainEnd(lastErrorOf(ending, rollout))
+  display.enter('releasing')
+  const outcome = {
+    lastError: display.lastError,
+    clearLastError: ending.kind === 'done',
+    nodeSeconds: averageSeconds(fleet.nodeTimes),
+  }
+  const change = { events: rollout.change.pending, proof }
+  const refused = ending.kind === 'failed' ? ending.failures.flatMap((failure) => failure.refused ?? []) : []
+  const input = { target, rollout: id, outcome, change, refused, startupTaints: limits.startupTaints ?? [] }
+  const options = { summary: `rollout ${ending.kind}`, budgetSeconds: limits.releaseSeconds }
+  try {
+    return await CancellationScope.nonCancellable(() => step('release', options, input))
+  } catch (error) {
+    const { message } = failedOf(error, 'the final cleanup')
+    display.warn([
+      `the final cleanup of the rollout failed: ${message}. When the cluster responds again, run ${RELEASE_COMMAND}`,
+    ])
+    return { why: message }
+  }
+}
+
+/** Counts the out-of-date machines. If this fails, only adds a warning, because the new settings are already stored. */
+async function countOutOfDate({ spec: { target }, id: rollout, display }: Rollout): Promise<Released | null> {
+  try {
+    const { report } = await step('lookForRelease', { summary: 'count the out-of-date machines' }, { target, rollout })
+    return report
+  } catch (error) {
+    if (isCancellation(error)) throw error
+    const { message } = failedOf(error, 'counting the machines')
+    display.warn([`the settings are stored, but noderoll could not count the out-of-date machines: ${message}`])
+    return null
+  }
+}

@@ -1,0 +1,216 @@
+import { setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
+import type { PlanReport } from '../../api/activities.js'
+import { SEARCH_ATTRIBUTES } from '../../api/messages.js'
+import type { SteeringPlan } from '../../api/steering.js'
+import { type Hold, sayHold } from '../../core/admission/hold.js'
+import { batchNodeName, leftToRoll } from '../../core/choice/batch.js'
+import type { ChangeDescription } from '../../core/description/description.js'
+import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
+import { bounded, expectedEnd, type Phase, type Progress, skippedIn } from '../../core/progress.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { expectedSteeredEnd } from '../../core/steering/expected-end.js'
+import type { SteeringPolicy } from '../../core/steering/policy.js'
+import { Monitor, type Monitored } from '../monitoring/monitor.js'
+import type { Fleet } from './fleet.js'
+import type { Requests } from './requests.js'
+import type { Steering } from './steering.js'
+
+export interface CarriedDisplay extends Pick<Display, 'plan' | 'warnings' | 'hold'> {
+  readonly change: ChangeDescription | undefined
+  readonly monitored: Monitored
+  readonly startedAtMs: number
+  readonly pausedMs: number
+  readonly searchAttributes: boolean
+}
+
+interface Sources {
+  readonly requests: Requests
+  readonly fleet: Fleet
+  readonly steering: Steering
+}
+
+/** What people are shown: in queries, in the Web UI, and through the monitor. */
+export class Display {
+  readonly monitor: Monitor
+  phase: Phase = 'starting'
+  plan: PlanReport | null
+  steeringPlan: SteeringPlan | null = null
+  /** The change of the first plan. The plan of an undo does not replace it. */
+  description: ChangeDescription | undefined
+  warnings: readonly string[]
+  hold: Hold | null
+  lastError: string | null = null
+  private cluster: string
+  private policy: SteeringPolicy | undefined
+  private readonly sources: Sources
+  private readonly batchNotes = new Set<string>()
+  private readonly startedAtMs: number
+  private pausedMs: number
+  /** True if noderoll's search attributes are registered. A workflow that sets unregistered ones hangs forever. */
+  private searchAttributes: boolean
+  private shownPhase: Phase | null = null
+  private shownAtMs = Date.now()
+
+  constructor(cluster: string, earlier: Partial<CarriedDisplay>, sources: Sources) {
+    this.cluster = cluster
+    this.sources = sources
+    this.monitor = new Monitor(this, sources.fleet, earlier.monitored)
+    this.plan = earlier.plan ?? null
+    this.description = earlier.change
+    this.warnings = earlier.warnings ?? []
+    this.hold = earlier.hold ?? null
+    this.startedAtMs = earlier.startedAtMs ?? Date.now()
+    this.pausedMs = earlier.pausedMs ?? 0
+    this.searchAttributes = earlier.searchAttributes ?? false
+  }
+
+  carried(): CarriedDisplay {
+    const { plan, description: change, warnings, hold, startedAtMs, pausedMs, searchAttributes } = this
+    return { plan, change, warnings, hold, startedAtMs, pausedMs, searchAttributes, monitored: this.monitor.monitored }
+  }
+
+  specChecked(spec: RolloutSpec, hasSearchAttributes: boolean): void {
+    this.cluster = spec.target.cluster
+    this.searchAttributes = hasSearchAttributes
+    this.monitor.subscribe(spec)
+    this.enter('starting')
+  }
+
+  steeringPlanned(plan: SteeringPlan): void {
+    this.steeringPlan = plan
+  }
+
+  estimateWith(policy: SteeringPolicy | undefined): void {
+    this.policy = policy
+  }
+
+  follow(plan: PlanReport): void {
+    this.plan = plan
+    this.warn(plan.warnings)
+    if (this.description !== undefined || plan.change === undefined) return
+    this.description = plan.change
+    this.monitor.recordChange(plan.change)
+  }
+
+  /** An undo has its own plan. */
+  turnBack(): void {
+    this.plan = null
+    this.steeringPlan = null
+  }
+
+  enter(phase: Phase): void {
+    // The phase often changes between `waiting` and `rolling`. Show both as `rolling` in the search attribute, because
+    // each update of the attribute adds an event to the workflow history.
+    const shown = phase === 'waiting' ? 'rolling' : phase
+    if (this.searchAttributes && shown !== this.shownPhase) {
+      const cluster = { key: SEARCH_ATTRIBUTES.cluster, value: this.cluster }
+      const isFirst = this.shownPhase === null
+      upsertSearchAttributes([...(isFirst ? [cluster] : []), { key: SEARCH_ATTRIBUTES.phase, value: shown }])
+      this.shownPhase = shown
+    }
+    this.phase = phase
+    if (phase === 'releasing') this.hold = null
+    this.sources.fleet.nodes.endWaitOfRollout()
+    this.show()
+  }
+
+  beginBatch(): void {
+    this.batchNotes.clear()
+    this.enter('rolling')
+  }
+
+  /** Shows the hold until `endHold`. The estimated end leaves out the time in which the rollout rests. */
+  async showHold(hold: Hold, wait: () => Promise<unknown>): Promise<void> {
+    const { fleet, requests } = this.sources
+    const rests = fleet.nodes.running.length === 0
+    this.hold = hold
+    if (rests) this.enter(requests.paused ? 'paused' : 'waiting')
+    else this.show()
+    const since = Date.now()
+    await wait()
+    if (rests) this.pausedMs += Date.now() - since
+  }
+
+  endHold(): void {
+    if (this.hold === null) return
+    this.hold = null
+    this.show()
+  }
+
+  /** Adds a note to `progress`. It stays there until noderoll starts the next batch. */
+  note(text: string): void {
+    this.batchNotes.add(text)
+    this.show()
+  }
+
+  warn(warnings: readonly string[]): void {
+    this.warnings = bounded([...new Set([...this.warnings, ...warnings])])
+  }
+
+  explainEnd(lastError: string | null): void {
+    this.lastError = lastError
+  }
+
+  show(): void {
+    this.shownAtMs = Date.now()
+    const progress = this.progress()
+    setCurrentDetails(progressMarkdown(progress))
+    this.monitor.see(progress)
+  }
+
+  progress(): Progress {
+    const { hold } = this
+    const { paused, cancel } = this.sources.requests
+    const { batch, batchNumber, view, done, nodes } = this.sources.fleet
+    const change = this.plan?.change ?? this.description
+    return {
+      cluster: this.cluster,
+      ...(change && { change }),
+      phase: this.phase,
+      paused,
+      cancelRequested: cancel.kind,
+      batch: batch && { number: batchNumber, pool: batch.pool, recovery: batch.recovery },
+      nodes: nodes.shown,
+      pools: view.counts,
+      done,
+      skipped: bounded(view.skipped),
+      notes: bounded(this.notes()),
+      waitsFor: [...(hold === null ? [] : [sayHold(hold)]), ...nodes.waitsFor],
+      ...(hold && { hold }),
+      startedAt: new Date(this.startedAtMs).toISOString(),
+      // During a pause there is no estimate, because the length of the pause is unknown.
+      expectedEnd: paused ? null : this.expectedEnd(),
+      lastError: this.lastError,
+    }
+  }
+
+  progressWithLog(stepsAfter: unknown): Progress {
+    if (typeof stepsAfter !== 'number') return this.progress()
+    const steps = this.sources.fleet.nodes.log.filter(({ number }) => number > stepsAfter)
+    return { ...this.progress(), log: { at: new Date(this.shownAtMs).toISOString(), steps } }
+  }
+
+  private notes(): string[] {
+    const { view, undoing, nodes } = this.sources.fleet
+    const donor = this.sources.steering.state.soak?.donors?.next
+    const isRolling = nodes.running.length > 0
+    return [
+      ...(undoing === null ? [] : [`noderoll undoes the change, because ${undoing.why}`]),
+      ...(donor && isRolling ? [`${batchNodeName(donor)} ${donor.why}`] : []),
+      ...(view.quarantined ?? []).map(({ name, why }) => `${name}: ${why}`),
+      ...view.notes,
+      ...(isRolling && this.hold === null ? (view.waits ?? []) : []),
+      ...this.batchNotes,
+      ...this.warnings,
+    ]
+  }
+
+  private expectedEnd(): string | null {
+    const { policy, plan, hold } = this
+    const { view, position, done } = this.sources.fleet
+    const steering = this.sources.steering.state
+    if (policy !== undefined) return expectedSteeredEnd(policy, { plan, hold, view, position, steering }, Date.now())
+    const left = Math.max(0, leftToRoll(view.counts) - skippedIn(view) - (view.quarantined?.length ?? 0))
+    return expectedEnd(this.startedAtMs + this.pausedMs, Date.now(), done.count, left)
+  }
+}

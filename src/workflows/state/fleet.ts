@@ -1,0 +1,163 @@
+import {
+  type Batch,
+  type BatchNode,
+  batchNodeName,
+  type FleetView,
+  type Position,
+  START_POSITION,
+  takesDown,
+} from '../../core/choice/batch.js'
+import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../../core/choice/loop-guard.js'
+import { type NodeTimes, withNodeTime } from '../../core/choice/node-times.js'
+import { bounded, type LoggedStep, MOST_NAMES, type NodeStep, type Progress } from '../../core/progress.js'
+import { isToDelete } from '../../core/strategies/rules.js'
+import { NodeSteps } from './node-steps.js'
+import type { Requests } from './requests.js'
+
+type Names = Progress['done']
+const NO_NAMES: Names = { count: 0, names: [] }
+
+export type CarriedFleet = Pick<
+  Fleet,
+  'view' | 'position' | 'batchNumber' | 'done' | 'deleted' | 'added' | 'undoing' | 'nodeTimes' | 'turns'
+> & {
+  readonly lastSteps: readonly LoggedStep[]
+}
+
+/** The nodes of this rollout: how many are left, which are in progress, and which are done. */
+export class Fleet {
+  readonly nodes: NodeSteps
+  /** From the latest choice. */
+  view: FleetView
+  batch: Batch | null = null
+  batchNumber: number
+  done: Names
+  deleted: Names
+  added: Names
+  /** Set while the rollout undoes its change: the failure of the soak, and the nodes that were done until then. */
+  undoing: { readonly why: string; readonly done: Names } | null
+  nodeTimes: NodeTimes
+  turns: Turns
+  private tried: Omit<Position, 'maxUnavailable'>
+  private readonly requests: Requests
+  private readonly show: () => void
+
+  constructor(earlier: Partial<CarriedFleet>, requests: Requests, show: () => void) {
+    this.nodes = new NodeSteps(earlier.lastSteps ?? [])
+    this.view = earlier.view ?? { counts: [], skipped: [], notes: [] }
+    this.batchNumber = earlier.batchNumber ?? 0
+    this.done = earlier.done ?? NO_NAMES
+    this.deleted = earlier.deleted ?? NO_NAMES
+    this.added = earlier.added ?? NO_NAMES
+    this.undoing = earlier.undoing ?? null
+    this.nodeTimes = earlier.nodeTimes ?? {}
+    this.turns = earlier.turns ?? NO_TURNS
+    this.tried = earlier.position ?? START_POSITION
+    this.requests = requests
+    this.show = show
+  }
+
+  carried(): CarriedFleet {
+    const { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns } = this
+    const lastSteps = this.nodes.log.slice(-MOST_NAMES)
+    return { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns, lastSteps }
+  }
+
+  /** What the choice of the next nodes must know of this rollout. */
+  get position(): Position {
+    return { ...this.tried, maxUnavailable: this.requests.maxUnavailable }
+  }
+
+  look(view: FleetView): void {
+    this.view = view
+    this.show()
+  }
+
+  begin(batch: Batch): void {
+    this.batch = batch
+    this.batchNumber++
+    this.nodes.begin(batch)
+  }
+
+  step(node: BatchNode, step: NodeStep): void {
+    this.nodes.enter(node, step)
+    if (step === 'done') this.countDone(node)
+    this.show()
+  }
+
+  /** Shows the quarantine in `progress` immediately, not only after noderoll has chosen the next batch. */
+  quarantine(node: BatchNode, why: string): void {
+    const now = { name: batchNodeName(node), pool: node.pool, why: `in quarantine: ${why}` }
+    this.view = { ...this.view, quarantined: [...this.quarantinedExcept(node), now] }
+    this.step(node, 'quarantined')
+  }
+
+  /** Records that this batch retries its nodes in quarantine. Each node gets only one retry. */
+  tryAgain(batch: Batch): void {
+    const retried = [...(this.tried.retried ?? []), ...batch.nodes.map((node) => node.machineId)]
+    this.tried = { ...this.tried, retried }
+  }
+
+  limitSurge(pool: string, count: number): void {
+    this.tried = { ...this.tried, maxSurge: { ...this.tried.maxSurge, [pool]: count } }
+  }
+
+  countTurn(kind: TurnKind, node: BatchNode): void {
+    const poolSize = this.view.counts.find(({ pool }) => pool === node.pool)?.machines ?? 0
+    this.turns = withTurn(this.turns, kind, node, poolSize)
+  }
+
+  /** Notes a new node that has passed its verification. */
+  add(node: BatchNode): void {
+    this.added = withName(this.added, batchNodeName(node))
+  }
+
+  /** A node that was done has turned out to be unfit. */
+  takeBack(name: string): void {
+    this.done = withoutName(this.done, name)
+  }
+
+  /** Forgets the work so far, because the undo changes the same nodes again. */
+  turnBack(why: string): void {
+    this.undoing = { why, done: this.done }
+    this.done = NO_NAMES
+    this.turns = NO_TURNS
+    this.tried = { ...this.tried, retried: [], recovered: [] }
+  }
+
+  private quarantinedExcept(node: BatchNode): NonNullable<FleetView['quarantined']> {
+    return (this.view.quarantined ?? []).filter(({ name }) => name !== batchNodeName(node))
+  }
+
+  private countDone(node: BatchNode): void {
+    const { machineId, how, pool } = node
+    this.view = { ...this.view, quarantined: this.quarantinedExcept(node) }
+    if (this.batch?.recovery && how !== 'start')
+      this.tried = { ...this.tried, recovered: [...(this.tried.recovered ?? []), machineId] }
+    if (takesDown(node)) {
+      this.nodeTimes = withNodeTime(this.nodeTimes, pool, this.nodes.secondsOf(node))
+      // Reduce the number of out-of-date machines here, because noderoll counts them again only for the next batch.
+      const counts = this.view.counts.map((one) =>
+        one.pool === pool ? { ...one, outOfDate: Math.max(0, one.outOfDate - 1) } : one,
+      )
+      this.view = { ...this.view, counts }
+    }
+    // One host can be in several pools, for example etcd and control. Count it once for each pool.
+    const isInSeveral =
+      (node.role ?? (node.node === null && node.strategy !== undefined ? node.type : 'worker')) !== 'worker'
+    const name = `${batchNodeName(node)}${isInSeveral ? ` (${pool})` : ''}`
+    this.done = withName(this.done, name)
+    if (!isToDelete(node)) return
+    if (this.undoing === null) this.deleted = withName(this.deleted, name)
+    if (this.added.names.includes(name)) this.added = withoutName(this.added, name)
+  }
+}
+
+/** noderoll may start a stopped node in one batch and change it in a later batch. Such a node counts only once. */
+function withName(nodes: Names, name: string): Names {
+  return nodes.names.includes(name) ? nodes : { count: nodes.count + 1, names: bounded([...nodes.names, name]) }
+}
+
+function withoutName({ count, names }: Names, name: string): Names {
+  return { count: count - 1, names: names.filter((one) => one !== name) }
+}

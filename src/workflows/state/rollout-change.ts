@@ -1,0 +1,90 @@
+import { CancellationScope } from '@temporalio/workflow'
+import type { InCluster } from '../../api/activities.js'
+import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
+import type { ChangeEvent } from '../../core/change/events.js'
+import type { Inheritance } from '../../core/change/inheritance.js'
+import {
+  afterEvent,
+  afterObservation,
+  type KnownChange,
+  NO_CHANGE,
+  needsWrite,
+  type Observation,
+} from '../../core/change/known-change.js'
+import { step } from '../steps.js'
+
+/** The open changes of a rollout. One event updates what the workflow knows, and is also what the ConfigMap gets. */
+export class RolloutChange {
+  known: KnownChange = NO_CHANGE
+  /** The events that are not stored yet, in order. */
+  pending: readonly ChangeEvent[] = []
+  private writing: Promise<void> | null = null
+  /**
+   * The histories of version 0.4.0 fix when a stage is written: once more at the start of each run, but not for the
+   * first node of an undo if the failed change had the same stage, and nothing was to be stored in between.
+   */
+  private stagesBeforeUndo: KnownChange['steering']['pools'] = {}
+
+  constructor(known: KnownChange) {
+    this.beginWith(known)
+  }
+
+  /** True until the rollout has finished and checked what earlier attempts have left. */
+  get isSettling(): boolean {
+    return this.known.settling !== null
+  }
+
+  /** The next `store`, or the final cleanup, writes the event. */
+  apply(event: ChangeEvent): void {
+    if (needsWrite(event, { ...this.stagesBeforeUndo, ...this.known.steering.pools }))
+      this.pending = [...this.pending, event]
+    if (event.kind !== 'staged') this.stagesBeforeUndo = {}
+    this.known = afterEvent(this.known, event)
+  }
+
+  observe(seen: Observation): void {
+    this.known = afterObservation(this.known, seen)
+  }
+
+  /** The marks of a node end with its uncordon. So the open change keeps its offer for the soaks and the last check. */
+  keepOffer({ node: { pool, machineId } }: VerifyJob, { offer }: Healthy): void {
+    if (offer !== undefined) this.apply({ kind: 'verified', pool, machineId, offer })
+  }
+
+  inherit({ pods, steering, ...inherited }: Inheritance): void {
+    const { approvals } = steering.approvals.length > 0 ? steering : this.known.steering
+    const ledger = { ...this.known.ledger, pools: pods }
+    this.beginWith({ ...this.known, ...inherited, ledger, steering: { ...steering, approvals } })
+  }
+
+  turnBack(): void {
+    const { pools, approvals } = this.known.steering
+    this.stagesBeforeUndo = pools
+    this.known = { ...this.known, ledger: NO_CHANGE.ledger, steering: { ...NO_CHANGE.steering, approvals } }
+  }
+
+  /** Returns when all events so far are in the ConfigMap. Nodes share one write. A cancellation does not interrupt it. */
+  async store(cluster: InCluster): Promise<void> {
+    this.stagesBeforeUndo = {}
+    const last = this.pending.at(-1)
+    while (last !== undefined && this.pending.includes(last)) {
+      this.writing ??= this.write(cluster).finally(() => {
+        this.writing = null
+      })
+      await this.writing
+    }
+  }
+
+  private async write(cluster: InCluster): Promise<void> {
+    const events = this.pending
+    const options = { summary: [...new Set(events.map(({ kind }) => kind))].join(', ') }
+    await CancellationScope.nonCancellable(() => step('recordChange', options, { ...cluster, events }))
+    this.pending = this.pending.slice(events.length)
+  }
+
+  private beginWith(known: KnownChange): void {
+    const { pools, approvals } = known.steering
+    this.known = { ...known, steering: { ...known.steering, pools: {} } }
+    for (const [pool, position] of Object.entries(pools)) this.apply({ kind: 'staged', pool, position, approvals })
+  }
+}
