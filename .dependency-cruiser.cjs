@@ -36,7 +36,7 @@ const PROVIDER_PACKAGES = {
 
 /** The files that list all strategies. */
 const STRATEGY_TABLES =
-  '^src/(core/strategies/rules|workflows/strategies/table|activities/strategies/once-per-rollout|activities/create)\\.ts$'
+  '^src/(core/strategies/rules|workflows/strategies/table|activities/strategies/once-per-rollout|activities/plan/checks|activities/create)\\.ts$'
 const STRATEGY_INTERFACES = '^src/(core|workflows)/strategies/strategy\\.ts$'
 
 const quote = (name) => name.replace(/[/.]/g, '\\$&')

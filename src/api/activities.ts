@@ -8,6 +8,7 @@ import type { PlanInBatches } from '../core/choice/plan-batches.js'
 import type { ChangeDescription } from '../core/description/description.js'
 import type { PredictedFailure } from '../core/description/predicted-failure.js'
 import type { Pace } from '../core/drain/pace.js'
+import type { Finding } from '../core/findings/finding.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
 import type { HolderState } from '../core/holder.js'
 import type { Undo } from '../core/marks/undo.js'
@@ -56,6 +57,8 @@ export interface Drained {
    * Older noderoll versions do not set this field.
    */
   readonly warnings?: readonly string[]
+  /** The disruption budgets despite which it deleted a pod, as `namespace/name`. */
+  readonly forcedBudgets?: readonly string[]
   /** The time is up, but successors have become available meanwhile. The workflow must continue the drain. */
   readonly isUnfinished?: true
 }
@@ -177,6 +180,8 @@ export interface PlanReport {
   /** Stopped machines that the rollout will start, even if an administrator stopped them (CKS-11). */
   readonly startsStopped: readonly string[]
   readonly skipped: readonly Skip[]
+  /** The results of all checks. The lists of sentences below repeat them. Older noderoll versions do not set this field. */
+  readonly findings?: readonly Finding[] | undefined
   readonly notes: readonly string[]
   /** Problems that would block the rollout after its start, and how to fix each problem. */
   readonly warnings: readonly string[]

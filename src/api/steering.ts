@@ -2,6 +2,7 @@ import { defineUpdate } from '@temporalio/workflow'
 import type { SoakReport } from '../core/admission/soak.js'
 import type { Position } from '../core/choice/batch.js'
 import type { PredictedFailure } from '../core/description/predicted-failure.js'
+import type { Finding } from '../core/findings/finding.js'
 import type { RolloutSpec, Target } from '../core/spec.js'
 import type { Gate, ObjectGate } from '../core/steering/gate.js'
 import type { Window } from '../core/steering/policy.js'
@@ -24,7 +25,8 @@ export interface SteeringPlan {
   readonly notes: readonly string[]
   readonly warnings: readonly string[]
   readonly refusals: readonly string[]
-  /** Older workers report neither of these. */
+  /** Older workers lack these fields. */
+  readonly findings?: readonly Finding[] | undefined
   readonly schedule?: Schedule
   readonly predictedFailures?: readonly PredictedFailure[]
 }
@@ -55,16 +57,6 @@ export interface SteeringActivities {
   readWindows(input: { readonly windows: readonly Window[]; readonly nowMs: number }): Promise<Calendar>
   /** A gate that cannot be read is unknown. */
   readGates(input: { readonly gates: readonly Gate[] }): Promise<readonly GateReading[]>
-  /** Reads each gate on objects once. The verdict `pass` means only that its expression is true now. */
-  readObjectGates(input: {
-    readonly target: Target
-    readonly gates: readonly ObjectGate[]
-  }): Promise<readonly GateReading[]>
-  /** Reads each gate on objects once. The verdict `pass` means only that its expression is true now. */
-  readObjectGates(input: {
-    readonly target: Target
-    readonly gates: readonly ObjectGate[]
-  }): Promise<readonly GateReading[]>
   /** Reads each gate on objects once. The verdict `pass` means only that its expression is true now. */
   readObjectGates(input: {
     readonly target: Target

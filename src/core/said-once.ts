@@ -1,8 +1,9 @@
+import { type Finding, refusal } from './findings/finding.js'
 import type { Problem } from './model/problem.js'
 import { sayNames } from './progress.js'
 
 /** Returns one sentence for each problem. Nodes or machines with the same problem share one sentence. */
-export function saidOnce(problems: readonly Problem[]): string[] {
+export function saidOnce(code: string, problems: readonly Problem[]): Finding[] {
   const alike = new Map<string, Problem[]>()
   for (const problem of problems) {
     const key = [kindOf(problem), shared(problem.what), problem.fix].join('\n')
@@ -11,9 +12,11 @@ export function saidOnce(problems: readonly Problem[]): string[] {
   return [...alike.values()].flatMap((same) => {
     const [first] = same
     if (first === undefined) return []
-    if (same.length === 1) return [`${first.where} ${first.what}; ${first.fix}`]
+    if (same.length === 1) return [refusal(code, first.where, `${first.where} ${first.what}`, first.fix)]
     const names = sayNames(same.map(({ where }) => where.slice(kindOf(first).length + 1)))
-    return [`each of ${same.length} ${kindOf(first)}s (${names}) ${shared(first.what)}; ${first.fix}`]
+    return [
+      refusal(code, names, `each of ${same.length} ${kindOf(first)}s (${names}) ${shared(first.what)}`, first.fix),
+    ]
   })
 }
 

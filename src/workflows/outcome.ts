@@ -3,7 +3,6 @@ import type { Released } from '../api/activities.js'
 import { type Failed, failure, RELEASE_COMMAND } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
 import type { PoolCounts, Skip } from '../core/choice/batch.js'
-import { withoutPassedBudgets } from '../core/drain/disruption-budgets.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
 import { isRolled, type RolloutSpec } from '../core/spec.js'
 import type { RolloutState } from './state/rollout-state.js'
@@ -81,7 +80,7 @@ export function resultOf(
   const counted =
     job?.reboot || job?.task ? found.map((pool) => withOpenReboots(pool, fleet.view.counts, released)) : found
   const pools = counted.map((pool) => (isRolled(only, pool.pool) ? pool : { ...pool, rolled: false as const }))
-  const warnings = ending.kind === 'done' ? withoutPassedBudgets(display.warnings) : display.warnings
+  const warnings = ending.kind === 'done' ? display.warningsAfterSuccess : display.warnings
   const [{ added, deleted }, { accepted }, change] = [fleet, known, display.description]
   return {
     cluster: target.cluster,
@@ -152,10 +151,7 @@ function sayAcceptance({ cluster, openChanges = [] }: RolloutResult): string[] {
 function sayNextStep({ undone }: RolloutResult, failures: readonly BatchFailure[]): string {
   if (undone !== undefined) return 'Correct the spec, because it would repeat the change'
   if (failures[0]?.type === 'ApprovalTimedOut') return 'Start the rollout again, and approve the stage when it asks'
-  // If a failure already contains the advice to start the rollout again, do not repeat it.
-  return failures.some(({ message }) => /start the rollout again/i.test(message))
-    ? 'If you start the rollout again, it continues with the remaining nodes'
-    : 'Fix the cause, then start the rollout again. The new rollout continues with the remaining nodes'
+  return 'Fix the cause. If you start the rollout again, it continues with the remaining nodes'
 }
 
 /** Maximum number of failed nodes that an error message describes. */

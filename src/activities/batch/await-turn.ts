@@ -3,6 +3,7 @@ import { isOwn } from '../../core/change/events.js'
 import { batchNodeName } from '../../core/choice/batch.js'
 import type { NodePods } from '../../core/drain/disruption-budgets.js'
 import { whoseTurn } from '../../core/drain/turns.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { baselinesInForce } from '../../core/workloads/baselines.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
 import { isDaemonSet } from '../../core/workloads/workload.js'
@@ -56,7 +57,7 @@ async function look(job: TurnJob, step: Step, baselines: readonly Disturbed[]): 
     .filter((node) => !batch.nodes.includes(node))
     .map(batchNodeName)
     .map((name) => {
-      const ofBudgets = notes.filter((note) => note.startsWith(`${name} `))
+      const ofBudgets = notes.filter(({ subject }) => subject === name).map(sayFinding)
       return [name, ofBudgets.length > 0 ? ofBudgets : (workloads?.notes() ?? [])] as const
     })
   const news = await workloads?.news(batch.nodes)

@@ -1,16 +1,11 @@
 import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/choice/batch.js'
-import { drainedNodes, type PlanGroup } from '../../core/choice/plan.js'
-import type { PredictedFailure } from '../../core/description/predicted-failure.js'
-import { blockingBudgets } from '../../core/drain/blocking-budgets.js'
-import { type NodePods, sharedBudgets, withoutSharedBudgets } from '../../core/drain/disruption-budgets.js'
-import type { BudgetRecord, PodRecord } from '../../core/pods.js'
-import type { DrainPolicy } from '../../core/spec.js'
+import { type NodePods, withoutSharedBudgets } from '../../core/drain/disruption-budgets.js'
+import type { Finding } from '../../core/findings/finding.js'
+import type { BudgetRecord } from '../../core/pods.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 
 const LISTS_AT_ONCE = 10
-/** Maximum number of nodes whose pods noderoll reads for a plan. */
-const MOST_NODES = 50
 
 export type ReadBudgets = () => Promise<readonly BudgetRecord[]>
 
@@ -28,7 +23,7 @@ export function budgetCheck(
   step: Step,
   running: readonly RunningNode[],
   readBudgets: ReadBudgets,
-): (batch: Batch, mayWait: boolean) => Promise<{ readonly batch: Batch; readonly notes: readonly string[] }> {
+): (batch: Batch, mayWait: boolean) => Promise<{ readonly batch: Batch; readonly notes: readonly Finding[] }> {
   const draining = running.flatMap(({ node, isDraining }) => (isDraining && node !== null ? [node] : []))
   const pods = new Map<string, NodePods>()
   return async (batch, mayWait) => {
@@ -40,47 +35,6 @@ export function budgetCheck(
     for (const found of await podsOf(step, unread)) pods.set(found.node, found)
     const podsOn = (nodes: readonly string[]) => nodes.flatMap((node) => pods.get(node) ?? [])
     return withoutSharedBudgets(batch, podsOn(drained), budgets, podsOn(draining), mayWait)
-  }
-}
-
-export interface PodsInPlan {
-  /** The pods on the nodes that the plan changes. */
-  readonly disturbed: readonly PodRecord[]
-  /** The UIDs of the pods that `drain.startFirst: auto` will move. */
-  readonly moved: ReadonlySet<string>
-}
-
-interface BudgetsInPlan {
-  /** The budgets that block every drain. */
-  readonly warnings: readonly string[]
-  readonly failures: readonly PredictedFailure[]
-  /** The budgets that slow parallel drains. */
-  readonly notes: readonly string[]
-}
-
-/** Finds the disruption budgets that are in the way of the planned drains. */
-export async function budgetsInPlan(
-  step: Step,
-  groups: readonly PlanGroup[],
-  policy: DrainPolicy,
-  { moved, disturbed }: PodsInPlan,
-  readBudgets: ReadBudgets,
-): Promise<BudgetsInPlan> {
-  const names = drainedNodes(groups)
-  const budgets = names.length === 0 ? [] : await readBudgets()
-  if (budgets.length === 0) return { warnings: [], failures: [], notes: [] }
-  const pods = await podsOf(step, names.slice(0, MOST_NODES))
-  const unread = new Set<string | null>(names.slice(MOST_NODES))
-  const later = disturbed.flatMap((pod) => (unread.has(pod.nodeName) ? { node: pod.nodeName ?? '', pods: [pod] } : []))
-  const together = groups.filter(({ atOnce }) => atOnce > 1).map((group) => new Set(drainedNodes([group])))
-  return {
-    ...blockingBudgets({ pods: [...pods, ...later], isComplete: unread.size === 0, moved }, budgets, policy),
-    notes: together.flatMap((nodes) =>
-      sharedBudgets(
-        pods.filter(({ node }) => nodes.has(node)),
-        budgets,
-      ),
-    ),
   }
 }
 

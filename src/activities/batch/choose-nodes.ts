@@ -4,6 +4,7 @@ import type { Batch } from '../../core/choice/batch.js'
 import { nextBatch as decide, type NextBatch } from '../../core/choice/next-batch.js'
 import { nodesToQueue, withTurns } from '../../core/choice/queued-nodes.js'
 import type { RolloutFacts } from '../../core/choice/work.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
 import { bounded } from '../../core/progress.js'
 import { baselinesInForce } from '../../core/workloads/baselines.js'
@@ -126,7 +127,7 @@ async function withinBudgets(
   let next = first
   for (let round = 1; next.kind === 'batch'; round++) {
     const found = await check(next.batch, running.length === 0)
-    for (const note of found.notes) notes.add(note)
+    for (const note of found.notes) notes.add(sayFinding(note))
     const kept = new Set(found.batch.nodes)
     const removed = next.batch.nodes.filter((node) => !kept.has(node))
     if (removed.length === 0 || (round === MOST_ROUNDS && kept.size > 0))

@@ -1,12 +1,13 @@
 import type { Batch } from '../../core/choice/batch.js'
-import type { Work } from '../../core/choice/work.js'
+import { type Finding, failingAt, impact, sayFinding } from '../../core/findings/finding.js'
 import type { ClusterNodes } from '../../core/model/member.js'
 import { isChoosy, type Stranded, strandedPods } from '../../core/offer/stranded.js'
-import type { PodRecord } from '../../core/pods.js'
+import { type PodRecord, podName } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import { APPS_KINDS, partsOf, workloadOf } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
+import type { PlanInput } from '../plan/check-input.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 
@@ -28,16 +29,11 @@ export async function whyPodsWouldStrand(
   const found = await inParallel(leaving, READS_AT_ONCE, async (member) =>
     find(member, member.node === null ? [] : await reader.podsOn(member.node.name)),
   )
-  return sayStranded(reader, found.flat())
+  return (await firstOf(reader, found.flat())).map(sayFinding)
 }
 
 /** Returns the lines of the plan about the machines at which the rollout will stop. */
-export async function strandedInPlan(
-  step: Step,
-  spec: RolloutSpec,
-  cluster: ClusterNodes,
-  works: readonly Work[],
-): Promise<string[]> {
+export async function strandedInPlan({ step, spec, facts: cluster, works }: PlanInput): Promise<Finding[]> {
   const leaving = works.filter(({ how, member }) => isToDelete({ ...member.need, how })).map(({ member }) => member)
   if (leaving.length === 0) return []
   const podsOn = new Map(leaving.map(({ node }) => [node?.name, [] as PodRecord[]]))
@@ -46,17 +42,19 @@ export async function strandedInPlan(
   await step.connections.cluster.searchPods(search, see, step.attempt.signal)
   const find = strandedPods(cluster, spec)
   const found = leaving.flatMap((member) => find(member, podsOn.get(member.node?.name) ?? []))
-  const lines = await sayStranded(new WorkloadReader(step), found)
-  return lines.map((why) => `noderoll will stop before a drain unless a new node suits this pod: ${why}`)
+  return (await firstOf(new WorkloadReader(step), found)).map(({ pod, reason, remedy }) => {
+    const stop = `noderoll will stop before a drain unless a new node suits this pod: ${reason}`
+    return failingAt('placement', impact('podStranded', podName(pod), stop, remedy))
+  })
 }
 
-async function sayStranded(reader: WorkloadReader, found: readonly Stranded[]): Promise<string[]> {
-  const lines: string[] = []
-  for (const { pod, isPinned, why } of found) {
-    if (lines.length === MOST_LINES_IN_PLAN) break
-    if (!isPinned || !(await goesWithItsNode(reader, pod))) lines.push(why)
+async function firstOf(reader: WorkloadReader, found: readonly Stranded[]): Promise<Stranded[]> {
+  const first: Stranded[] = []
+  for (const one of found) {
+    if (first.length === MOST_LINES_IN_PLAN) break
+    if (!one.isPinned || !(await goesWithItsNode(reader, one.pod))) first.push(one)
   }
-  return lines
+  return first
 }
 
 /** An operator that ties a pod to one node, as Rook does, also removes or moves that pod. */

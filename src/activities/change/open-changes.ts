@@ -3,6 +3,7 @@ import { inheritanceOf } from '../../core/change/inheritance.js'
 import { withStoredChanges } from '../../core/change/migration.js'
 import { withOpened } from '../../core/change/opening.js'
 import { inheritedRules } from '../../core/change/rules.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { goalOf } from '../../core/goals/table.js'
 import { nameOf } from '../../core/model/member.js'
 import { isAnothers } from '../../core/record.js'
@@ -39,7 +40,7 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
     return {
       spec: { only: spec.only, ...(steering && { steering }) },
       inheritance: inheritanceOf(own, facts.members),
-      warnings,
+      warnings: warnings.map(sayFinding),
     }
   },
 )

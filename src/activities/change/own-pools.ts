@@ -1,4 +1,5 @@
 import { reservedPools } from '../../core/change/other-specs.js'
+import type { Finding } from '../../core/findings/finding.js'
 import { goalOf } from '../../core/goals/table.js'
 import { isRolled, type RolloutSpec } from '../../core/spec.js'
 import { type ClusterFacts, readFacts } from '../cluster/facts.js'
@@ -7,7 +8,7 @@ import type { Step } from '../run/define-step.js'
 interface Narrowed {
   readonly spec: RolloutSpec
   readonly facts: ClusterFacts
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Finding[]
 }
 
 /** Leaves out the pools whose open changes belong to other specs, as if `only` did not list them. */

@@ -1,9 +1,10 @@
 import { failure } from '../../api/failures.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { isSameRollout } from '../../core/holder.js'
 import type { ClusterRecord } from '../../core/record.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { beginStrategies } from '../strategies/once-per-rollout.js'
-import { sayOperation } from './this-cluster.js'
+import { providerIsBusy } from './this-cluster.js'
 import { updateRecord } from './update-record.js'
 
 /** Sets the cluster state to `Updating` (CKS-07). Throws if the provider is changing the whole cluster (CKS-02). */
@@ -12,7 +13,7 @@ export const beginRollout = defineStep<'beginRollout', 'needsLease'>(
   async (_, step) => {
     await step.mustHoldLease()
     const operation = await step.connections.machines.clusterOperation(step.attempt.signal, 'seconds')
-    if (operation !== null) throw failure('SettingsRefused', sayOperation(operation))
+    if (operation !== null) throw failure('SettingsRefused', sayFinding(providerIsBusy(operation)))
     const stored = await updateRecord(step, (record) => updating(record, step.holder))
     await beginStrategies(step, stored)
   },

@@ -1,40 +1,40 @@
-import { EVICT, neededPermissions, type RecordKind, sayMissing, toCreate } from '../../core/access/permissions.js'
+import {
+  EVICT,
+  missingPermission,
+  neededPermissions,
+  type RecordKind,
+  toCreate,
+} from '../../core/access/permissions.js'
 import { outOfDate } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
+import { type Finding, isRefusal, refusal, warning } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/pods.js'
-import type { RolloutSpec } from '../../core/spec.js'
-import type { LeaseRecord, Versioned } from '../../ports/records.js'
+import type { PreviewInput } from '../plan/check-input.js'
 import type { Step } from '../run/define-step.js'
-import type { ClusterFacts } from './facts.js'
-
-export interface Access {
-  readonly refusals: readonly string[]
-  readonly warnings: readonly string[]
-  readonly missingRecords: readonly RecordKind[]
-}
 
 const MOST_PODS = 20_000
-const UNCHECKED = 'noderoll could not check its permissions, because the API server refuses SelfSubjectAccessReviews'
+const UNCHECKED = warning(
+  'permissionsUnchecked',
+  'cluster',
+  'noderoll could not check its permissions, because the API server refuses SelfSubjectAccessReviews',
+)
 
 /** Checks the records, and the permissions that a rollout uses after its start. Changes nothing. */
-export async function checkAccess(
-  step: Step,
-  spec: RolloutSpec,
-  facts: ClusterFacts,
-  lease: Versioned<LeaseRecord>,
-  which: 'all' | 'required',
-): Promise<Access> {
+export async function checkAccess(input: PreviewInput, which: 'all' | 'required'): Promise<Finding[]> {
+  const { step, spec, facts } = input
   const { cluster } = step.connections
   const { signal } = step.attempt
   const { namespace } = spec.target.kubernetes
-  const versions = { ConfigMap: facts.record.version, Lease: lease.version }
-  const missingRecords = (['ConfigMap', 'Lease'] as const).filter((kind) => versions[kind] === null)
-  const refusals: string[] = []
-  const warnings: string[] = []
-  for (const kind of missingRecords) {
+  const findings: Finding[] = []
+  for (const kind of missingRecordsOf(input)) {
     if ((await cluster.isAllowed(toCreate(kind, namespace), signal)) !== false) continue
-    refusals.push(
-      `the ${kind} ${namespace}/noderoll does not exist, and noderoll has no permission to create it; create it from deploy/records.yaml in the namespace ${namespace}`,
+    findings.push(
+      refusal(
+        'missingRecord',
+        kind,
+        `the ${kind} ${namespace}/noderoll does not exist, and noderoll has no permission to create it`,
+        `create it from deploy/records.yaml in the namespace ${namespace}`,
+      ),
     )
   }
   const changing = outOfDate({ ...facts, only: spec.only })
@@ -43,13 +43,17 @@ export async function checkAccess(
     const isRequired = need.otherwise === undefined
     if (!isRequired && which === 'required') continue
     const isAllowed = await cluster.isAllowed(need.permission, signal)
-    if (isAllowed === null) return { refusals, warnings: [...warnings, UNCHECKED], missingRecords }
-    if (isAllowed || (need.permission === EVICT && refusals.length === 0 && (await mayEvictFrom(step, drained))))
+    if (isAllowed === null) return [...findings, UNCHECKED]
+    if (isAllowed || (need.permission === EVICT && !findings.some(isRefusal) && (await mayEvictFrom(step, drained))))
       continue
-    const problems = isRequired ? refusals : warnings
-    problems.push(sayMissing(need))
+    findings.push(missingPermission(need))
   }
-  return { refusals, warnings, missingRecords }
+  return findings
+}
+
+export function missingRecordsOf({ facts, lease }: PreviewInput): RecordKind[] {
+  const versions = { ConfigMap: facts.record.version, Lease: lease.version }
+  return (['ConfigMap', 'Lease'] as const).filter((kind) => versions[kind] === null)
 }
 
 /** An administrator can grant evictions for single namespaces. True if this covers all pods of these nodes. */

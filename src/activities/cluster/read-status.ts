@@ -1,5 +1,6 @@
 import { showChanges } from '../../core/change/view.js'
 import { byName, compareNames } from '../../core/choice/order.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { whyMarked } from '../../core/marks/marked-nodes.js'
 import { isOutOfDate, nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
@@ -44,7 +45,7 @@ export const readStatus = defineStep<'readStatus'>(
         [...facts.hiddenChanges.filter(({ failure }) => failure !== null), ...facts.changes],
         facts.members,
       ),
-      problems: bounded(notThisCluster(target, facts)),
+      problems: bounded(notThisCluster(target, facts).map(sayFinding)),
       nextPage: Math.max(marked.length, ...pools.map(({ outOfDate }) => outOfDate)) > end ? page + 1 : null,
     }
   },

@@ -3,6 +3,7 @@ import type { Released, ReleaseInput } from '../../api/activities.js'
 import { isInSight } from '../../core/change/change.js'
 import { changesOf } from '../../core/change/migration.js'
 import { showChanges } from '../../core/change/view.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { comparedWith } from '../../core/goals/need.js'
 import { bootstrapToStore } from '../../core/groups/bootstrap.js'
 import { emptyGroupWarnings, keptModelWarnings } from '../../core/groups/model-changes.js'
@@ -62,7 +63,7 @@ export const release = defineStep<'release', 'needsLease'>(
     const { facts, ended, report } = await look(step, input)
     const groups = facts.machineGroups
     surplus.push(
-      ...emptyGroupWarnings(groups, facts),
+      ...emptyGroupWarnings(groups, facts).map(sayFinding),
       ...(input.outcome?.lastError ? keptModelWarnings(groups, facts) : []),
     )
     // Another rollout may have taken the Lease in the meantime. Do not overwrite the data of that rollout.

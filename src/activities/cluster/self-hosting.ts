@@ -1,9 +1,9 @@
 import { outOfDate } from '../../core/choice/work.js'
+import { type Finding, refusalsFor } from '../../core/findings/finding.js'
 import { type SelfHosting, selfHostingProblems } from '../../core/safety/self-hosting.js'
-import type { RolloutSpec } from '../../core/spec.js'
+import type { CheckInput } from '../plan/check-input.js'
 import type { Step } from '../run/define-step.js'
 import type { ClusterFacts } from './facts.js'
-import { sayProblem } from './this-cluster.js'
 
 /** Matches DNS names of Kubernetes Services, which work only inside their own cluster. */
 const SERVICE_NAME = /\.svc(\.|$)/
@@ -31,11 +31,14 @@ export async function readSelfHosting(step: Step, { nodes }: ClusterFacts): Prom
 }
 
 /** Returns why noderoll refuses to roll the cluster it runs in. Returns no reason if the spec sets `selfHosted`. */
-export async function selfHostingRefusals(
-  step: Step,
-  { selfHosted, rollout, only }: RolloutSpec,
-  facts: ClusterFacts,
-): Promise<string[]> {
+export async function selfHostingRefusals({
+  step,
+  spec: { selfHosted, rollout, only },
+  facts,
+}: CheckInput): Promise<Finding[]> {
   if (selfHosted || !rollout) return []
-  return selfHostingProblems(await readSelfHosting(step, facts), outOfDate({ ...facts, only })).map(sayProblem)
+  return refusalsFor(
+    'selfHosted',
+    selfHostingProblems(await readSelfHosting(step, facts), outOfDate({ ...facts, only })),
+  )
 }

@@ -1,3 +1,4 @@
+import { attention, type Finding, refusalsFor } from '../../core/findings/finding.js'
 import { modelChange } from '../../core/groups/group-model.js'
 import { emptyGroupWarnings, sharedModelProblems } from '../../core/groups/model-changes.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
@@ -30,7 +31,7 @@ export async function settingsVerdict(
   { connections: { machines }, attempt: { signal } }: Step,
   facts: ClusterFacts,
   { rollout, only }: Pick<RolloutSpec, 'rollout' | 'only'>,
-): Promise<SettingsVerdict & { readonly warnings: readonly string[] }> {
+): Promise<SettingsVerdict & { readonly findings: readonly Finding[] }> {
   const { pools, members, outsiders } = facts
   const groups = facts.machineGroups
   const refusals: Record<string, readonly string[]> = {}
@@ -75,11 +76,13 @@ export async function settingsVerdict(
     if (place === 0) warnings = found.warnings
   }
   const verdict = checkSettings({ pools, members, outsiders, only, refusals }, rollout)
-  return {
-    ...verdict,
-    problems: [...verdict.problems, ...sharedModelProblems(groups, facts)],
-    warnings: [...warnings, ...emptyGroupWarnings(groups, facts)],
-  }
+  const findings = [
+    ...refusalsFor('settingsRefused', verdict.problems),
+    ...refusalsFor('sharedScaleSet', sharedModelProblems(groups, facts)),
+    ...warnings.map((why) => attention('providerWarning', 'machines', why)),
+    ...emptyGroupWarnings(groups, facts),
+  ]
+  return { ...verdict, findings }
 }
 
 function changeAt(place: number, { member, pool }: Changing): MachineChange {

@@ -1,4 +1,5 @@
 import { failure } from '../../api/failures.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
 import { begunJob } from '../../core/goals/selection.js'
 import { goalOf } from '../../core/goals/table.js'
@@ -47,7 +48,7 @@ export const storeSettings = defineStep<'storeJob', 'needsLease'>(
       }
     })
     await writeModels(step, spec, facts)
-    const warnings = bounded(jobWarnings(facts, spec))
+    const warnings = bounded(jobWarnings(facts, spec).map(sayFinding))
     return {
       prepares: step.connections.machines.services !== undefined && goal.installsRelease,
       ...(warnings.length > 0 && { warnings }),

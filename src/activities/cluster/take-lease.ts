@@ -1,5 +1,6 @@
 import type { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../api/failures.js'
+import { type Finding, refusal, sayFinding } from '../../core/findings/finding.js'
 import { type HolderState, isSameRollout, parseHolder, shortRunId } from '../../core/holder.js'
 import { isLeftBehind } from '../../core/record.js'
 import { capacityOf } from '../../core/safety/health.js'
@@ -7,6 +8,7 @@ import { endRecord } from '../../core/safety/release.js'
 import { inShell } from '../../core/shell-word.js'
 import { portErrorKind } from '../../ports/errors.js'
 import type { LeaseRecord, Versioned } from '../../ports/records.js'
+import type { PreviewInput } from '../plan/check-input.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { readFacts } from './facts.js'
 import { updateRecord } from './update-record.js'
@@ -75,16 +77,24 @@ async function settleLeftBehind(step: Step): Promise<void> {
 }
 
 /** Offers `--take-over` only if noderoll cannot check the holder. It would harm a rollout that is known to run. */
-export function busy({ holder, since }: LeaseRecord, state: HolderState): ApplicationFailure {
-  if (holder === null || state === 'ended')
-    return failure('ClusterBusy', 'another rollout held the Lease, but has just ended. Start the rollout again')
+function busy(lease: LeaseRecord, state: HolderState): ApplicationFailure {
+  const ended = 'another rollout held the Lease, but has just ended. Start the rollout again'
+  return failure('ClusterBusy', lockedBy(lease, state).map(sayFinding)[0] ?? ended)
+}
+
+export async function lockRefusals({ step, lease }: PreviewInput): Promise<Finding[]> {
+  const { holder } = lease.value
+  return holder === null ? [] : lockedBy(lease.value, await holderState(step, holder))
+}
+
+function lockedBy({ holder, since }: LeaseRecord, state: HolderState): Finding[] {
+  if (holder === null || state === 'ended') return []
   const held = `another rollout has held the Lease since ${since ?? 'an unknown time'}`
   const known = state === 'running' && parseHolder(holder)
-  return failure(
-    'ClusterBusy',
-    known
-      ? `${held}, and is still running (workflow ${known.workflowId}, run ${shortRunId(known.firstRunId)}). Wait until it has ended, or cancel it`
-      : `${held}, and this Temporal server does not know it. If it no longer exists, run ` +
-          `noderoll release --file SPEC --take-over ${inShell(holder)} (or the workflow releaseCluster with takeOver)`,
-  )
+  if (known) {
+    const reason = `${held}, and is still running (workflow ${known.workflowId}, run ${shortRunId(known.firstRunId)})`
+    return [refusal('locked', holder, reason, 'Wait until it has ended, or cancel it')]
+  }
+  const remedy = `If it no longer exists, run noderoll release --file SPEC --take-over ${inShell(holder)} (or the workflow releaseCluster with takeOver)`
+  return [refusal('lockedByUnknownHolder', holder, `${held}, and this Temporal server does not know it`, remedy)]
 }

@@ -1,5 +1,5 @@
 import { failure } from '../../api/failures.js'
-import type { Problem } from '../../core/model/problem.js'
+import { type Finding, isRefusal, refusal, sayFinding } from '../../core/findings/finding.js'
 import { saidOnce } from '../../core/said-once.js'
 import { etcdAccessOf, type Target } from '../../core/spec.js'
 import type { ClusterFacts } from './facts.js'
@@ -7,8 +7,9 @@ import type { ClusterFacts } from './facts.js'
 /** Maximum number of problems in the message of a failure. The details of the failure contain all problems. */
 const MOST_PROBLEMS = 20
 
-/** Throws `SettingsRefused` if there are any problems. */
-export function refuseIfAny(problems: readonly string[]): void {
+/** Throws `SettingsRefused` if a finding is a refusal. */
+export function refuseIfAny(findings: readonly Finding[]): void {
+  const problems = findings.filter(isRefusal).map(sayFinding)
   if (problems.length === 0) return
   const left = problems.length - MOST_PROBLEMS
   const more = left > 0 ? `. And ${left} more` : ''
@@ -16,46 +17,58 @@ export function refuseIfAny(problems: readonly string[]): void {
   throw failure('SettingsRefused', message, problems)
 }
 
-export function sayProblem({ where, what, fix }: Problem): string {
-  return `${where}: ${what}; ${fix}`
-}
-
-export function sayOperation(operation: string): string {
-  return `the provider is changing the whole cluster (${operation}). Wait until this operation has ended. If the cluster still exists, start the rollout again`
+export function providerIsBusy(operation: string): Finding {
+  return refusal(
+    'providerBusy',
+    'cluster',
+    `the provider is changing the whole cluster (${operation})`,
+    'Wait until this operation has ended. If the cluster still exists, start the rollout again',
+  )
 }
 
 /** Returns problems if this is not the expected cluster, or if nodes, machines and pools do not match (CKS-00). */
-export function notThisCluster(target: Target, facts: ClusterFacts): string[] {
-  return [...anotherCluster(target, facts), ...saidOnce(facts.problems)]
+export function notThisCluster(target: Target, facts: ClusterFacts): Finding[] {
+  return [...anotherCluster(target, facts), ...saidOnce('nodesAndMachinesDiffer', facts.problems)]
 }
 
 /** Returns problems if the ConfigMap `noderoll` belongs to another cluster (CKS-00). */
-export function anotherCluster(target: Target, facts: Pick<ClusterFacts, 'record' | 'identity'>): string[] {
+export function anotherCluster(target: Target, facts: Pick<ClusterFacts, 'record' | 'identity'>): Finding[] {
   const { cluster, identity } = facts.record.value
-  const problems: string[] = []
+  const problems: Finding[] = []
   if (cluster !== null && cluster !== target.cluster) {
     problems.push(
-      `the ConfigMap noderoll contains the cluster name ${cluster}, not ${target.cluster}; correct the field cluster or kubernetes.context in the spec`,
+      refusal(
+        'anotherCluster',
+        'cluster',
+        `the ConfigMap noderoll contains the cluster name ${cluster}, not ${target.cluster}`,
+        'correct the field cluster or kubernetes.context in the spec',
+      ),
     )
   }
   if (identity !== null && identity !== facts.identity) {
     problems.push(
-      `the ConfigMap noderoll belongs to another cluster: it contains the identity ${identity}, but the UID of the ` +
-        `namespace kube-system is ${facts.identity}; correct kubernetes.context in the spec. If the cluster was rebuilt, ` +
-        'delete the ConfigMap noderoll',
+      refusal(
+        'anotherCluster',
+        'cluster',
+        `the ConfigMap noderoll belongs to another cluster: it contains the identity ${identity}, but the UID of the namespace kube-system is ${facts.identity}`,
+        'correct kubernetes.context in the spec. If the cluster was rebuilt, delete the ConfigMap noderoll',
+      ),
     )
   }
   return problems
 }
 
 /** Returns a problem for each control-plane or etcd pool if noderoll has no way to check etcd. */
-export function withoutEtcd(target: Target, { pools }: Pick<ClusterFacts, 'pools'>): string[] {
+export function withoutEtcd(target: Target, { pools }: Pick<ClusterFacts, 'pools'>): Finding[] {
   if (etcdAccessOf(target) !== null) return []
   return pools
     .filter(({ type }) => type !== 'worker')
-    .map(
-      ({ name, type }) =>
-        `the spec has no section "etcd", but pool ${name} has the type ${type}; ` +
+    .map(({ name, type }) =>
+      refusal(
+        'noEtcdAccess',
+        name,
+        `the spec has no section "etcd", but pool ${name} has the type ${type}`,
         'write etcd.provider and its options (docs/spec.md)',
+      ),
     )
 }

@@ -2,66 +2,51 @@ import { failure } from '../../api/failures.js'
 import { type BatchNode, batchNodeName, START_POSITION } from '../../core/choice/batch.js'
 import { planRollout } from '../../core/choice/plan.js'
 import type { Work } from '../../core/choice/work.js'
-import {
-  type DataVerdict,
-  dataVerdict,
-  erasesDisks,
-  type HeldData,
-  tempDiskWarnings,
-} from '../../core/data/data-loss.js'
+import { dataVerdict, erasesDisks, type HeldData, tempDiskWarnings } from '../../core/data/data-loss.js'
 import { hasUnknownNode, type VolumeHost, volumesOn } from '../../core/data/local-volumes.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
+import { type Cause, type Finding, isRefusal, refusal, sayFinding, warning } from '../../core/findings/finding.js'
 import { type Member, nameOf } from '../../core/model/member.js'
 import type { PodRecord } from '../../core/pods.js'
-import type { SettingsVerdict } from '../../core/pools/check-settings.js'
 import { hasDedicatedEtcd, runsEtcd } from '../../core/safety/quorum.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isErased } from '../../core/strategies/rules.js'
 import { PortError } from '../../ports/errors.js'
-import type { ClusterFacts } from '../cluster/facts.js'
+import type { CheckInput, PlanInput, StartInput } from '../plan/check-input.js'
 import type { Step } from '../run/define-step.js'
 
 /** Returns why the rollout would lose data that the spec does not give up. */
-export async function dataRefusals(
-  step: Step,
-  spec: RolloutSpec,
-  facts: ClusterFacts,
-  { skippedPools }: SettingsVerdict,
-): Promise<readonly string[]> {
-  const { rollout, only, startStopped } = spec
+export async function dataRefusals(input: StartInput): Promise<Finding[]> {
+  const {
+    facts,
+    verdict: { skippedPools },
+  } = input
+  const { rollout, only, startStopped } = input.spec
   if (!rollout || !facts.members.some(({ need }) => isErased(need))) return []
   const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
-  return (
-    await checkData(
-      step,
-      spec,
-      facts,
-      groups.flatMap(({ works }) => works),
-    )
-  ).refusals
+  const works = groups.flatMap((group) => group.works)
+  return (await checkData(input, works)).filter(isRefusal)
+}
+
+export async function dataWarnings(input: PlanInput): Promise<Finding[]> {
+  return (await checkData(input, input.works)).filter((one) => !isRefusal(one))
 }
 
 /** Checks which data these changes erase. */
-export async function checkData(
-  step: Step,
-  spec: RolloutSpec,
-  facts: ClusterFacts,
-  works: readonly Work[],
-): Promise<DataVerdict> {
+async function checkData({ step, spec, facts }: CheckInput, works: readonly Work[]): Promise<Finding[]> {
   const erased = works.filter(erasesDisks)
   const stopped = works.filter((work) => work.how === 'roll' && work.member.machine.hasTempDisk && !erasesDisks(work))
-  if (erased.length + stopped.length === 0) return { refusals: [], warnings: [] }
+  if (erased.length + stopped.length === 0) return []
   const volumes = await readLocalVolumes(step)
   if (volumes.kind === 'forbidden')
-    return erased.length > 0 ? { refusals: [volumes.why], warnings: [] } : { refusals: [], warnings: [volumes.why] }
+    return [(erased.length > 0 ? refusal : warning)('volumesUnchecked', 'cluster', volumes.reason, volumes.remedy)]
   const isDedicated = hasDedicatedEtcd(facts)
   const heldBy = ({ member }: Work): HeldData => ({
     name: nameOf(member),
     etcdMember: runsEtcd(member, isDedicated),
     volumes: volumes.on(hostOf(member)),
   })
-  const { refusals, warnings } = dataVerdict(erased.map(heldBy), spec.acceptDataLoss)
-  return { refusals, warnings: [...warnings, ...tempDiskWarnings(stopped.map(heldBy))] }
+  return [...dataVerdict(erased.map(heldBy), spec.acceptDataLoss), ...tempDiskWarnings(stopped.map(heldBy))]
 }
 
 /** The last check before a change. A provisioner can create a volume on the node at any time during the rollout. */
@@ -71,11 +56,11 @@ export async function mustLoseNoData(
 ): Promise<void> {
   if (!isErased(node)) return
   const volumes = await readLocalVolumes(step)
-  if (volumes.kind === 'forbidden') throw failure('NotAllowed', volumes.why)
+  if (volumes.kind === 'forbidden') throw failure('NotAllowed', sayFinding(volumes))
   const name = batchNodeName(node)
   const labels = (await step.connections.cluster.node(name, step.attempt.signal))?.labels ?? null
   const held: HeldData = { name, etcdMember: node.etcdMember, volumes: volumes.on({ name, labels }) }
-  const { refusals } = dataVerdict([held], spec.acceptDataLoss)
+  const refusals = dataVerdict([held], spec.acceptDataLoss).filter(isRefusal).map(sayFinding)
   if (refusals.length > 0) throw failure('PreflightFailed', refusals.join('; '))
 }
 
@@ -91,7 +76,7 @@ function hostOf(member: Member): VolumeHost {
 
 type LocalVolumes =
   | { readonly kind: 'read'; on(host: VolumeHost): VolumeRecord[] }
-  | { readonly kind: 'forbidden'; readonly why: string }
+  | ({ readonly kind: 'forbidden' } & Cause)
 
 async function readLocalVolumes({ connections: { cluster }, attempt: { signal } }: Step): Promise<LocalVolumes> {
   try {
@@ -104,10 +89,11 @@ async function readLocalVolumes({ connections: { cluster }, attempt: { signal } 
     return { kind: 'read', on: (host) => volumesOn(host, volumes, pods) }
   } catch (error) {
     if (!(error instanceof PortError) || !error.notAllowed) throw error
-    const fix = 'Allow noderoll to list persistentvolumes (deploy/rbac.yaml)'
+    const remedy = 'Allow noderoll to list persistentvolumes (deploy/rbac.yaml)'
     return {
       kind: 'forbidden',
-      why: `noderoll cannot check whether the change erases local volumes: ${error.message}. ${fix}`,
+      reason: `noderoll cannot check whether the change erases local volumes: ${error.message}`,
+      remedy,
     }
   }
 }

@@ -1,19 +1,23 @@
+import { drainedNodes } from '../../core/choice/plan.js'
 import { replicaSetOf } from '../../core/drain/detached.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { ownerOf } from '../../core/drain/returning.js'
 import { sayEvictedFirst } from '../../core/drain/start-first.js'
+import { type Finding, refusal, warning } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/pods.js'
+import { podName } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isServing } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
+import type { CheckInput, PlanInput } from '../plan/check-input.js'
 import type { Step } from '../run/define-step.js'
-import { deploymentOf, namingTheRole, whyEvictedFirst } from './successors.js'
+import { BIND_THE_ROLE, deploymentOf, whyEvictedFirst } from './successors.js'
 
 const REQUESTS_AT_ONCE = 10
 
 /** Tries the permissions for `drain.startFirst` in each namespace with a selected pod. Changes nothing. */
-export async function startFirstRefusals(step: Step, { rollout, drain }: RolloutSpec): Promise<string[]> {
+export async function startFirstRefusals({ step, spec: { rollout, drain } }: CheckInput): Promise<Finding[]> {
   if (!rollout) return []
   const pods = (await podsBySelector(step, drain)).flat().filter((pod) => replicaSetOf(pod) !== null)
   try {
@@ -23,31 +27,36 @@ export async function startFirstRefusals(step: Step, { rollout, drain }: Rollout
     }
     return []
   } catch (error) {
-    return [sayForbidden(error)]
+    return [forbidden(refusal, error)]
   }
 }
 
-/** Names the selectors without pods, and the workloads on the `drained` nodes whose successors cannot start first. */
-export async function startFirstWarnings(
-  step: Step,
-  { drain }: RolloutSpec,
-  drained: readonly string[],
-): Promise<string[]> {
+/** Names the selectors without pods, and the workloads on the drained nodes whose successors cannot start first. */
+export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanInput): Promise<Finding[]> {
   const selected = await podsBySelector(step, drain)
   const unused = selected.flatMap((pods, index) =>
-    pods.length > 0 ? [] : [`drain.startFirst[${index}] selects no pod; check its namespace and labels`],
+    pods.length > 0
+      ? []
+      : [
+          warning(
+            'selectorWithoutPods',
+            `drain.startFirst[${index}]`,
+            `drain.startFirst[${index}] selects no pod`,
+            'check its namespace and labels',
+          ),
+        ],
   )
-  const nodes = new Set<string | null>(drained)
+  const nodes = new Set<string | null>(drainedNodes(plan.groups))
   const evicted = selected
     .flat()
     .filter((pod) => nodes.has(pod.nodeName) && isServing(pod) && !pod.mirror && daemonSetOf(pod) === null)
   const samples = [...new Map(evicted.map((pod) => [ownerOf(pod) ?? pod.uid, pod])).values()]
   const check = async (pod: PodRecord) => {
     const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod))
-    return why && sayEvictedFirst(pod, why)
+    return why ? warning('evictedFirst', podName(pod), sayEvictedFirst(pod, why)) : null
   }
-  const warnings = await inParallel(samples, REQUESTS_AT_ONCE, check).catch((error) => [sayForbidden(error)])
-  return [...unused, ...warnings.flatMap((warning) => warning ?? [])]
+  const warnings = await inParallel(samples, REQUESTS_AT_ONCE, check).catch((error) => [forbidden(warning, error)])
+  return [...unused, ...warnings.flatMap((one) => one ?? [])]
 }
 
 /** `auto` has no selectors, and refuses no rollout. The impact of a plan names the workloads that it cannot move. */
@@ -60,9 +69,8 @@ function podsBySelector(
   )
 }
 
-/** Returns the message for a missing permission. Throws all other errors. */
-function sayForbidden(error: unknown): string {
-  const named = namingTheRole(error)
-  if (named instanceof PortError && named.notAllowed) return named.message
-  throw error
+/** Returns the finding for a missing permission. Throws all other errors. */
+function forbidden(asLevel: typeof refusal, error: unknown): Finding {
+  if (!(error instanceof PortError && error.notAllowed)) throw error
+  return asLevel('missingPermission', 'drain.startFirst', error.message, BIND_THE_ROLE)
 }

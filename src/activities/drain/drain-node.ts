@@ -146,7 +146,7 @@ export async function drain(
     if (!(error instanceof OutOfTime)) throw error
     const evicted = await evicting.end()
     const { unavoidable } = owner
-    if (pacing.hasAdvanced() && !unavoidable) return { evicted, warnings: warnings(), isUnfinished: true }
+    if (pacing.hasAdvanced() && !unavoidable) return { evicted, ...remarks([]), isUnfinished: true }
     const found = { why: error.message, standings, forced: forced.warnings, isOrderStalled: stalledAtMs !== null }
     throw await blockedFailure(step, { policy, limitSeconds, unavoidable, obstacles: starting.obstacles, ...found })
   } finally {
@@ -156,10 +156,11 @@ export async function drain(
     await evicting.end()
   }
   const returned = Object.keys(owner.returningOf(node) ?? {}).map((controller) => sayReturning(controller, name))
-  return { evicted: await evicting.end(), warnings: [...warnings(), ...returned] }
+  return { evicted: await evicting.end(), ...remarks(returned) }
 
-  function warnings(): string[] {
-    return [...forced.warnings, ...givenUp, ...starting.warnings, ...pacing.warnings]
+  function remarks(more: readonly string[]): Pick<Drained, 'warnings' | 'forcedBudgets'> {
+    const warnings = [...forced.warnings, ...givenUp, ...starting.warnings, ...pacing.warnings, ...more]
+    return { warnings, ...(forced.budgets.length > 0 && { forcedBudgets: forced.budgets }) }
   }
 
   /** Checks the node and evicts the next pods. */

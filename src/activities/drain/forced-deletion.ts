@@ -21,10 +21,11 @@ export function forcedDeletion(step: Step, policy: DrainPolicy) {
   const { cluster } = connections
   /** One sentence for each deleted pod. Includes pods that earlier attempts of this activity deleted. */
   const warnings = [...(attempt.before.forced ?? [])]
+  const budgets = [...(attempt.before.forcedBudgets ?? [])]
   let refused: readonly string[] = []
   let tryAgainAtMs = 0
   let isForbidden = false
-  return { warnings, forceOne }
+  return { warnings, budgets, forceOne }
 
   /** Deletes at most one pod, if `mayStill` allows it. Returns why the API server refused this, or an empty list. */
   async function forceOne(
@@ -47,7 +48,8 @@ export function forcedDeletion(step: Step, policy: DrainPolicy) {
       `pod ${podName(pod)} on ${node.name} was deleted although it was protected by ${found.standing.why}: ` +
       `the drain had lasted ${Math.round(drainSeconds)} s, and drain.onBlocked is "force"`
     warnings.push(warning)
-    attempt.note({ forced: warnings })
+    budgets.push(found.standing.budget)
+    attempt.note({ forced: warnings, forcedBudgets: budgets })
     await cluster.nodeEvent(node, 'Warning', 'DeletedPastBudget', warning)
     return refused
   }

@@ -173,11 +173,9 @@ export async function whyEvictedFirst(
 }
 
 /** Adds the remedy to an error about a missing permission. Returns other errors unchanged. */
-export function namingTheRole(error: unknown): unknown {
+function namingTheRole(error: unknown): unknown {
   if (!(error instanceof PortError) || !error.notAllowed) return error
-  const fix =
-    'drain.startFirst needs the ClusterRole noderoll-start-first. Bind it (docs/drain.md), or remove drain.startFirst'
-  return new PortError(error.kind, `${error.message}; ${fix}`, { cause: error, notAllowed: true })
+  return new PortError(error.kind, `${error.message}; ${BIND_THE_ROLE}`, { cause: error, notAllowed: true })
 }
 
 /** Returns why the API server has refused a request for a move. Throws all other errors. */
@@ -185,3 +183,6 @@ export function sayRefusal(error: unknown): string {
   if (!(error instanceof PortError) || error.kind !== 'refused') throw error
   return error.notAllowed ? NO_ROLE : error.message
 }
+
+export const BIND_THE_ROLE =
+  'drain.startFirst needs the ClusterRole noderoll-start-first. Bind it (docs/drain.md), or remove drain.startFirst'

@@ -1,12 +1,13 @@
 import type { RolloutActivities } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
 import { serverName } from '../../core/choice/batch.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { podName } from '../../core/pods.js'
 import { isUnsure, quorumHoldups } from '../../core/safety/preflight.js'
 import { isUpToDate } from '../../core/strategies/rules.js'
 import { preflightFacts } from '../batch/preflight-batch.js'
-import { sayOperation } from '../cluster/this-cluster.js'
+import { providerIsBusy } from '../cluster/this-cluster.js'
 import { mustLoseNoData } from '../data/data-loss.js'
 import { toBeGone } from '../drain/pods-left.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
@@ -105,5 +106,5 @@ export async function isDone({ connections, attempt }: Step, { node }: TakeDownI
  */
 export async function mustBeOnlyOperation({ connections, attempt }: Step): Promise<void> {
   const operation = await connections.machines.clusterOperation(attempt.signal)
-  if (operation !== null) throw failure('PreflightFailed', sayOperation(operation))
+  if (operation !== null) throw failure('PreflightFailed', sayFinding(providerIsBusy(operation)))
 }

@@ -16,6 +16,7 @@ export interface HeartbeatDetails {
   readonly takenOverAtMs?: number
   /** One sentence for each pod that was deleted despite its disruption budget. */
   readonly forced?: readonly string[]
+  readonly forcedBudgets?: readonly string[]
   readonly waitsFor?: readonly string[]
   readonly lastReport?: WaitReport
   /** How much of the time limit the attempts so far have used. */

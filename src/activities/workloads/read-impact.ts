@@ -1,7 +1,7 @@
 import { takesDown } from '../../core/choice/batch.js'
 import type { RolloutFacts, Work } from '../../core/choice/work.js'
-import { type PredictedFailure, predicted } from '../../core/description/predicted-failure.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
+import { type Finding, impact } from '../../core/findings/finding.js'
 import type { Size } from '../../core/model/machine.js'
 import type { Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -9,27 +9,35 @@ import { type PodRecord, podName } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import { exposedWorkloads, isToMove } from '../../core/workloads/down-workloads.js'
-import { movedPods, planImpact, refusedDrains } from '../../core/workloads/impact.js'
+import { movedPods, planImpact } from '../../core/workloads/impact.js'
 import type { PlannedDrain } from '../../core/workloads/impact-facts.js'
 import { BALANCERS_UNCHECKED, mayCutOffBalancers, settleAdvice } from '../../core/workloads/load-balancers.js'
-import { APPS_KINDS, byWorkload, partsOf, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
+import {
+  APPS_KINDS,
+  byWorkload,
+  partsOf,
+  uncheckedKind,
+  workloadOf,
+  workloadPolicy,
+} from '../../core/workloads/workload.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import type { PodsInPlan, ReadBudgets } from '../batch/budgets.js'
+import type { ReadBudgets } from '../batch/budgets.js'
 import { moveObstacles } from '../drain/move-obstacles.js'
 import type { Step } from '../run/define-step.js'
-import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
+import { READS_AT_ONCE } from './workload-reader.js'
 
 /** Limits the time and the memory that a plan needs. */
 const MOST_PODS = 20_000
 
-export interface Impact extends PodsInPlan {
-  readonly impact: readonly string[]
-  /** The checks that the rollout will leave out. */
-  readonly warnings: readonly string[]
+export interface Impact {
+  readonly findings: readonly Finding[]
   /** The checks that only this plan has left out. */
-  readonly notes: readonly string[]
-  readonly failures: readonly PredictedFailure[]
+  readonly unchecked: readonly Finding[]
+  /** The pods on the nodes that the plan changes. */
+  readonly disturbed: readonly PodRecord[]
+  /** The UIDs of the pods that `drain.startFirst: auto` will move. */
+  readonly moved: ReadonlySet<string>
 }
 
 /** Finds out what the planned changes do to the workloads. */
@@ -41,8 +49,7 @@ export async function readImpact(
   readBudgets: ReadBudgets,
 ): Promise<Impact> {
   const members = works.filter(takesDown).map(({ member }) => member)
-  if (members.length === 0)
-    return { impact: [], warnings: [], notes: [], failures: [], disturbed: [], moved: new Set() }
+  if (members.length === 0) return { findings: [], unchecked: [], disturbed: [], moved: new Set() }
   const { pods, notes } = await readPods(step)
   const names = new Set(members.map(({ node }) => node?.name))
   const disturbed = pods.filter(({ nodeName }) => names.has(nodeName ?? ''))
@@ -63,10 +70,8 @@ export async function readImpact(
   const drained = nodes.filter(({ name }) => drains.has(name))
   const services = mayCutOffBalancers(drained, spec.drain) ? await balancedServices(step) : []
   return {
-    impact: [...planImpact({ ...read, obstacles }), ...settleAdvice(services ?? []), ...notes],
-    warnings,
-    notes: services === null ? [BALANCERS_UNCHECKED] : [],
-    failures: predicted('drain', refusedDrains({ ...read, obstacles })),
+    findings: [...planImpact({ ...read, obstacles }), ...settleAdvice(services ?? []), ...notes, ...warnings],
+    unchecked: services === null ? [BALANCERS_UNCHECKED] : [],
     disturbed,
     moved: movedPods({ ...read, obstacles }),
   }
@@ -82,7 +87,7 @@ async function balancedServices({ connections, attempt }: Step): Promise<string[
   }
 }
 
-async function readPods({ connections, attempt }: Step): Promise<{ pods: PodRecord[]; notes: string[] }> {
+async function readPods({ connections, attempt }: Step): Promise<{ pods: PodRecord[]; notes: Finding[] }> {
   const pods: PodRecord[] = []
   const search = { namespace: null, selector: null, mostPods: MOST_PODS }
   const isWhole = await connections.cluster.searchPods(search, (pod) => pods.push(pod), attempt.signal)
@@ -92,7 +97,13 @@ async function readPods({ connections, attempt }: Step): Promise<{ pods: PodReco
   const cut = workloadOf(last)
   return {
     pods: pods.filter((pod) => cut === null || workloadOf(pod) !== cut),
-    notes: [`unknown for the pods after ${podName(last)}: a plan reads only the first ${MOST_PODS} pods of a cluster`],
+    notes: [
+      impact(
+        'podsUnread',
+        'cluster',
+        `unknown for the pods after ${podName(last)}: a plan reads only the first ${MOST_PODS} pods of a cluster`,
+      ),
+    ],
   }
 }
 
@@ -131,12 +142,10 @@ async function existingDaemonSets({ connections, attempt }: Step, pods: readonly
 }
 
 /** Reads one workload of each kind. */
-async function missingPermissions(step: Step, spec: RolloutSpec, pods: readonly PodRecord[]): Promise<string[]> {
+async function missingPermissions(step: Step, spec: RolloutSpec, pods: readonly PodRecord[]): Promise<Finding[]> {
   if (workloadPolicy(spec).recovery === 'ignore') return []
   const ids = [...byWorkload(pods).keys()]
-  const reader = new WorkloadReader(step, spec)
-  await Promise.all(
-    APPS_KINDS.flatMap((kind) => ids.find((id) => partsOf(id).kind === kind) ?? []).map(reader.workload),
-  )
-  return [...reader.warnings]
+  const samples = APPS_KINDS.flatMap((kind) => ids.find((id) => partsOf(id).kind === kind) ?? [])
+  const found = await Promise.all(samples.map((id) => step.connections.cluster.workload(id, step.attempt.signal)))
+  return samples.filter((_, index) => found[index] === 'forbidden').map(uncheckedKind)
 }

@@ -1,4 +1,5 @@
 import { selectsPod } from '../../core/drain/filters.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { CRITICAL_CLASSES, type LabelSelector, type PodRecord } from '../../core/pods.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
@@ -9,7 +10,7 @@ import {
   isFinished,
   isServing,
   partsOf,
-  sayLeftOut,
+  uncheckedKind,
   type Workload,
   type WorkloadId,
   workloadOf,
@@ -57,7 +58,7 @@ export class WorkloadReader {
       return { ready, available: ready, minReadySeconds: 0, wanted, revision: '', selector: ALL, whyNoPods: null }
     }
     const found = await this.#step.connections.cluster.workload(id, this.#step.attempt.signal)
-    if (found === 'forbidden') this.warnings.add(sayLeftOut(id))
+    if (found === 'forbidden') this.warnings.add(sayFinding(uncheckedKind(id)))
     return typeof found === 'string' ? null : withoutLeavingPods(this.#step, id, found)
   })
 

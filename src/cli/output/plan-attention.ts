@@ -1,40 +1,39 @@
 import type { PlanReport } from '../../api/activities.js'
-import { ONLY_STORED } from '../../core/choice/plan.js'
+import { type FindingLevel, sayFinding } from '../../core/findings/finding.js'
 import { counted, sayNames } from '../../core/progress.js'
-import { scheduleNotes } from '../../core/steering/schedule.js'
+import { findingsOf } from './older-findings.js'
 import { scopeLines } from './scope-text.js'
 
 const FEW_NAMES = 3
+const SHOWN_ELSEWHERE = ['onlyStores', 'schedule']
 
 /** Returns what needs attention. The subjects take turns, so that a long list of one subject hides no other. */
 export function attentionOf(plan: PlanReport, isVerbose: boolean): string[] {
-  const { warnings, impact = [], importantNotes = [], predictedFailures = [], startsStopped } = plan
+  const { startsStopped } = plan
+  // The predicted failures have their own paragraph.
+  const findings = findingsOf(plan).filter(({ fails }) => fails === undefined)
+  const said = (level: FindingLevel): string[] => findings.filter((one) => one.level === level).map(sayFinding)
   const mostNames = isVerbose ? Number.POSITIVE_INFINITY : FEW_NAMES
   const started = `noderoll will start ${counted(startsStopped.length, 'stopped machine')}`
-  const failures = new Set(predictedFailures.map(({ why }) => why))
   const subjects = [
     earlierRequests(plan, mostNames),
-    warnings,
-    impact,
-    importantNotes,
+    said('warning'),
+    said('impact'),
+    said('attention'),
     skips(plan, mostNames),
     startsStopped.length === 0 ? [] : [`${started}: ${sayNames(startsStopped, mostNames)}`],
     leftOut(plan, mostNames),
-  ].map((lines) => lines.filter((line) => !failures.has(line)))
+  ]
   const ranked = subjects.flatMap((lines) => lines.map((line, rank) => ({ line, rank })))
   return (isVerbose ? ranked : ranked.sort((a, b) => a.rank - b.rank)).map(({ line }) => line)
 }
 
 /** Returns the notes that no other part of the plan shows. */
 export function notesOf(plan: PlanReport, isVerbose: boolean): string[] {
-  const { notes, importantNotes = [], schedule, notMeasured = [], scope } = plan
-  const shown = new Set([ONLY_STORED, ...importantNotes, ...(schedule ? scheduleNotes(schedule) : [])])
+  const { notMeasured = [], scope } = plan
+  const notes = findingsOf(plan).filter(({ level, code }) => level === 'note' && !SHOWN_ELSEWHERE.includes(code))
   const guess = `the duration is only a guess, because noderoll has not rolled pool ${sayNames(notMeasured)} yet`
-  return [
-    ...notes.filter((note) => !shown.has(note)),
-    ...(isVerbose && notMeasured.length > 0 ? [guess] : []),
-    ...scopeLines(scope),
-  ]
+  return [...notes.map(sayFinding), ...(isVerbose && notMeasured.length > 0 ? [guess] : []), ...scopeLines(scope)]
 }
 
 function earlierRequests({ change }: PlanReport, mostNames: number): string[] {

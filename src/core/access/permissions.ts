@@ -1,3 +1,4 @@
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import type { RolloutSpec } from '../spec.js'
 
 /** One permission in Kubernetes. Without `namespace`, it applies to the whole cluster. */
@@ -57,11 +58,16 @@ export function* neededPermissions(
   if (drain.onBlocked === 'force') yield { ...may('delete', 'pods'), otherwise: 'drain.onBlocked: force can fail' }
 }
 
-export function sayMissing({
+export function missingPermission({
   permission: { verb, group, resource, subresource, namespace },
   otherwise,
-}: NeededPermission): string {
+}: NeededPermission): Finding {
   const what = `${verb} ${resource}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`
   const where = namespace === undefined ? '' : ` in the namespace ${namespace}`
-  return `noderoll may not ${what}${where}${otherwise ? `, so ${otherwise}` : ''}; grant this permission (deploy/rbac.yaml)`
+  return (otherwise === undefined ? refusal : warning)(
+    'missingPermission',
+    what,
+    `noderoll may not ${what}${where}${otherwise ? `, so ${otherwise}` : ''}`,
+    'grant this permission (deploy/rbac.yaml)',
+  )
 }

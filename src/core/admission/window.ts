@@ -1,4 +1,5 @@
 import { USUAL_NODE_SECONDS } from '../choice/node-times.js'
+import { type Finding, refusal, sayFinding } from '../findings/finding.js'
 import type { SteeringPolicy } from '../steering/policy.js'
 import { currentStage } from '../steering/stages.js'
 import type { Calendar, Span, SteeringState } from '../steering/state.js'
@@ -17,7 +18,7 @@ export const outsideWindows: AdmissionRule<SteeringFacts> = ({ policy, state, po
   // At its cordon, a node has already used a part of its usual duration.
   if (open !== undefined && (intent === 'cordon' || nowMs + seconds * 1000 <= open[1])) return YES
   const next = nextFitting(spans, seconds, nowMs)
-  if (next === undefined) return { kind: 'stop', by: 'window', why: sayNoWindow(pool, seconds) }
+  if (next === undefined) return { kind: 'stop', by: 'window', why: sayFinding(noWindow(pool, seconds)) }
   const why =
     open === undefined
       ? 'the maintenance window is closed'
@@ -30,9 +31,14 @@ export function nextFitting(spans: readonly Span[], seconds: number, nowMs: numb
   return spans.find(([opensMs, closesMs]) => closesMs - Math.max(opensMs, nowMs) >= (seconds + MARGIN_SECONDS) * 1000)
 }
 
-export function sayNoWindow(pool: string, seconds: number): string {
+export function noWindow(pool: string, seconds: number): Finding {
   const needed = `${Math.ceil((seconds + MARGIN_SECONDS) / 60)} min`
-  return `a node of pool ${pool} needs a maintenance window of ${needed}, but the next ${CALENDAR_DAYS} days have none. Make a window longer, exclude fewer dates, or set nodeDuration`
+  return refusal(
+    'windowTooShort',
+    pool,
+    `a node of pool ${pool} needs a maintenance window of ${needed}, but the next ${CALENDAR_DAYS} days have none`,
+    'Make a window longer, exclude fewer dates, or set nodeDuration',
+  )
 }
 
 /** Uses the median, so that one blocked drain or one worker outage does not shorten all later windows. */

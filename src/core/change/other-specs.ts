@@ -1,3 +1,4 @@
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import type { PooledMachine } from '../model/member.js'
 import type { RolloutSpec } from '../spec.js'
 import { isRolled, type JobSpec } from '../spec.js'
@@ -32,7 +33,7 @@ export function reservedPools(
   members: readonly PooledMachine[],
   kind: ChangeKind,
   { pools, only }: Pick<RolloutSpec, 'pools' | 'only'>,
-): Map<string, string> {
+): Map<string, Finding> {
   const named = pools.map(({ name }) => name)
   if (named.length === 0 || members.some(({ machine }) => machine.host !== undefined)) return new Map()
   const isOfThisSpec = ({ pool, specPools }: Change): boolean =>
@@ -47,7 +48,17 @@ export function reservedPools(
       const fix = 'To continue it, run a spec that names this pool'
       return why === null
         ? []
-        : [[change.pool, `this rollout skips pool ${change.pool}, because its open change ${why}. ${fix}`] as const]
+        : [
+            [
+              change.pool,
+              warning(
+                'poolOfOtherSpec',
+                change.pool,
+                `this rollout skips pool ${change.pool}, because its open change ${why}`,
+                fix,
+              ),
+            ] as const,
+          ]
     }),
   )
 }
@@ -57,14 +68,20 @@ export function* otherChangeRefusals(
   changes: readonly Change[],
   kind: ChangeKind,
   { only }: JobSpec,
-): Iterable<string> {
+): Iterable<Finding> {
   for (const change of changes.filter((one) => one.kind !== kind && one.kind !== 'task' && isRolled(only, one.pool))) {
     const isInTheWay =
       change.kind === 'settings' && (kind === 'replace' ? !isPastItsStages(change) : change.provenAt === null)
     const other = change.failure?.of === kind ? { ...change, failure: null } : change
     const why = other.failure !== null || isInTheWay ? whyReserved(other) : null
     const field = kind === 'task' ? 'task' : 'reboot'
-    if (why !== null) yield `${field}: ${sayKind(change)} ${why}; end it first. noderoll status shows the ways on`
+    if (why !== null)
+      yield refusal(
+        'otherChangeOpen',
+        change.pool,
+        `${field}: ${sayKind(change)} ${why}`,
+        'end it first. noderoll status shows the ways on',
+      )
   }
 }
 
@@ -77,8 +94,13 @@ export function* removedChangeRefusals(
   changes: readonly Change[],
   members: readonly PooledMachine[],
   { job }: JobSpec,
-): Iterable<string> {
+): Iterable<Finding> {
   for (const change of changes)
     if (job?.removePools?.includes(change.pool) && change.provenAt === null && hasTraces(change, members))
-      yield `removePools: ${sayKind(change)} is not proven; end it first. noderoll status shows the ways on`
+      yield refusal(
+        'otherChangeOpen',
+        change.pool,
+        `removePools: ${sayKind(change)} is not proven`,
+        'end it first. noderoll status shows the ways on',
+      )
 }

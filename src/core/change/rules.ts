@@ -1,3 +1,4 @@
+import { type Finding, refusal } from '../findings/finding.js'
 import { sayNames } from '../progress.js'
 import { isRolled, type JobSpec, type RolloutSpec } from '../spec.js'
 import { type Gate, isObjectGate } from '../steering/gate.js'
@@ -43,14 +44,19 @@ export function inheritedRules(
 }
 
 /** One rollout has one set of windows, gates and hooks. So it cannot continue changes that have different ones. */
-export function* mixedRuleRefusals(changes: readonly Change[], { pools, only, job }: JobSpec): Iterable<string> {
+export function* mixedRuleRefusals(changes: readonly Change[], { pools, only, job }: JobSpec): Iterable<Finding> {
   if (pools?.length !== 0 || job?.undo) return
   const continued = changes.filter((change) => isRolled(only, change.pool) && !isExhausted(change))
   const sharedOf = ({ rules }: Change): string =>
     textOf([rules?.windows ?? [], rules?.gates ?? [], rules?.hooks ?? null])
   if (new Set(continued.map(sharedOf)).size <= 1) return
   const names = sayNames(continued.map(({ pool }) => pool))
-  yield `pools: the open changes of ${names} have different windows, gates or hooks; continue one at a time, with its own spec or with --pool`
+  yield refusal(
+    'mixedRules',
+    names,
+    `pools: the open changes of ${names} have different windows, gates or hooks`,
+    'continue one at a time, with its own spec or with --pool',
+  )
 }
 
 /** The order of the fields depends on who has read the value. */

@@ -1,3 +1,4 @@
+import { type Finding, note, sayFinding } from '../findings/finding.js'
 import { goesAlone } from '../hosts/host-rules.js'
 import { stopsWholeHost } from '../hosts/whole-hosts.js'
 import { hasModelOrRelease, type Machine } from '../model/machine.js'
@@ -38,7 +39,7 @@ export type NextBatch =
 export function nextBatch(facts: RolloutFacts, position: Position): NextBatch {
   const work = openWork(facts, position)
   const quarantined = inQuarantine(facts.members)
-  const notes = clampNotes(facts, position)
+  const notes = clampNotes(facts, position).map(sayFinding)
   const view: FleetView = { counts: countPools(facts), skipped: work.skipped, notes, quarantined }
   if (work.waiting.length > 0) return { kind: 'wait', why: work.waiting, view }
   const { running = [] } = facts
@@ -186,11 +187,11 @@ export function countPools(facts: Pick<RolloutFacts, 'pools' | 'members' | 'only
   })
 }
 
-export function clampNotes(facts: RolloutFacts, position: Position): string[] {
+export function clampNotes(facts: RolloutFacts, position: Position): Finding[] {
   return facts.pools.flatMap(({ name, type }) => {
     if (!facts.members.some(({ pool }) => pool === name)) return []
     const { hasLimit, limitOf } = rulesOfPool(facts.members, name)
     const { clamped } = limitOf(facts, position, name)
-    return clamped === null || !hasLimit(type) ? [] : [`pool ${name}: ${clamped}`]
+    return clamped === null || !hasLimit(type) ? [] : [note('limitLowered', name, `pool ${name}: ${clamped}`)]
   })
 }

@@ -1,3 +1,4 @@
+import { type Finding, note } from '../findings/finding.js'
 import { goesAlone } from '../hosts/host-rules.js'
 import { type Difference, sayCause, sayDifference } from '../model/difference.js'
 import type { EffectivePool } from '../pools/settings.js'
@@ -10,8 +11,11 @@ import { USUAL_NODE_SECONDS } from './node-times.js'
 import { openWork, type RolloutFacts, type Work } from './work.js'
 import { zoneOf } from './zones.js'
 
-export const ONLY_STORED =
-  'with "rollout: false", which is the default, noderoll would only store the settings. This plan shows the changes for "rollout: true"'
+export const ONLY_STORED: Finding = note(
+  'onlyStores',
+  'rollout',
+  'with "rollout: false", which is the default, noderoll would only store the settings. This plan shows the changes for "rollout: true"',
+)
 
 /** Nodes of the same pool that come one after another in the plan. */
 export interface PlanGroup {
@@ -30,7 +34,7 @@ export function planRollout(facts: RolloutFacts, position: Position) {
   // If machines are still changing (`waitsFor`), the plan assumes that these changes have finished.
   const work = found.waiting.length === 0 ? found : openWork(settled(facts), position)
   const groups: PlanGroup[] = []
-  const notes = new Set(clampNotes(facts, position))
+  const byZone = new Map<string, Finding>()
   const add = (one: Work, recovery: boolean) => {
     const { type, pool } = one.member
     const clamp =
@@ -41,13 +45,27 @@ export function planRollout(facts: RolloutFacts, position: Position) {
     const isAlike = last?.pool === pool && last.recovery === recovery && last.atOnce === atOnce
     const goesByZone = facts.zones !== 'together' && one.how === 'roll' && atOnce > 1
     const beginsZone = isAlike && goesByZone && zoneOf((last.works[0] ?? one).member) !== zoneOf(one.member)
-    if (beginsZone) notes.add(`pool ${pool}: noderoll rolls one zone at a time. To ignore zones, set zones to together`)
+    if (beginsZone)
+      byZone.set(
+        pool,
+        note(
+          'oneZoneAtATime',
+          pool,
+          `pool ${pool}: noderoll rolls one zone at a time`,
+          'To ignore zones, set zones to together',
+        ),
+      )
     if (isAlike && !beginsZone) last.works.push(one)
     else groups.push({ pool, recovery, atOnce, works: [one] })
   }
   for (const one of work.recovery) add(one, true)
   for (const one of work.outOfDate) add(one, false)
-  return { groups, skipped: work.skipped, notes: [...notes], waitsFor: found.waiting }
+  return {
+    groups,
+    skipped: work.skipped,
+    notes: [...clampNotes(facts, position), ...byZone.values()],
+    waitsFor: found.waiting,
+  }
 }
 
 export function drainedNodes(groups: readonly PlanGroup[]): string[] {

@@ -1,5 +1,6 @@
 import type { Work } from '../choice/work.js'
 import type { VolumeRecord } from '../drain/volumes.js'
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import { sayNames } from '../progress.js'
 import type { AcceptedLoss } from '../spec.js'
 import { isErased } from '../strategies/rules.js'
@@ -14,50 +15,64 @@ export interface HeldData {
   readonly volumes: readonly VolumeRecord[]
 }
 
-export interface DataVerdict {
-  readonly refusals: readonly string[]
-  readonly warnings: readonly string[]
-}
-
 /** Also true for a stopped machine that is up to date: a retry cannot know whether it still needs the reimage. */
 export function erasesDisks({ how, member }: Pick<Work, 'how' | 'member'>): boolean {
   return how !== 'return' && isErased(member.need)
 }
 
 /** Decides whether noderoll may erase the disks of these machines. An accepted loss causes a warning. */
-export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedLoss | undefined): DataVerdict {
+export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedLoss | undefined): Finding[] {
   const accepted = acceptDataLoss ?? NO_LOSS
   const isAccepted = ({ name, storageClass }: VolumeRecord): boolean =>
     accepted.volumes.includes(name) || accepted.storageClasses.includes(storageClass)
-  const refusals: string[] = []
-  const warnings: string[] = []
+  const findings: Finding[] = []
   const lost = sayVolumes(held, (volume) => !isAccepted(volume))
   if (lost !== null)
-    refusals.push(
-      `the change erases disks that can hold the data of local PersistentVolumes: ${lost}. Move the data and delete these ` +
-        'volumes, or list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
+    findings.push(
+      refusal(
+        'volumesErased',
+        lost,
+        `the change erases disks that can hold the data of local PersistentVolumes: ${lost}`,
+        'Move the data and delete these volumes, or list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
+      ),
     )
   const givenUp = sayVolumes(held, isAccepted)
   if (givenUp !== null)
-    warnings.push(`acceptDataLoss allows noderoll to erase these local PersistentVolumes: ${givenUp}`)
-  const members = held.filter(({ etcdMember }) => etcdMember).map(({ name }) => name)
-  if (members.length === 0) return { refusals, warnings }
-  const disks = `the root disks of these etcd members: ${sayNames(members)}`
-  if (accepted.etcdMembers) warnings.push(`acceptDataLoss allows noderoll to erase ${disks}`)
-  else
-    refusals.push(
-      `the change erases ${disks}. A member cannot rejoin without its data and certificates. ` +
-        'If they are on a disk that stays, set acceptDataLoss.etcdMembers to true',
+    findings.push(
+      warning(
+        'volumesErased',
+        givenUp,
+        `acceptDataLoss allows noderoll to erase these local PersistentVolumes: ${givenUp}`,
+      ),
     )
-  return { refusals, warnings }
+  const members = held.filter(({ etcdMember }) => etcdMember).map(({ name }) => name)
+  if (members.length === 0) return findings
+  const disks = `the root disks of these etcd members: ${sayNames(members)}`
+  if (accepted.etcdMembers)
+    findings.push(warning('etcdDataErased', sayNames(members), `acceptDataLoss allows noderoll to erase ${disks}`))
+  else
+    findings.push(
+      refusal(
+        'etcdDataErased',
+        sayNames(members),
+        `the change erases ${disks}. A member cannot rejoin without its data and certificates`,
+        'If they are on a disk that stays, set acceptDataLoss.etcdMembers to true',
+      ),
+    )
+  return findings
 }
 
 /** Kubernetes does not report on which disk of its node a volume is, so this is only a warning. */
-export function tempDiskWarnings(held: readonly HeldData[]): string[] {
+export function tempDiskWarnings(held: readonly HeldData[]): Finding[] {
   const volumes = sayVolumes(held, () => true)
   if (volumes === null) return []
   return [
-    `a stop erases the temporary disks of a machine. Check that these local PersistentVolumes are on other disks: ${volumes}`,
+    warning(
+      'temporaryDiskErased',
+      volumes,
+      'a stop erases the temporary disks of a machine',
+      `Check that these local PersistentVolumes are on other disks: ${volumes}`,
+    ),
   ]
 }
 

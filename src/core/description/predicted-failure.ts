@@ -7,7 +7,3 @@ export interface PredictedFailure {
   readonly kind: 'budget' | 'drain' | 'placement' | 'preflight' | 'gate'
   readonly why: string
 }
-
-export function predicted(kind: PredictedFailure['kind'], reasons: readonly string[]): PredictedFailure[] {
-  return reasons.map((why) => ({ kind, why }))
-}

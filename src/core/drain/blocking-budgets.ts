@@ -1,8 +1,9 @@
-import { type PredictedFailure, predicted } from '../description/predicted-failure.js'
+import { expectedFailure, type Finding, failingAt } from '../findings/finding.js'
+import { withoutPredictions } from '../findings/lists.js'
 import { type BudgetRecord, type PodRecord, podName } from '../pods.js'
 import { sayNames } from '../progress.js'
 import type { DrainPolicy } from '../spec.js'
-import { isHopeless, type NodePods, sayHopeless, usersOf } from './disruption-budgets.js'
+import { hopelessBudget, isHopeless, type NodePods, usersOf } from './disruption-budgets.js'
 import { selectsPod } from './filters.js'
 import { startsFirst } from './start-first.js'
 
@@ -19,7 +20,7 @@ export function blockingBudgets(
   { pods, isComplete, moved }: PodsToDrain,
   budgets: readonly BudgetRecord[],
   policy: DrainPolicy,
-): { readonly warnings: readonly string[]; readonly failures: readonly PredictedFailure[] } {
+): Finding[] {
   const spared = [...policy.skip, ...policy.waitCompleted]
   const isEvictedFirst = (pod: PodRecord): boolean =>
     !startsFirst(pod, policy) && !moved.has(pod.uid) && !spared.some((selector) => selectsPod(selector, pod))
@@ -31,32 +32,37 @@ export function blockingBudgets(
     users: usersOf(budget, byNamespace.get(budget.namespace) ?? []),
   }))
   const hopeless = protects
-    .filter(({ budget }) => isHopeless(budget))
-    .map(({ budget, users }) => ({
-      isHolding: users.length > 0,
-      why: sayHopeless(budget, [...new Set(users.map(({ node }) => node))]),
-    }))
-  const certain = [...hopeless.flatMap(({ isHolding, why }) => (isHolding ? why : [])), ...overlaps(protects)]
-  return {
-    warnings: hopeless.flatMap(({ isHolding, why }) => (isHolding || !isComplete ? why : [])),
-    failures: predicted('budget', policy.onBlocked === 'force' ? [] : certain),
-  }
+    .filter(({ budget, users }) => isHopeless(budget) && (users.length > 0 || !isComplete))
+    .map(({ budget, users }) => {
+      const found = hopelessBudget(budget, [...new Set(users.map(({ node }) => node))])
+      return users.length > 0 ? failingAt('budget', found) : found
+    })
+  const findings = [...hopeless, ...overlaps(protects).map((one) => failingAt('budget', one))]
+  return policy.onBlocked === 'force' ? withoutPredictions(findings) : findings
 }
 
 /** The eviction API refuses each pod that several budgets select. Names one pod for each set of budgets. */
 function overlaps(
   protects: readonly { readonly budget: BudgetRecord; readonly users: readonly NodePods[] }[],
-): string[] {
+): Finding[] {
   const budgetsOf = new Map<PodRecord, string[]>()
   for (const { budget, users } of protects)
     for (const pod of users.flatMap(({ pods }) => pods))
       budgetsOf.set(pod, [...(budgetsOf.get(pod) ?? []), budget.name])
-  const lines = new Map<string, string>()
+  const lines = new Map<string, Finding>()
   for (const [pod, names] of budgetsOf) {
     const key = [pod.namespace, ...names].join()
     if (names.length < 2 || lines.has(key)) continue
     const why = `pod ${podName(pod)} has several disruption budgets (${sayNames(names)}), which blocks every eviction`
-    lines.set(key, `noderoll cannot drain ${pod.nodeName}: ${why}. Change their selectors, or delete all but one`)
+    lines.set(
+      key,
+      expectedFailure(
+        'overlappingBudgets',
+        podName(pod),
+        `noderoll cannot drain ${pod.nodeName}: ${why}`,
+        'Change their selectors, or delete all but one',
+      ),
+    )
   }
   return [...lines.values()]
 }

@@ -1,4 +1,5 @@
 import { type Batch, type BatchNode, batchNodeName } from '../choice/batch.js'
+import { type Finding, note, warning } from '../findings/finding.js'
 import { type BudgetRecord, type PodRecord, selectsLabels } from '../pods.js'
 import { counted, sayNames } from '../progress.js'
 
@@ -22,25 +23,20 @@ export function isHopeless(budget: BudgetRecord): boolean {
 }
 
 /** `nodes`: the nodes that noderoll cannot drain because of this budget. Empty if they are not known. */
-export function sayHopeless(budget: BudgetRecord, nodes: readonly string[]): string {
+export function hopelessBudget(budget: BudgetRecord, nodes: readonly string[]): Finding {
   const { desiredHealthy, expectedPods, currentHealthy } = budget
   const where = nodes.length === 0 ? 'some nodes' : sayNames(nodes)
-  return (
-    `noderoll cannot drain ${where}: disruption budget ${budgetName(budget)} never allows an eviction ` +
-    `(needs ${desiredHealthy} healthy of ${expectedPods} pods, has ${currentHealthy}). ` +
-    `Add a replica, or set maxUnavailable of the budget to at least 1`
+  return warning(
+    'budgetNeverAllows',
+    budgetName(budget),
+    `noderoll cannot drain ${where}: disruption budget ${budgetName(budget)} never allows an eviction (needs ${desiredHealthy} healthy of ${expectedPods} pods, has ${currentHealthy})`,
+    'Add a replica, or set maxUnavailable of the budget to at least 1',
   )
 }
 
-/**
- * Removes the warnings of `sayHopeless` after a successful rollout: an operator or a successor has lifted these budgets.
- * Keeps a warning if noderoll deleted a pod despite the budget.
- */
-export function withoutPassedBudgets(warnings: readonly string[]): string[] {
-  return warnings.filter((warning) => {
-    const budget = /^noderoll cannot drain .* disruption budget (\S+) never allows/.exec(warning)?.[1]
-    return budget === undefined || warnings.some((other) => other.includes(`protected by budget ${budget} `))
-  })
+/** After a successful rollout, an operator or a successor has lifted these budgets, unless a drain was `forced` past them. */
+export function passedBudgets(findings: readonly Finding[], forced: readonly string[]): Finding[] {
+  return findings.filter(({ code, subject }) => code === 'budgetNeverAllows' && !forced.includes(subject))
 }
 
 /** Removes nodes from the batch if a disruption budget allows too few evictions to drain them at the same time. */
@@ -50,11 +46,11 @@ export function withoutSharedBudgets(
   budgets: readonly BudgetRecord[],
   draining: readonly NodePods[] = [],
   mayWait = draining.length === 0,
-): { readonly batch: Batch; readonly notes: readonly string[] } {
+): { readonly batch: Batch; readonly notes: readonly Finding[] } {
   const protects = budgets.map((budget) => ({ budget, users: usersOf(budget, [...draining, ...podsOf]) }))
   const drained = new Set(draining.map(({ node }) => node))
   const together: BatchNode[] = []
-  const notes: string[] = []
+  const notes: Finding[] = []
   for (const node of batch.nodes) {
     const name = batchNodeName(node)
     const clash = protects.find(({ budget, users }) => {
@@ -71,8 +67,11 @@ export function withoutSharedBudgets(
       const { budget, users } = clash
       const others = users.flatMap((one) => (drained.has(one.node) ? [one.node] : []))
       notes.push(
-        `${name} waits${others.length === 0 ? '' : ` for ${sayNames(others)}`}: disruption budget ${budgetName(budget)} ` +
-          `protects its pods, and allows ${counted(budget.disruptionsAllowed, 'eviction')} now`,
+        note(
+          'sharedBudget',
+          name,
+          `${name} waits${others.length === 0 ? '' : ` for ${sayNames(others)}`}: disruption budget ${budgetName(budget)} protects its pods, and allows ${counted(budget.disruptionsAllowed, 'eviction')} now`,
+        ),
       )
     }
   }
@@ -80,13 +79,17 @@ export function withoutSharedBudgets(
 }
 
 /** Returns one sentence for each disruption budget that slows the drains of nodes which may change together. */
-export function sharedBudgets(podsOf: readonly NodePods[], budgets: readonly BudgetRecord[]): string[] {
+export function sharedBudgets(podsOf: readonly NodePods[], budgets: readonly BudgetRecord[]): Finding[] {
   return budgets.flatMap((budget) => {
     const users = usersOf(budget, podsOf)
     if (users.length < 2 || podCount(users) <= budget.disruptionsAllowed || isHopeless(budget)) return []
     const nodes = sayNames(users.map(({ node }) => node))
     return [
-      `the drains of ${nodes} may wait for each other: they share disruption budget ${budgetName(budget)}, which allows ${counted(budget.disruptionsAllowed, 'eviction')} at a time`,
+      note(
+        'sharedBudget',
+        budgetName(budget),
+        `the drains of ${nodes} may wait for each other: they share disruption budget ${budgetName(budget)}, which allows ${counted(budget.disruptionsAllowed, 'eviction')} at a time`,
+      ),
     ]
   })
 }

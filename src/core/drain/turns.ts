@@ -1,4 +1,5 @@
 import type { Batch } from '../choice/batch.js'
+import type { Finding } from '../findings/finding.js'
 import type { BudgetRecord } from '../pods.js'
 import { type NodePods, withoutSharedBudgets } from './disruption-budgets.js'
 
@@ -12,7 +13,7 @@ export function whoseTurn(
   budgets: readonly BudgetRecord[],
   ahead: readonly NodePods[],
   isAlone: boolean,
-): { readonly batch: Batch; readonly notes: readonly string[] } {
+): { readonly batch: Batch; readonly notes: readonly Finding[] } {
   // A node that waits here stays in service, and keeps the whole time limit of its drain.
   const usedUp = isAlone ? [] : budgets.filter(({ disruptionsAllowed }) => disruptionsAllowed === 0)
   const open = withoutSharedBudgets(waiting, podsOf, usedUp, ahead, false)

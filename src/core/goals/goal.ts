@@ -1,4 +1,5 @@
 import type { Change, ChangeKind } from '../change/change.js'
+import type { Finding } from '../findings/finding.js'
 import type { GroupModel } from '../groups/group-model.js'
 import type { RebootSignal } from '../model/machine.js'
 import type { Member, PooledMachine } from '../model/member.js'
@@ -54,9 +55,9 @@ export interface Goal {
   /** Gives each machine its need. `facts` already contains the selection of nodes, but not the limit. */
   assess(facts: GoalFacts<PooledMachine>, spec: JobSpec): PooledNodes
   /** Returns why the rollout cannot begin. `holder` is the rollout that asks. */
-  refusals(facts: GoalFacts, spec: JobSpec, holder: string): Iterable<string>
+  refusals(facts: GoalFacts, spec: JobSpec, holder: string): Iterable<Finding>
   /** Returns what the rollout leaves undone. */
-  warnings(facts: GoalFacts, spec: GoalSpec): Iterable<string>
+  warnings(facts: GoalFacts, spec: GoalSpec): Iterable<Finding>
   /** Returns what the open change of a pool stores. Null if this rollout has nothing to do with the pool. */
   wanted(facts: GoalFacts, spec: JobSpec, pool: EffectivePool): Wanted | null
   /** Returns the settings that noderoll writes to the model of a group, one after the other. */

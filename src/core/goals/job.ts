@@ -4,6 +4,7 @@ import { removedChangeRefusals } from '../change/other-specs.js'
 import { mixedRuleRefusals } from '../change/rules.js'
 import { withChanges } from '../change/selection.js'
 import { isEmpty } from '../change/verdict.js'
+import { type Finding, warning } from '../findings/finding.js'
 import { withHostRules } from '../hosts/host-rules.js'
 import type { PooledMachine } from '../model/member.js'
 import type { PooledNodes } from '../pools/settings.js'
@@ -38,7 +39,7 @@ function changesOfGoal({ changes }: Pick<GoalFacts, 'changes'>, spec: JobSpec): 
 }
 
 /** Returns why this job cannot begin. `facts` contains the result of `assessJob`. */
-export function jobRefusals(facts: GoalFacts, spec: JobSpec, holder: string): string[] {
+export function jobRefusals(facts: GoalFacts, spec: JobSpec, holder: string): Finding[] {
   if (spec.job?.hasBegun) return []
   return [
     ...goalOf(spec).refusals(facts, spec, holder),
@@ -51,10 +52,10 @@ export function jobRefusals(facts: GoalFacts, spec: JobSpec, holder: string): st
 }
 
 /** Returns what this job leaves undone. */
-export function jobWarnings(facts: GoalFacts, spec: GoalSpec): string[] {
+export function jobWarnings(facts: GoalFacts, spec: GoalSpec): Finding[] {
   const unknown = (spec.job?.removePools ?? []).filter((name) => facts.record.value.pools[name] === undefined)
   return [
     ...goalOf(spec).warnings(facts, spec),
-    ...unknown.map((name) => `removePools: the cluster has no pool ${name}`),
+    ...unknown.map((name) => warning('unknownPool', name, `removePools: the cluster has no pool ${name}`)),
   ]
 }

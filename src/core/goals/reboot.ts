@@ -2,6 +2,8 @@ import { changeIn } from '../change/change.js'
 import { keyOf } from '../change/machine-key.js'
 import { otherChangeRefusals } from '../change/other-specs.js'
 import { hasRebooted } from '../change/reach.js'
+import { byCause } from '../findings/by-cause.js'
+import { type Cause, type Finding, refusal, warning } from '../findings/finding.js'
 import { asWholeHosts } from '../hosts/whole-hosts.js'
 import type { Difference } from '../model/difference.js'
 import { bootIdOf, type ClusterNodes, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
@@ -33,7 +35,12 @@ export const reboot: Goal = {
   *refusals(facts, spec) {
     yield* selectionRefusals(facts, spec)
     if (spec.job?.nodes === undefined && !facts.members.some((member) => isIncluded(spec.only, member)))
-      yield `reboot: selects no node; add a pool, such as pools: {worker: {}}, or check skipNodes and ${EXCLUDE_KEY}`
+      yield refusal(
+        'noNodeSelected',
+        'reboot',
+        'reboot: selects no node',
+        `add a pool, such as pools: {worker: {}}, or check skipNodes and ${EXCLUDE_KEY}`,
+      )
     yield* removalRefusals(facts, spec)
     yield* machineRefusals(facts, spec)
     yield* otherChangeRefusals(facts.changes, kindOf(spec), spec)
@@ -43,7 +50,12 @@ export const reboot: Goal = {
       yield* poolWarnings(facts, pool)
       const members = facts.members.filter((member) => member.pool === pool.name)
       if (members.some(({ machine }) => settingDifferences(machine, pool.asked).length > 0))
-        yield `a reboot does not apply or store the settings of pool ${pool.name}; to apply them, start a rollout without reboot`
+        yield warning(
+          'settingsNotApplied',
+          pool.name,
+          `a reboot does not apply or store the settings of pool ${pool.name}`,
+          'to apply them, start a rollout without reboot',
+        )
     }
     yield* leftOutWarnings(facts, spec, 'reboot')
     yield* coveredWarnings(facts, spec)
@@ -106,43 +118,57 @@ function isDue(
 }
 
 /** Names the machines that an unfinished reboot has already covered, because this rollout leaves them out. */
-function coveredWarnings(facts: GoalFacts, spec: JobSpec): string[] {
+function coveredWarnings(facts: GoalFacts, spec: JobSpec): Finding[] {
   const round = roundOf(facts, spec)
   const done = facts.members
     .filter((member) => !isOutOfDate(member) && round.get(member.pool)?.covers(member))
     .map(nameOf)
   if (done.length === 0) return []
   return [
-    `this rollout continues an unfinished reboot, which has covered ${counted(done.length, 'node')}: ${sayNames(done)}`,
+    warning(
+      'rebootContinues',
+      sayNames(done),
+      `this rollout continues an unfinished reboot, which has covered ${counted(done.length, 'node')}: ${sayNames(done)}`,
+    ),
   ]
 }
 
 /** Returns why noderoll cannot reboot the selected machines. */
-function machineRefusals(facts: GoalFacts, spec: JobSpec): string[] {
-  const names = new Map<string, Set<string>>()
-  for (const member of facts.members.filter((one) => isIncluded(spec.only, one))) {
-    const why = whyNoReboot(member, spec, facts)
-    if (why !== null) names.set(why, (names.get(why) ?? new Set<string>()).add(member.machine.name))
-  }
-  return [...names].map(([why, refused]) => `reboot of ${sayNames([...refused])}: ${why}`)
+function machineRefusals(facts: GoalFacts, spec: JobSpec): Finding[] {
+  const found = facts.members
+    .filter((one) => isIncluded(spec.only, one))
+    .flatMap((member) => {
+      const cause = whyNoReboot(member, spec, facts)
+      return cause === null ? [] : { name: member.machine.name, ...cause }
+    })
+  return byCause(found).map(({ names, reason, remedy }) =>
+    refusal('cannotReboot', names, `reboot of ${names}: ${reason}`, remedy),
+  )
 }
 
-function whyNoReboot({ machine, node, pool, type, need }: Member, { job }: JobSpec, facts: GoalFacts): string | null {
+function whyNoReboot({ machine, node, pool, type, need }: Member, { job }: JobSpec, facts: GoalFacts): Cause | null {
   const { host, operation } = machine
   if (job?.reboot === 'replace') {
-    const why = 'noderoll replaces only workers in scale sets without machines.inPlace; set reboot to true'
-    return type === 'worker' && isToDelete({ ...need, how: 'roll' }) ? null : `${why}, or choose pools with --pool`
+    const reason = 'noderoll replaces only workers in scale sets without machines.inPlace'
+    return type === 'worker' && isToDelete({ ...need, how: 'roll' })
+      ? null
+      : { reason, remedy: 'set reboot to true, or choose pools with --pool' }
   }
   const skip = 'or skip the node with --skip-node'
-  const unfinished = `an earlier rollout left a change unfinished; finish that rollout first, ${skip}`
+  const unfinished = {
+    reason: 'an earlier rollout left a change unfinished',
+    remedy: `finish that rollout first, ${skip}`,
+  }
   if (host?.isUnconfirmed || !['stop', 'reboot'].includes(node?.marks.acting?.act ?? 'stop')) return unfinished
   if (host === undefined)
     return job?.reboot === 'ifRequired'
-      ? 'only the provider ssh can ask the operating system; set reboot to true'
+      ? { reason: 'only the provider ssh can ask the operating system', remedy: 'set reboot to true' }
       : null
   // The host may still be starting after an interrupted reboot. The rollout waits for it.
   if (changeIn(facts.changes, pool, 'reboot')?.touched.includes(keyOf(machine.id))) return null
-  if (operation !== null) return `the host has an ${operation}; fix the host, ${skip}`
+  if (operation !== null) return { reason: `the host has an ${operation}`, remedy: `fix the host, ${skip}` }
   const signal = facts.signals.get(machine.name)
-  return signal?.kind === 'unknown' ? `it is unknown whether the host needs a reboot: ${signal.why}, ${skip}` : null
+  return signal?.kind === 'unknown'
+    ? { reason: `it is unknown whether the host needs a reboot: ${signal.why}, ${skip}`, remedy: null }
+    : null
 }

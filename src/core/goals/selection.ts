@@ -1,4 +1,5 @@
 import { inRollOrder } from '../choice/order.js'
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import { nodesOfHosts } from '../hosts/whole-hosts.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
@@ -50,27 +51,48 @@ export function begunJob({ limit, ...job }: Job, { members }: ClusterNodes, only
 }
 
 /** Refuses names in `nodes` and `skipNodes` that are unknown, or that contradict each other. */
-export function* selectionRefusals(facts: ClusterNodes, { job = {}, only }: JobSpec): Iterable<string> {
+export function* selectionRefusals(facts: ClusterNodes, { job = {}, only }: JobSpec): Iterable<Finding> {
   const { members, outsiders } = facts
   const missing = unknownNames(job.nodes ?? [], facts)
   if (missing.length > 0)
-    yield `nodes (--node): no pool contains ${sayNames(missing)}; correct the name, or the selector of its pool`
+    yield refusal(
+      'unknownNode',
+      sayNames(missing),
+      `nodes (--node): no pool contains ${sayNames(missing)}`,
+      'correct the name, or the selector of its pool',
+    )
   // After a typo, noderoll would change the very node that the operator wants to protect.
   const unknown = unknownNames(job.skipNodes ?? [], facts).filter((name) => !outsiders.some((one) => one.name === name))
   if (unknown.length > 0)
-    yield `skipNodes (--skip-node): the cluster has no node ${sayNames(unknown)}; correct or remove the name`
+    yield refusal(
+      'unknownNode',
+      sayNames(unknown),
+      `skipNodes (--skip-node): the cluster has no node ${sayNames(unknown)}`,
+      'correct or remove the name',
+    )
   const named = new Set(job.nodes)
   for (const member of members.filter((one) => named.has(nameOf(one)) || named.has(one.machine.name))) {
     const hasOtherRole = members.some((one) => one.machine.name === member.machine.name && isRolled(only, one.pool))
     const why = member.whySkipped ?? (hasOtherRole ? null : `its pool ${member.pool} is not in only (--pool)`)
-    if (why !== null) yield `nodes (--node): contains ${nameOf(member)}, but ${why}; remove one of the two`
+    if (why !== null)
+      yield refusal(
+        'nodeNamedAndLeftOut',
+        nameOf(member),
+        `nodes (--node): contains ${nameOf(member)}, but ${why}`,
+        'remove one of the two',
+      )
   }
 }
 
-export function* removalRefusals({ outsiders }: ClusterNodes, { job }: JobSpec): Iterable<string> {
+export function* removalRefusals({ outsiders }: ClusterNodes, { job }: JobSpec): Iterable<Finding> {
   const unfinished = outsiders.filter(({ marks }) => isMarked(marks)).map(({ name }) => name)
   if (job?.removePools && unfinished.length > 0)
-    yield `removePools: no pool would contain ${sayNames(unfinished)}, which a rollout left unfinished; finish that rollout first`
+    yield refusal(
+      'unfinishedNodeWithoutPool',
+      sayNames(unfinished),
+      `removePools: no pool would contain ${sayNames(unfinished)}, which a rollout left unfinished`,
+      'finish that rollout first',
+    )
 }
 
 /** Names the nodes that the selection leaves out of date. `expected` names the work, if the operator expects some. */
@@ -78,12 +100,17 @@ export function* leftOutWarnings(
   { members }: ClusterNodes,
   { only }: JobSpec,
   expected: string | null,
-): Iterable<string> {
+): Iterable<Finding> {
   const due = members.filter((member) => isRolled(only, member.pool) && isOutOfDate(member))
   const left = [...new Set(due.filter(({ isUnselected }) => isUnselected).map(nameOf))]
   if (left.length > 0)
-    yield `this rollout leaves ${counted(left.length, 'node')} for a later rollout: ${sayNames(left)}`
-  if (expected !== null && !due.some((member) => isIncluded(only, member))) yield `no selected node needs a ${expected}`
+    yield warning(
+      'nodesLeftForLater',
+      sayNames(left),
+      `this rollout leaves ${counted(left.length, 'node')} for a later rollout: ${sayNames(left)}`,
+    )
+  if (expected !== null && !due.some((member) => isIncluded(only, member)))
+    yield warning('nothingToDo', 'cluster', `no selected node needs a ${expected}`)
 }
 
 /** Returns the names that belong to no machine in a pool. */

@@ -1,6 +1,8 @@
 import type { Change } from '../change/change.js'
 import { keyOf } from '../change/machine-key.js'
 import { otherChangeRefusals } from '../change/other-specs.js'
+import { byCause } from '../findings/by-cause.js'
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import { asWholeHosts } from '../hosts/whole-hosts.js'
 import type { Difference } from '../model/difference.js'
 import { isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
@@ -10,7 +12,7 @@ import { poolsToStore } from '../pools/settings.js'
 import { sayNames } from '../progress.js'
 import { isIncluded, type JobSpec } from '../spec.js'
 import { BEGUN, changeIdIn, DONE, DUE, isBegun, isOpen, progressOf, sourcesOfTask } from '../tasks/progress.js'
-import { byReason, hostRefusals } from '../tasks/refusals.js'
+import { hostRefusals } from '../tasks/refusals.js'
 import { isSuspect, roundOf } from '../tasks/round.js'
 import { type TaskFacts, taskOf } from '../tasks/task.js'
 import { otherVersions } from '../tasks/versions.js'
@@ -44,7 +46,12 @@ export const task: Goal = {
   *refusals(facts, spec) {
     yield* selectionRefusals(facts, spec)
     if (spec.job?.nodes === undefined && !facts.members.some((member) => isIncluded(spec.only, member)))
-      yield `task: selects no node; check only (--pool), skipNodes and ${EXCLUDE_KEY}`
+      yield refusal(
+        'noNodeSelected',
+        'task',
+        'task: selects no node',
+        `check only (--pool), skipNodes and ${EXCLUDE_KEY}`,
+      )
     yield* removalRefusals(facts, spec)
     yield* hostRefusals(facts, spec, taskOf(spec))
     yield* otherChangeRefusals(facts.changes, 'task', spec)
@@ -104,13 +111,20 @@ function progressAtStart(member: Member, change: Change | undefined, read: TaskF
   return read?.answers.get(member.machine.name)?.isUnfinished ? BEGUN : DUE
 }
 
-function* taskWarnings({ members, task: read }: GoalFacts, spec: JobSpec): Iterable<string> {
+function* taskWarnings({ members, task: read }: GoalFacts, spec: JobSpec): Iterable<Finding> {
   const { name, reboot } = taskOf(spec)
-  const answers = [...(read?.answers ?? [])].map(([host, answer]) => ({ ...answer, name: host }))
-  for (const { names, why } of byReason(answers.filter((one) => one.kind === 'current' && one.why !== '')))
-    yield `task ${name} on ${names}: ${why}`
+  const remarks = [...(read?.answers ?? [])].flatMap(([host, { kind, why }]) =>
+    kind === 'current' && why !== '' ? { name: host, reason: why, remedy: null } : [],
+  )
+  for (const { names, reason } of byCause(remarks))
+    yield warning('taskRemark', names, `task ${name} on ${names}: ${reason}`)
   const due = members.filter((member) => isIncluded(spec.only, member) && isOutOfDate(member))
   const unsure = due.filter(({ machine }) => read?.answers.get(machine.name)?.reboot?.kind === 'unknown')
   if (reboot === 'ifRequired' && unsure.length > 0)
-    yield `noderoll always reboots ${sayNames(unsure.map(nameOf))} after this task, because no program there reports whether that is needed; to avoid this, install needrestart or the dnf plugins, or set task.reboot`
+    yield warning(
+      'alwaysReboots',
+      sayNames(unsure.map(nameOf)),
+      `noderoll always reboots ${sayNames(unsure.map(nameOf))} after this task, because no program there reports whether that is needed`,
+      'to avoid this, install needrestart or the dnf plugins, or set task.reboot',
+    )
 }

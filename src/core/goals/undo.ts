@@ -1,5 +1,6 @@
 import { type Change, hasWayBack } from '../change/change.js'
 import { reachOf } from '../change/reach.js'
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import { knownBehind } from '../groups/bootstrap.js'
 import { isSameRollout } from '../holder.js'
 import type { Difference } from '../model/difference.js'
@@ -128,46 +129,73 @@ function toRestore(
 }
 
 /** Returns why noderoll cannot undo the last change at all. `holder` is the rollout that asks. */
-function undoRefusals(facts: GoalFacts, spec: JobSpec, holder: string): string[] {
+function undoRefusals(facts: GoalFacts, spec: JobSpec, holder: string): Finding[] {
   const [{ members }, record, { job }] = [facts, facts.record.value, spec]
   const lastChange = changeToUndo(facts, spec)
   if (members.some(({ machine }) => machine.host !== undefined))
     return [
-      'undo: noderoll stores no earlier release of hosts; start a rollout with the old folder in machines.release',
+      refusal(
+        'noUndoOfHosts',
+        'undo',
+        'undo: noderoll stores no earlier release of hosts',
+        'start a rollout with the old folder in machines.release',
+      ),
     ]
   const fix = 'write the old settings in the spec, and start a rollout'
-  if (lastChange === undefined) return [`undo: noderoll has stored no change of this cluster; ${fix}`]
+  if (lastChange === undefined)
+    return [refusal('nothingToUndo', 'undo', 'undo: noderoll has stored no change of this cluster', fix)]
   if (job?.undo === 'own' && !isSameRollout(lastChange.rollout, holder))
-    return [`undo: this rollout changed no stored setting; to undo the change of ${lastChange.at}, run noderoll undo`]
+    return [
+      refusal(
+        'nothingToUndo',
+        'undo',
+        'undo: this rollout changed no stored setting',
+        `to undo the change of ${lastChange.at}, run noderoll undo`,
+      ),
+    ]
   const changed = facts.pools.filter((pool) => undo.wanted(facts, spec, pool) !== null).map(({ name }) => name)
   const named = spec.pools?.map(({ name }) => name) ?? []
   if (job?.undo === 'last' && changed.length > 0 && named.length > 0 && !named.some((name) => changed.includes(name)))
     return [
-      `undo: the last change is of ${sayNames(changed)}, which this spec does not name; use the spec of that change, or ${fix}`,
+      refusal(
+        'undoOfOtherPools',
+        sayNames(changed),
+        `undo: the last change is of ${sayNames(changed)}, which this spec does not name`,
+        `use the spec of that change, or ${fix}`,
+      ),
     ]
   return Object.entries(lastChange.pools).flatMap(([name, change]) => {
     const now = record.pools[name]?.settings
     // The last change lacks a setting that the provider has refused, and the open change still has it.
     const known = [change, record.lastChange?.pools[name] ?? change].flatMap((one) => [one.to, one.from, wayBack(one)])
     if (now === undefined || known.some((one) => isSame(one, now))) return []
-    return `undo: another client or an older noderoll has changed the settings of pool ${name} since ${lastChange.at}; ${fix}`
+    return refusal(
+      'settingsChangedSince',
+      name,
+      `undo: another client or an older noderoll has changed the settings of pool ${name} since ${lastChange.at}`,
+      fix,
+    )
   })
 }
 
 /** Names the parts of the last change that noderoll cannot undo. */
-function undoWarnings({ members, pools }: PooledNodes, change: LastChange): string[] {
+function undoWarnings({ members, pools }: PooledNodes, change: LastChange): Finding[] {
   const ofPools = Object.entries(change.pools).flatMap(([name, own]) => {
     const inPool = members.filter(({ pool }) => pool === name)
     const exists = pools.some((pool) => pool.name === name)
     const parts = exists ? [...lasting(own, hasGrown(inPool, own))] : ['the pool was removed']
-    return parts.map((why) => `cannot undo in pool ${name}: ${why}`)
+    return parts.map((why) => warning('undoIncomplete', name, `cannot undo in pool ${name}: ${why}`))
   })
   const ofModels = Object.entries(change.models).flatMap(([id, own]) => {
     const exists = members.some(({ machine }) => machine.group?.id === id)
     const parts = exists ? [...lasting(own, true)] : ['it has no instance in a pool; restore its model yourself']
-    return parts.map((why) => `cannot undo in scale set ${id}: ${why}`)
+    return parts.map((why) => warning('undoIncomplete', id, `cannot undo in scale set ${id}: ${why}`))
   })
-  const again = `noderoll has already restored the settings from before ${change.at}; another undo only finishes the remaining nodes`
+  const again = warning(
+    'alreadyUndone',
+    'undo',
+    `noderoll has already restored the settings from before ${change.at}; another undo only finishes the remaining nodes`,
+  )
   return [...(change.isUndone ? [again] : []), ...ofPools, ...ofModels]
 }
 

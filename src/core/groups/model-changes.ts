@@ -1,3 +1,4 @@
+import { attention, type Finding } from '../findings/finding.js'
 import { sayDifferences } from '../model/difference.js'
 import type { Machine } from '../model/machine.js'
 import type { Member } from '../model/member.js'
@@ -39,14 +40,18 @@ export function sharedModelProblems(groups: readonly Group[], { pools, members }
 export function emptyGroupWarnings(
   groups: readonly Group[],
   { pools, machines }: Pick<Pools, 'pools'> & { readonly machines: readonly Machine[] },
-): string[] {
+): Finding[] {
   const asked = pools.map(({ settings }) => settings).filter(isForModel)
   return groups
     .filter(({ id }) => !machines.some(({ group }) => group?.id === id))
     .filter(({ model }) => asked.length > 0 && asked.every((settings) => modelChange(settings, model) !== null))
-    .map(
-      ({ id }) =>
-        `scale set ${id} has no instances, so it is in no pool and keeps its old model; change the model yourself before the scale set grows`,
+    .map(({ id }) =>
+      attention(
+        'emptyScaleSet',
+        id,
+        `scale set ${id} has no instances, so it is in no pool and keeps its old model`,
+        'change the model yourself before the scale set grows',
+      ),
     )
 }
 

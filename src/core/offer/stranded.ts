@@ -1,4 +1,5 @@
 import { selectsPod } from '../drain/filters.js'
+import type { Cause } from '../findings/finding.js'
 import { isMarked } from '../model/marks.js'
 import type { ClusterNodes, Member } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
@@ -11,11 +12,10 @@ import { isWatched } from './offer-of-node.js'
 import { isOfTheMachine, labelsOf, namesTheNode, neededKeys, selectsNode, untolerated } from './placement.js'
 
 /** A pod that could run on no node after the deletion of its machine. */
-export interface Stranded {
+export interface Stranded extends Cause {
   readonly pod: PodRecord
   /** True if the pod asks for its node by name. */
   readonly isPinned: boolean
-  readonly why: string
 }
 
 /** A node that exists or will exist. */
@@ -108,7 +108,7 @@ function strandedOn(node: NodeRecord, pod: PodRecord): Stranded[] {
   const needs = [...keys.map((key) => `the label ${key}=${labels[key]}`), ...(pod.extendedResources ?? [])]
   // Such a pod does not fit its present node either, so the deletion takes nothing from it.
   if (needs.length === 0) return []
-  const why = `pod ${podName(pod)} could run nowhere after the deletion of ${node.name}: it needs ${needs.join(' and ')}`
-  const advice = 'Add this to the model or to a node that stays, change the workload, or list the pod in workloads.skip'
-  return [{ pod, isPinned: keys.some((key) => namesTheNode(key, node)), why: `${why}. ${advice}` }]
+  const reason = `pod ${podName(pod)} could run nowhere after the deletion of ${node.name}: it needs ${needs.join(' and ')}`
+  const remedy = 'Add this to the model or to a node that stays, change the workload, or list the pod in workloads.skip'
+  return [{ pod, isPinned: keys.some((key) => namesTheNode(key, node)), reason, remedy }]
 }

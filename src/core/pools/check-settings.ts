@@ -1,4 +1,5 @@
 import { outOfDate } from '../choice/work.js'
+import { type Finding, refusal } from '../findings/finding.js'
 import { hasModelOrRelease, type Machine } from '../model/machine.js'
 import type { ClusterNodes, Member } from '../model/member.js'
 import { nameOf } from '../model/member.js'
@@ -165,13 +166,17 @@ export function asksAnything({ asked }: Pick<EffectivePool, 'asked'>): boolean {
 }
 
 /** Returns a warning if noderoll cannot verify the restart of some nodes, because they have no usable boot id. */
-export function cannotProve(facts: Pick<SettingsFacts, 'members' | 'only'>): string[] {
+export function cannotProve(facts: Pick<SettingsFacts, 'members' | 'only'>): Finding[] {
   // A Node for which no kubelet has reported yet can still get a usable boot id.
   const lacksBootId = ({ node }: Member): boolean =>
     node?.bootId === null && (node.ready === 'ready' || Boolean(node.kubeletVersion))
   const unproven = outOfDate(facts).filter((member) => member.machine.power === 'running' && lacksBootId(member))
   if (unproven.length === 0) return []
   return [
-    `noderoll cannot verify a restart of ${sayNames(unproven.map(nameOf))}: the boot id is empty, masked or shared with another node`,
+    refusal(
+      'noBootId',
+      sayNames(unproven.map(nameOf)),
+      `noderoll cannot verify a restart of ${sayNames(unproven.map(nameOf))}: the boot id is empty, masked or shared with another node`,
+    ),
   ]
 }

@@ -1,3 +1,4 @@
+import { type Finding, refusal, warning } from '../findings/finding.js'
 import type { PoolSpec, Selector } from '../model/pool.js'
 import { bounded, counted, sayNames } from '../progress.js'
 import type { ClusterRecord } from '../record.js'
@@ -41,13 +42,18 @@ export function scopeRefusals(
   { pools, members }: PooledNodes,
   record: ClusterRecord,
   { rollout, only }: RolloutSpec,
-): string[] {
+): Finding[] {
   const asking = pools.filter((pool) => rollout && isRolled(only, pool.name) && asksAnything(pool))
   if (asking.some(({ name }) => members.some(({ pool }) => pool === name))) return []
   return asking.flatMap(({ name, select }) => {
     const stored = record.pools[name]?.select
     if (select.kind !== 'labels' || (stored && saySelector(stored) === saySelector(select))) return []
-    return `pools.${name}.select: no node has the labels ${saySelector(select)}; correct them, or set rollout to false to store the settings for future nodes`
+    return refusal(
+      'emptyPool',
+      name,
+      `pools.${name}.select: no node has the labels ${saySelector(select)}`,
+      'correct them, or set rollout to false to store the settings for future nodes',
+    )
   })
 }
 
@@ -55,12 +61,17 @@ export function scopeRefusals(
 export function* poolWarnings(
   { pools, members, outsiders }: PooledNodes,
   { name, type, select }: PoolSpec,
-): Iterable<string> {
+): Iterable<Finding> {
   if (!members.some(({ pool }) => pool === name))
-    yield `pool ${name} selects no node, so noderoll changes nothing in it`
+    yield warning('emptyPool', name, `pool ${name} selects no node, so noderoll changes nothing in it`)
   const inForce = pools.find((pool) => pool.name === name)?.select
   const stored = select === null && inForce !== undefined ? saySelector(inForce) : ''
   const missed = outsiders.filter(({ controlPlane }) => controlPlane === (type === 'control'))
   if (stored !== '' && missed.length > 0)
-    yield `pool ${name} keeps its stored selector ${stored}, which leaves ${counted(missed.length, 'node')} in no pool: ${sayNames(missed.map((node) => node.name))}. To remove the selector, write select: {all: true}`
+    yield warning(
+      'storedSelector',
+      name,
+      `pool ${name} keeps its stored selector ${stored}, which leaves ${counted(missed.length, 'node')} in no pool: ${sayNames(missed.map((node) => node.name))}`,
+      'To remove the selector, write select: {all: true}',
+    )
 }

@@ -1,5 +1,6 @@
 import { type Change, changeIn } from '../change/change.js'
 import { isOwn } from '../change/events.js'
+import { type Finding, warning } from '../findings/finding.js'
 import { isSame } from '../goals/last-change.js'
 import type { PooledMachine } from '../model/member.js'
 import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
@@ -66,12 +67,17 @@ function allHave(members: readonly PooledMachine[], pool: string, settings: Pool
 }
 
 /** Names the refused settings that this rollout leaves out, because its "done" does not cover them. */
-export function refusedWarnings({ name, asked, settings }: EffectivePool, changes: readonly Change[]): string[] {
+export function refusedWarnings({ name, asked, settings }: EffectivePool, changes: readonly Change[]): Finding[] {
   const change = changeIn(changes, name, 'settings')
   const aim = change?.failure && !change.isUndone ? change.settings?.to : undefined
   return SETTINGS.filter((setting) => aim && asked[setting] === null && !agreeIn(setting, settings, aim)).map(
     (setting) =>
-      `this rollout leaves out pools.${name}.${FIELDS_IN_SPEC[setting]} of the open change, because the provider refused it; to try it again, write it in the spec`,
+      warning(
+        'refusedSettingLeftOut',
+        name,
+        `this rollout leaves out pools.${name}.${FIELDS_IN_SPEC[setting]} of the open change, because the provider refused it`,
+        'to try it again, write it in the spec',
+      ),
   )
 }
 

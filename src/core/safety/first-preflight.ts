@@ -1,6 +1,7 @@
 import { toBatch } from '../choice/next-batch.js'
 import type { Plan } from '../choice/plan.js'
 import type { RolloutFacts } from '../choice/work.js'
+import { expectedFailure, type Finding, failingAt } from '../findings/finding.js'
 import { type Member, nameOf } from '../model/member.js'
 import { nodeHoldups, type PreflightOptions } from './preflight.js'
 
@@ -10,14 +11,17 @@ export function recoversFirst({ groups, waitsFor }: Plan): boolean {
 }
 
 /** Returns why the other nodes would keep the first batch of a plan from beginning. */
-export function firstHoldups(plan: Plan, facts: RolloutFacts, options: PreflightOptions): string[] {
+export function firstHoldups(plan: Plan, facts: RolloutFacts, options: PreflightOptions): Finding[] {
   const [group] = plan.groups
   const [first] = group?.works ?? []
   const batch = group && toBatch(facts, group.works.slice(0, group.atOnce), false)
   if (first === undefined || !batch || recoversFirst(plan)) return []
-  return nodeHoldups(batch, facts, options).map((why) => sayWouldFail(first.member, why))
+  return [...new Set(nodeHoldups(batch, facts, options))].map((why) => failingPreflight(first.member, why))
 }
 
-export function sayWouldFail(member: Member, why: string): string {
-  return `the preflight of ${nameOf(member)} would fail now: ${why}`
+export function failingPreflight(member: Member, why: string): Finding {
+  return failingAt(
+    'preflight',
+    expectedFailure('preflightFails', nameOf(member), `the preflight of ${nameOf(member)} would fail now: ${why}`),
+  )
 }

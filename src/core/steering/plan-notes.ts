@@ -1,32 +1,49 @@
-import { nextFitting, sayNoWindow, usualSeconds } from '../admission/window.js'
+import { nextFitting, noWindow, usualSeconds } from '../admission/window.js'
+import { type Finding, failingAt, note, warning } from '../findings/finding.js'
 import { type PoolWork, type StageWork, stagesLeft } from './estimate.js'
 import type { SteeringPolicy } from './policy.js'
 import { stagesOf } from './stages.js'
-import type { SteeringState } from './state.js'
+import type { GateReading, SteeringState } from './state.js'
 
-type InPlan = (policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[], nowMs: number) => string[]
+type InPlan = (policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[], nowMs: number) => Finding[]
 
 /** Says how the canary of each pool gets pods. */
 export const canaryNotes: InPlan = (policy, state, works) =>
   works
     .filter(({ pool, hasDonors }) => hasDonors && stagesOf(policy, pool).length > 0)
-    .flatMap((work) => sayCanary(stagesLeft(policy, state, work)).map((note) => `pool ${work.pool}: ${note}`))
+    .flatMap((work) => ofCanary(work.pool, stagesLeft(policy, state, work)))
 
 export const windowRefusals: InPlan = (policy, state, works, nowMs) =>
   works.flatMap((work) => {
     if (state.calendar === null || stagesLeft(policy, state, work).every(({ stage }) => stage.ignoresWindows)) return []
     const seconds = usualSeconds(policy, state, work.pool)
-    return nextFitting(state.calendar.spans, seconds, nowMs) ? [] : sayNoWindow(work.pool, seconds)
+    return nextFitting(state.calendar.spans, seconds, nowMs) ? [] : noWindow(work.pool, seconds)
   })
 
 /** Only the first soak can find the changed nodes empty. Later, they have the pods of the nodes after them. */
-function sayCanary(stages: readonly StageWork[]): string[] {
+function ofCanary(pool: string, stages: readonly StageWork[]): Finding[] {
   const first = stages.find(({ stage }) => stage.soakSeconds > 0)
   if (first === undefined || first === stages.at(-1)) return []
   const soak = `the soak of stage ${first.index + 1}`
   return first.stage.movesNoPods
-    ? [`the changed nodes get only new pods during ${soak}, because movePods is false`]
-    : [
-        `if the changed nodes are empty before ${soak}, noderoll drains the next node onto them, and leaves that node unchanged. To turn this off, set movePods to false`,
+    ? [
+        note(
+          'canaryWithoutDonor',
+          pool,
+          `pool ${pool}: the changed nodes get only new pods during ${soak}, because movePods is false`,
+        ),
       ]
+    : [
+        note(
+          'canaryWithDonor',
+          pool,
+          `pool ${pool}: if the changed nodes are empty before ${soak}, noderoll drains the next node onto them, and leaves that node unchanged`,
+          'To turn this off, set movePods to false',
+        ),
+      ]
+}
+
+export function gateFinding({ name, verdict, why }: GateReading): Finding {
+  if (verdict === 'pass') return note('gatePasses', name, why)
+  return failingAt('gate', warning('gateClosed', name, `${why}. No node begins until this gate passes`))
 }

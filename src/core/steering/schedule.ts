@@ -1,5 +1,6 @@
 import { sayMoment } from '../admission/hold.js'
 import { nextFitting } from '../admission/window.js'
+import { type Finding, note } from '../findings/finding.js'
 import { bounded, counted } from '../progress.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { type PoolWork, stagesLeft } from './estimate.js'
@@ -57,9 +58,13 @@ function poolStagesOf(policy: SteeringPolicy, state: SteeringState, work: PoolWo
 }
 
 /** Returns the schedule as it stands in the notes of a plan, which older clients print. */
-export function scheduleNotes({ pools, window }: Schedule): string[] {
-  const notes = pools.map(({ pool, stages }) => `pool ${pool}: ${stages.map(sayStage).join('; ')}`)
-  return window === null ? notes : [...notes, `the first maintenance window is from ${sayWindow(window)}`]
+export function scheduleNotes({ pools, window }: Schedule): Finding[] {
+  const notes = pools.map(({ pool, stages }) =>
+    note('schedule', pool, `pool ${pool}: ${stages.map(sayStage).join('; ')}`),
+  )
+  return window === null
+    ? notes
+    : [...notes, note('schedule', 'windows', `the first maintenance window is from ${sayWindow(window)}`)]
 }
 
 function sayWindow({ from, to }: NonNullable<Schedule['window']>): string {

@@ -1,7 +1,9 @@
 import { replicaSetOf } from '../drain/detached.js'
 import { podVerdict } from '../drain/filters.js'
 import { sayEvictedFirst, startsFirst } from '../drain/start-first.js'
+import { type Finding, impact } from '../findings/finding.js'
 import type { PodRecord } from '../pods.js'
+import { podName } from '../pods.js'
 import type { ImpactFacts } from './impact-facts.js'
 import { guardOf, needsSuccessors } from './outage.js'
 import { belongsToNode, mayFit, type Room } from './room.js'
@@ -39,18 +41,18 @@ export function whyNotMoved({ id, node, pod }: Exposed, facts: ImpactFacts, room
   return facts.obstacles.get(id) ?? whyNoRoomBeside(pod, rooms, facts.drains.get(node)?.hasSpare === true)
 }
 
-export function* downWorkloads(facts: ImpactFacts, rooms: readonly Room[]): Iterable<string> {
+export function* downWorkloads(facts: ImpactFacts, rooms: readonly Room[]): Iterable<Finding> {
   for (const exposed of exposedWorkloads(facts)) {
     const { id, node, serving } = exposed
     if (serving.some((pod) => startsFirst(pod, facts.policy)) || isGuarded(exposed, facts, rooms)) continue
     const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
     const line = `${id} will be down until a new pod is Ready: ${which} on ${node}`
     if (!isToMove(exposed, facts)) {
-      yield line
+      yield impact('workloadDown', id, line)
       continue
     }
     const why = whyNotMoved(exposed, facts, rooms)
-    if (why !== null) yield `${line}. drain.startFirst cannot move it, because ${why}`
+    if (why !== null) yield impact('workloadDown', id, `${line}. drain.startFirst cannot move it, because ${why}`)
   }
 }
 
@@ -65,11 +67,11 @@ function isGuarded({ node, serving, pod }: Exposed, facts: ImpactFacts, rooms: r
 }
 
 /** Names the pods that a selector of `drain.startFirst` selects, but that keep their own successors from starting. */
-export function* repellingPods({ pods, drains, policy }: ImpactFacts, rooms: readonly Room[]): Iterable<string> {
+export function* repellingPods({ pods, drains, policy }: ImpactFacts, rooms: readonly Room[]): Iterable<Finding> {
   for (const pod of pods) {
     const drain = drains.get(pod.nodeName ?? '')
     if (drain === undefined || !startsFirst(pod, policy) || !repelsSuccessor(pod)) continue
     const why = whyNoRoomBeside(pod, rooms, drain.hasSpare)
-    if (why !== null) yield sayEvictedFirst(pod, why)
+    if (why !== null) yield impact('evictedFirst', podName(pod), sayEvictedFirst(pod, why))
   }
 }

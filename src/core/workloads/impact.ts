@@ -1,5 +1,6 @@
 import { doNotDisruptKey } from '../drain/do-not-disrupt.js'
 import { podVerdict } from '../drain/filters.js'
+import { type Finding, failingAt, impact } from '../findings/finding.js'
 import { type PodRecord, podName, type Resources } from '../pods.js'
 import { downWorkloads, exposedWorkloads, isToMove, repellingPods, whyNotMoved } from './down-workloads.js'
 import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
@@ -9,10 +10,10 @@ import { isFinished } from './workload.js'
 const MOST_OF_A_KIND = 20
 
 /** Describes what the planned drains do to the pods, the most serious effects first. */
-export function planImpact(facts: ImpactFacts): string[] {
+export function planImpact(facts: ImpactFacts): Finding[] {
   const rooms = roomsOf(facts)
   return [
-    ...refusedDrains(facts),
+    ...firstOf(refusedPods(facts), 'the drains will refuse more pods').map((one) => failingAt('drain', one)),
     ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
     ...firstOf(downWorkloads(facts, rooms), 'more workloads will be down'),
     ...firstOf(runningJobs(facts), 'the drains will end more jobs'),
@@ -20,11 +21,6 @@ export function planImpact(facts: ImpactFacts): string[] {
     ...firstOf(protectedPods(facts), 'more pods ask not to be disrupted'),
     ...firstOf(podsWithoutRoom(facts, rooms), 'more pods fit on no other node'),
   ]
-}
-
-/** Names the pods because of which a drain will not begin. */
-export function refusedDrains(facts: ImpactFacts): string[] {
-  return firstOf(refusedPods(facts), 'the drains will refuse more pods')
 }
 
 /** Returns the UIDs of the pods whose successors `drain.startFirst: auto` can start first. */
@@ -40,55 +36,76 @@ function roomsOf({ nodes, pods }: ImpactFacts): Room[] {
   return nodes.map((node) => roomOn(node, podsOn.get(node.name) ?? []))
 }
 
-function firstOf(lines: Iterable<string>, more: string): string[] {
-  const first: string[] = []
+function firstOf(lines: Iterable<Finding>, more: string): Finding[] {
+  const first: Finding[] = []
   for (const line of lines) {
-    if (first.length === MOST_OF_A_KIND) return [...first, `${more}; the plan names only the first ${MOST_OF_A_KIND}`]
+    if (first.length === MOST_OF_A_KIND)
+      return [...first, impact(line.code, 'cluster', `${more}; the plan names only the first ${MOST_OF_A_KIND}`)]
     first.push(line)
   }
   return first
 }
 
-function* refusedPods(facts: ImpactFacts): Iterable<string> {
+function* refusedPods(facts: ImpactFacts): Iterable<Finding> {
   for (const pod of facts.pods.filter(({ nodeName }) => facts.drains.has(nodeName ?? ''))) {
     const verdict = podVerdict(pod, facts.policy, facts)
     if (verdict.kind === 'refuse')
-      yield `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`
+      yield impact(
+        'podRefused',
+        podName(pod),
+        `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`,
+      )
   }
 }
 
-function* protectedPods(facts: ImpactFacts): Iterable<string> {
+function* protectedPods(facts: ImpactFacts): Iterable<Finding> {
   for (const pod of facts.pods.filter(({ nodeName }) => facts.drains.has(nodeName ?? ''))) {
     const key = doNotDisruptKey(pod)
     if (key === null || isFinished(pod) || pod.terminating) continue
     const { kind } = podVerdict(pod, facts.policy, facts)
     const has = `pod ${podName(pod)} on ${pod.nodeName} has the annotation ${key}`
-    if (kind === 'wait') yield `${has}: the drain will wait for it until drain.timeout`
-    if (kind === 'evict') yield `${has}, but noderoll will evict it. To wait for it, set drain.doNotDisrupt to wait`
+    if (kind === 'wait')
+      yield impact('protectedPodAwaited', podName(pod), `${has}: the drain will wait for it until drain.timeout`)
+    if (kind === 'evict')
+      yield impact(
+        'protectedPodEvicted',
+        podName(pod),
+        `${has}, but noderoll will evict it`,
+        'To wait for it, set drain.doNotDisrupt to wait',
+      )
   }
 }
 
 /** `protectedPods` names the jobs that have an annotation. */
-function* runningJobs(facts: ImpactFacts): Iterable<string> {
+function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
   for (const pod of facts.pods.filter(({ nodeName, runsToEnd }) => runsToEnd && facts.drains.has(nodeName ?? ''))) {
     if (!pod.hasStarted || isFinished(pod) || doNotDisruptKey(pod) !== null) continue
     if (podVerdict(pod, facts.policy, facts).kind !== 'evict') continue
-    yield `pod ${podName(pod)} on ${pod.nodeName} runs a job, and its eviction will end that job. To let it finish, select it in drain.waitCompleted`
+    yield impact(
+      'jobEnds',
+      podName(pod),
+      `pod ${podName(pod)} on ${pod.nodeName} runs a job, and its eviction will end that job`,
+      'To let it finish, select it in drain.waitCompleted',
+    )
   }
 }
 
-function* tooLargePods(facts: ImpactFacts, rooms: readonly Room[]): Iterable<string> {
+function* tooLargePods(facts: ImpactFacts, rooms: readonly Room[]): Iterable<Finding> {
   for (const { pod, room, drain } of movingPods(facts, rooms)) {
     for (const [offering, size] of drain.newSizes) {
       const free = freeAfterResize(room, drain.size, size)
       if (isEnough(free, pod)) continue
       const amounts = `it requests ${sayResources(pod.requests)}, and the empty node has about ${sayResources(free)}`
-      yield `pod ${podName(pod)} will not fit on ${room.node.name} with offering ${offering}: ${amounts}`
+      yield impact(
+        'podTooLarge',
+        podName(pod),
+        `pod ${podName(pod)} will not fit on ${room.node.name} with offering ${offering}: ${amounts}`,
+      )
     }
   }
 }
 
-function* podsWithoutRoom(facts: ImpactFacts, rooms: readonly Room[]): Iterable<string> {
+function* podsWithoutRoom(facts: ImpactFacts, rooms: readonly Room[]): Iterable<Finding> {
   // Search once for all pods with the same needs. Of two nodes that fit, at least one is another node.
   const found = new Map<string, readonly Room[]>()
   for (const { pod, room, drain } of movingPods(facts, rooms)) {
@@ -104,7 +121,11 @@ function* podsWithoutRoom(facts: ImpactFacts, rooms: readonly Room[]): Iterable<
     const fitting = found.get(needs) ?? twoThatFit(pod, rooms)
     found.set(needs, fitting)
     if (fitting.every((other) => other === room))
-      yield `pod ${podName(pod)} fits on no other node now: it will stay Pending while ${room.node.name} is out of service`
+      yield impact(
+        'podWithoutRoom',
+        podName(pod),
+        `pod ${podName(pod)} fits on no other node now: it will stay Pending while ${room.node.name} is out of service`,
+      )
   }
 }
 

@@ -1,11 +1,15 @@
+import { type Finding, impact, note } from '../findings/finding.js'
 import { EXCLUDE_FROM_LOAD_BALANCERS } from '../marks/additions.js'
 import type { NodeRecord } from '../model/node.js'
 import { sayNames } from '../progress.js'
 import type { DrainPolicy } from '../spec.js'
 
-export const BALANCERS_UNCHECKED =
-  'noderoll did not check whether load balancers need drain.loadBalancerSettle, because it may not list services. ' +
-  'Add this rule to its ClusterRole: {apiGroups: [""], resources: [services], verbs: [list]}'
+export const BALANCERS_UNCHECKED: Finding = note(
+  'loadBalancersUnchecked',
+  'cluster',
+  'noderoll did not check whether load balancers need drain.loadBalancerSettle, because it may not list services',
+  'Add this rule to its ClusterRole: {apiGroups: [""], resources: [services], verbs: [list]}',
+)
 
 /** True if a load balancer could use one of these nodes, and their drains would not wait for it. */
 export function mayCutOffBalancers(
@@ -16,10 +20,14 @@ export function mayCutOffBalancers(
 }
 
 /** `services` are the names of the Services that have a load balancer. */
-export function settleAdvice(services: readonly string[]): string[] {
+export function settleAdvice(services: readonly string[]): Finding[] {
   if (services.length === 0) return []
   return [
-    `a load balancer can still send requests to a node that noderoll stops (Service ${sayNames(services)}). ` +
+    impact(
+      'loadBalancer',
+      sayNames(services),
+      `a load balancer can still send requests to a node that noderoll stops (Service ${sayNames(services)})`,
       'Set drain.loadBalancerSettle to the time that it needs to remove a node, for example 60s',
+    ),
   ]
 }

@@ -1,3 +1,4 @@
+import { type Finding, warning } from '../findings/finding.js'
 import { type LabelSelector, type PodRecord, podName } from '../pods.js'
 import type { RolloutSpec, WorkloadPolicy } from '../spec.js'
 
@@ -117,10 +118,12 @@ export function sayUnavailable(id: WorkloadId, { available, wanted }: Pick<Workl
   return `${id} has ${available} of ${wanted} pods available`
 }
 
-export function sayLeftOut(id: WorkloadId): string {
+export function uncheckedKind(id: WorkloadId): Finding {
   const { kind } = partsOf(id)
-  return (
-    `noderoll does not check that ${kind}s recover, because it may not read them. ` +
-    `Add this rule to its ClusterRole: {apiGroups: [apps], resources: [${kind.toLowerCase()}s], verbs: [get]}`
+  return warning(
+    'workloadsUnchecked',
+    kind,
+    `noderoll does not check that ${kind}s recover, because it may not read them`,
+    `Add this rule to its ClusterRole: {apiGroups: [apps], resources: [${kind.toLowerCase()}s], verbs: [get]}`,
   )
 }

@@ -1,5 +1,6 @@
 import { NoderollError } from '../../client/noderoll-error.js'
 import type { Permission } from '../../core/access/permissions.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { membership, type PoolSelection } from '../../core/membership.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -144,5 +145,5 @@ function poolsOf(
     pools.push({ ...CONTROL, machines: control, isSuggestion: true })
   }
   const refusals = problems.slice(0, MOST_WARNINGS).map((problem) => sayProblems([problem]))
-  return { pools, warnings: [...refusals, ...unclaimedWarnings(unclaimed)] }
+  return { pools, warnings: [...refusals, ...unclaimedWarnings(unclaimed).map(sayFinding)] }
 }

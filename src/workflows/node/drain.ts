@@ -47,7 +47,7 @@ async function evictRound(node: RollingNode, input: DrainJob): Promise<{ output:
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
   const activity = activityFor(policy)
   const round = await rollout.whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
-  rollout.display.warn(round.output.warnings ?? [])
+  rollout.display.drained(round.output)
   return round
 }
 

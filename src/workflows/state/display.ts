@@ -1,10 +1,12 @@
 import { setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
-import type { PlanReport } from '../../api/activities.js'
+import type { Drained, PlanReport } from '../../api/activities.js'
 import { SEARCH_ATTRIBUTES } from '../../api/messages.js'
 import type { SteeringPlan } from '../../api/steering.js'
 import { type Hold, sayHold } from '../../core/admission/hold.js'
 import { batchNodeName, leftToRoll } from '../../core/choice/batch.js'
 import type { ChangeDescription } from '../../core/description/description.js'
+import { passedBudgets } from '../../core/drain/disruption-budgets.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
 import { bounded, expectedEnd, type Phase, type Progress, skippedIn } from '../../core/progress.js'
 import type { RolloutSpec } from '../../core/spec.js'
@@ -21,6 +23,7 @@ export interface CarriedDisplay extends Pick<Display, 'plan' | 'warnings' | 'hol
   readonly startedAtMs: number
   readonly pausedMs: number
   readonly searchAttributes: boolean
+  readonly forcedBudgets: readonly string[]
 }
 
 interface Sources {
@@ -46,6 +49,7 @@ export class Display {
   private readonly batchNotes = new Set<string>()
   private readonly startedAtMs: number
   private pausedMs: number
+  private forcedBudgets: readonly string[]
   /** True if noderoll's search attributes are registered. A workflow that sets unregistered ones hangs forever. */
   private searchAttributes: boolean
   private shownPhase: Phase | null = null
@@ -61,12 +65,23 @@ export class Display {
     this.hold = earlier.hold ?? null
     this.startedAtMs = earlier.startedAtMs ?? Date.now()
     this.pausedMs = earlier.pausedMs ?? 0
+    this.forcedBudgets = earlier.forcedBudgets ?? []
     this.searchAttributes = earlier.searchAttributes ?? false
   }
 
   carried(): CarriedDisplay {
-    const { plan, description: change, warnings, hold, startedAtMs, pausedMs, searchAttributes } = this
-    return { plan, change, warnings, hold, startedAtMs, pausedMs, searchAttributes, monitored: this.monitor.monitored }
+    const { plan, description: change, warnings, hold, startedAtMs, pausedMs, forcedBudgets, searchAttributes } = this
+    return {
+      plan,
+      change,
+      warnings,
+      hold,
+      startedAtMs,
+      pausedMs,
+      forcedBudgets,
+      searchAttributes,
+      monitored: this.monitor.monitored,
+    }
   }
 
   specChecked(spec: RolloutSpec, hasSearchAttributes: boolean): void {
@@ -145,6 +160,19 @@ export class Display {
 
   warn(warnings: readonly string[]): void {
     this.warnings = bounded([...new Set([...this.warnings, ...warnings])])
+  }
+
+  drained({ warnings = [], forcedBudgets = [] }: Drained): void {
+    this.warn(warnings)
+    this.forcedBudgets = bounded([...new Set([...this.forcedBudgets, ...forcedBudgets])])
+  }
+
+  /** Leaves out the warnings of the plan that a success has disproved. */
+  get warningsAfterSuccess(): readonly string[] {
+    const lasting = new Set(this.warnings)
+    for (const passed of passedBudgets(this.plan?.findings ?? [], this.forcedBudgets))
+      lasting.delete(sayFinding(passed))
+    return [...lasting]
   }
 
   explainEnd(lastError: string | null): void {

@@ -18,7 +18,8 @@ export async function checkSteering(spec: RolloutSpec, { steering, display }: Ro
     throw failure('SettingsRefused', `${plan.refusals.join('. ')}. Nothing was changed`, plan.refusals)
   steering.planWith({ calendar: state.calendar, recordedSeconds: state.recordedSeconds })
   // A running rollout shows its gates in the progress. The warnings of the plan would outlive their cause.
-  display.steeringPlanned({ ...plan, warnings: [], predictedFailures: [] })
+  const findings = plan.findings?.filter(({ level }) => level !== 'warning')
+  display.steeringPlanned({ ...plan, findings, warnings: [], predictedFailures: [] })
 }
 
 export function withSteering(plan: PlanReport, added: SteeringPlan | null): PlanReport {
@@ -26,6 +27,7 @@ export function withSteering(plan: PlanReport, added: SteeringPlan | null): Plan
   return {
     ...plan,
     expectedSeconds: added.expectedSeconds,
+    findings: added.findings && plan.findings && [...added.findings, ...plan.findings],
     notes: bounded([...added.notes, ...plan.notes]),
     warnings: bounded([...added.warnings, ...plan.warnings]),
     refusals: bounded([...added.refusals, ...plan.refusals]),

@@ -6,8 +6,9 @@ import { foldLines } from '../../../src/cli/output/layout.js'
 import { planQuestion } from '../../../src/cli/output/plan-summary.js'
 import { planText } from '../../../src/cli/output/plan-text.js'
 import { ONLY_STORED } from '../../../src/core/choice/plan.js'
-import { predicted } from '../../../src/core/description/predicted-failure.js'
+import type { PredictedFailure } from '../../../src/core/description/predicted-failure.js'
 import { sayChange } from '../../../src/core/description/say.js'
+import { sayFinding } from '../../../src/core/findings/finding.js'
 import type { HostFacts } from '../../../src/core/model/machine.js'
 import { NO_STEERING, type Stage } from '../../../src/core/steering/policy.js'
 import { scheduleNotes, scheduleOf } from '../../../src/core/steering/schedule.js'
@@ -67,7 +68,7 @@ function withStages(plan: PlanReport): PlanReport {
   }))
   const calendar = { spans: [[Date.parse('2027-03-27T21:00Z'), Date.parse('2027-03-28T03:00Z')]], readAtMs: 0 } as const
   const schedule = scheduleOf({ ...NO_STEERING, stages }, { ...START_STATE, calendar }, works, 0)
-  return { ...plan, schedule, notes: [...scheduleNotes(schedule), ...plan.notes] }
+  return { ...plan, schedule, notes: [...scheduleNotes(schedule).map(sayFinding), ...plan.notes] }
 }
 
 /** Returns what a terminal with 80 columns and without colours shows. */
@@ -293,7 +294,7 @@ describe('the plan and the question at 80 columns', () => {
 
   it('of a spec that only stores settings', () => {
     expect(
-      dialogue({ ...planFor(newImage('replace')), onlyStores: true, notes: [ONLY_STORED] }),
+      dialogue({ ...planFor(newImage('replace')), onlyStores: true, notes: [sayFinding(ONLY_STORED)] }),
     ).toMatchInlineSnapshot(`
       "prod: only stores the settings, and changes no node
       With "rollout: true", noderoll would replace 6 of 9 nodes, about 30 min
@@ -512,3 +513,7 @@ describe('the plan', () => {
     expect(plans.map((plan) => exitCodeOfPlan(plan, { strict: true }))).toEqual([0, 7, 3])
   })
 })
+
+function predicted(kind: PredictedFailure['kind'], reasons: readonly string[]): PredictedFailure[] {
+  return reasons.map((why) => ({ kind, why }))
+}

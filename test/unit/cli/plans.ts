@@ -3,6 +3,7 @@ import { START_POSITION } from '../../../src/core/choice/batch.js'
 import { countPools } from '../../../src/core/choice/next-batch.js'
 import { expectedSeconds, planRollout } from '../../../src/core/choice/plan.js'
 import { describeChange } from '../../../src/core/description/describe.js'
+import { sayFinding } from '../../../src/core/findings/finding.js'
 import { assessJob } from '../../../src/core/goals/job.js'
 import type { HostFacts, MachineType } from '../../../src/core/model/machine.js'
 import { type Member, nameOf } from '../../../src/core/model/member.js'
@@ -65,7 +66,7 @@ export function planFor({ members, pools, job = {}, only, record, answer }: Situ
     nodeCount: groups.flatMap(({ works }) => works).length,
     expectedSeconds: expectedSeconds(groups, {}) || null,
     skipped,
-    notes,
+    notes: notes.map(sayFinding),
     pools: countPools(facts),
   }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sayFinding } from '../../../src/core/findings/finding.js'
 import { matchMachines, membership, type PoolSelection } from '../../../src/core/membership.js'
 import type { Machine } from '../../../src/core/model/machine.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
@@ -40,8 +41,10 @@ describe('a machine without a Node that may not belong to the cluster', () => {
       aMachine('parked', { power: 'stopped' }),
     ]
 
-    expect(unclaimedWarnings(unclaimed)).toEqual([expect.stringMatching(/Node: old\. .*start it.*machines.tag/)])
-    expect(unclaimedNotes(unclaimed)).toEqual([
+    expect(unclaimedWarnings(unclaimed).map(sayFinding)).toEqual([
+      expect.stringMatching(/Node: old\. .*start it.*machines.tag/),
+    ])
+    expect(unclaimedNotes(unclaimed).map(sayFinding)).toEqual([
       expect.stringContaining('machine parked is stopped'),
       expect.stringMatching(/Node: jump\. .*kubelet.*machines.tag/),
     ])

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sayFinding } from '../../../src/core/findings/finding.js'
 import { membership, type PoolSelection } from '../../../src/core/membership.js'
 import { saidOnce } from '../../../src/core/said-once.js'
 import { aMachine, aNode } from '../../support/builders.js'
@@ -18,7 +19,7 @@ describe('a problem that affects every node of a pool', () => {
     const { problems } = membership([pool('control')], nodes, machines)
 
     expect(problems).toHaveLength(7)
-    expect(saidOnce(problems)).toEqual([
+    expect(saidOnce('code', problems).map(sayFinding)).toEqual([
       `${SEVEN} has no control-plane role, but pool gpu has the type control; correct the type or the selector of pool gpu`,
     ])
   })
@@ -26,7 +27,7 @@ describe('a problem that affects every node of a pool', () => {
   it('CKS-00 is reported once: the provider has none of the machines', () => {
     const { problems } = membership([pool('worker')], nodes, [])
 
-    expect(saidOnce(problems)).toEqual([
+    expect(saidOnce('code', problems).map(sayFinding)).toEqual([
       `${SEVEN} has no machine at the provider; check the provider options of the spec and the providerID of the node`,
     ])
   })
@@ -34,7 +35,7 @@ describe('a problem that affects every node of a pool', () => {
   it('CKS-00 is reported in detail if it affects one node, and apart from other problems', () => {
     const { problems } = membership([pool('worker')], nodes, [...machines.slice(1), aMachine('x-1')])
 
-    expect(saidOnce(problems)).toEqual([
+    expect(saidOnce('code', problems).map(sayFinding)).toEqual([
       'node w-1 has no machine at the provider (providerID sim://w-1); check the provider options of the spec and the providerID of the node',
       'machine x-1 has no Node in the cluster, but it is running; wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool',
     ])

@@ -1,24 +1,20 @@
-import type { RolloutSpec } from '../../../core/spec.js'
-import { type AutoscaleVerdict, autoscaleVerdict, peaksOf } from '../../../core/strategies/replace/autoscalers.js'
-import type { ClusterFacts } from '../../cluster/facts.js'
-import type { Step } from '../../run/define-step.js'
+import { type Finding, isRefusal, warning } from '../../../core/findings/finding.js'
+import { autoscaleVerdict, peaksOf } from '../../../core/strategies/replace/autoscalers.js'
+import type { CheckInput } from '../../plan/check-input.js'
 
 /** Checks that no autoscaler at the provider answers the spares with deletions. */
-async function checkAutoscalers(
-  { connections: { machines }, attempt: { signal } }: Step,
-  { only }: RolloutSpec,
-  facts: ClusterFacts,
-): Promise<AutoscaleVerdict> {
+async function checkAutoscalers({ step, spec: { only }, facts }: CheckInput): Promise<Finding[]> {
   const peaks = peaksOf({ ...facts, records: facts.record.value.groups ?? {} }, only)
-  const found = peaks.length === 0 ? undefined : await machines.groups?.autoscalers?.(signal)
-  if (found?.kind === 'unknown') return { refusals: [], warnings: [found.why] }
+  const found =
+    peaks.length === 0 ? undefined : await step.connections.machines.groups?.autoscalers?.(step.attempt.signal)
+  if (found?.kind === 'unknown') return [warning('autoscalersUnchecked', 'machines', found.why)]
   return autoscaleVerdict(peaks, found?.autoscalers ?? [])
 }
 
-export async function autoscalerRefusals(step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<string[]> {
-  return spec.rollout ? (await checkAutoscalers(step, spec, facts)).refusals : []
+export async function autoscalerRefusals(input: CheckInput): Promise<Finding[]> {
+  return input.spec.rollout ? (await checkAutoscalers(input)).filter(isRefusal) : []
 }
 
-export async function autoscalerWarnings(step: Step, spec: RolloutSpec, facts: ClusterFacts): Promise<string[]> {
-  return (await checkAutoscalers(step, spec, facts)).warnings
+export async function autoscalerWarnings(input: CheckInput): Promise<Finding[]> {
+  return (await checkAutoscalers(input)).filter((one) => !isRefusal(one))
 }

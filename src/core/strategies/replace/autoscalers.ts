@@ -1,3 +1,4 @@
+import { type Finding, refusal, warning } from '../../findings/finding.js'
 import { isOutOfDate, type Member } from '../../model/member.js'
 import type { PoolSpec } from '../../model/pool.js'
 import type { GroupRecord } from '../../record.js'
@@ -44,14 +45,9 @@ export function peaksOf({ pools, members, machineGroups, records }: PeakFacts, o
   )
 }
 
-export interface AutoscaleVerdict {
-  readonly refusals: string[]
-  readonly warnings: string[]
-}
-
 /** Refuses a peak that no profile of an autoscaler allows, and warns if only some allow it (VMSS-07). */
-export function autoscaleVerdict(peaks: readonly Peak[], autoscalers: readonly Autoscaler[]): AutoscaleVerdict {
-  const verdict: AutoscaleVerdict = { refusals: [], warnings: [] }
+export function autoscaleVerdict(peaks: readonly Peak[], autoscalers: readonly Autoscaler[]): Finding[] {
+  const findings: Finding[] = []
   for (const { group, pool, capacity } of peaks)
     for (const { name, maxima } of autoscalers.filter((one) => one.group === group)) {
       const tooLow = maxima.filter((maximum) => maximum < capacity)
@@ -61,8 +57,7 @@ export function autoscaleVerdict(peaks: readonly Peak[], autoscalers: readonly A
       const what = `${setting} limits scale set ${group} to ${Math.max(...tooLow)} instances, but the rollout needs ${capacity}`
       const risk = `Azure ${isCertain ? 'would' : 'can'} delete instances without a drain`
       const fix = `raise the maximum to ${capacity}, or set maxSurge: 0 and maxUnavailable: 1 in pools.${pool}`
-      const list = isCertain ? verdict.refusals : verdict.warnings
-      list.push(`${what}. ${risk}; ${fix}`)
+      findings.push((isCertain ? refusal : warning)('autoscalerLimit', group, `${what}. ${risk}`, fix))
     }
-  return verdict
+  return findings
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { inheritanceOf } from '../../../../src/core/change/inheritance.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import { jobRefusals } from '../../../../src/core/goals/job.js'
 import { aWorker, inGroup } from '../../../support/builders.js'
 import { Attempts, FAILURE, HOLDER, specOf } from './attempts.js'
@@ -73,7 +74,7 @@ describe('a later rollout', () => {
     attempts.begin({ pools: { b: { ...B, offering: 'large' } }, only: ['b'] }).end()
     const spec = specOf(request)
 
-    expect(jobRefusals(attempts.facts(spec), spec, HOLDER)).toEqual([expect.stringContaining(says)])
+    expect(jobRefusals(attempts.facts(spec), spec, HOLDER).map(sayFinding)).toEqual([expect.stringContaining(says)])
   })
 
   it('may not remove the pool of a change that is not proven', () => {
@@ -82,7 +83,9 @@ describe('a later rollout', () => {
       removePools: ['worker'],
     })
 
-    expect(jobRefusals(afterFailedCanary().facts(spec), spec, HOLDER)).toEqual([expect.stringContaining('not proven')])
+    expect(jobRefusals(afterFailedCanary().facts(spec), spec, HOLDER).map(sayFinding)).toEqual([
+      expect.stringContaining('not proven'),
+    ])
   })
 })
 
@@ -147,7 +150,7 @@ describe('a reboot', () => {
     attempts.begin({}).tell({ kind: 'failed', failure: FAILURE }).end()
     const spec = specOf(REBOOT)
 
-    expect(jobRefusals(attempts.facts(spec), spec, HOLDER)).toEqual([])
+    expect(jobRefusals(attempts.facts(spec), spec, HOLDER).map(sayFinding)).toEqual([])
     expect(attempts.begin(REBOOT).changes.filter(({ failure }) => failure)).toMatchObject([{ kind: 'reboot' }])
   })
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { USUAL_NODE_SECONDS } from '../../../../src/core/choice/node-times.js'
 import { expectedSeconds, type Plan, planRollout } from '../../../../src/core/choice/plan.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import { nameOf } from '../../../../src/core/model/member.js'
 import { aControl, anEtcd, aPool, aWorker, LARGE, several, someFacts } from '../../../support/builders.js'
 
@@ -55,7 +56,7 @@ describe('the plan of a rollout', () => {
 
     const plan = planRollout(someFacts(members, { pools }), START_POSITION)
 
-    expect(plan.notes).toEqual([
+    expect(plan.notes.map(sayFinding)).toEqual([
       'pool worker: noderoll uses maxUnavailable 2 instead of 5, because the pool has 3 workers',
     ])
     expect(plan.skipped.map((skip) => skip.name)).toEqual(['cp-1'])

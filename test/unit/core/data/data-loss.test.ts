@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import { dataVerdict, erasesDisks, tempDiskWarnings } from '../../../../src/core/data/data-loss.js'
 import { volumesOn } from '../../../../src/core/data/local-volumes.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
+import { listsOf } from '../../../../src/core/findings/lists.js'
 import { readVolume } from '../../../../src/providers/kubernetes/pods/volume-record.js'
 import { aPod, aWorker, inGroup, OLD_IMAGE, OLD_KUBELET, onHost } from '../../../support/builders.js'
 import { aVolume, onlyWhere } from '../../../support/rollout/local-volumes.js'
@@ -60,13 +62,15 @@ it.each([
   ['its class', { storageClasses: ['fast'] }, [MEMBER], [VOLUME]],
   ['etcd members', { etcdMembers: true }, [VOLUME], [MEMBER]],
 ])('refuses all other losses if the spec gives up %s', (_, accepted, refusals, warnings) => {
-  expect(dataVerdict(HELD, { volumes: [], storageClasses: [], etcdMembers: false, ...accepted })).toEqual({
+  expect(
+    listsOf(dataVerdict(HELD, { volumes: [], storageClasses: [], etcdMembers: false, ...accepted })),
+  ).toMatchObject({
     refusals,
     warnings,
   })
 })
 
 it('warns about temporary disks only if the machine has a local volume', () => {
-  expect(tempDiskWarnings(HELD)).toEqual([VOLUME])
-  expect(tempDiskWarnings([{ name: 'w-1', etcdMember: false, volumes: [] }])).toEqual([])
+  expect(tempDiskWarnings(HELD).map(sayFinding)).toEqual([VOLUME])
+  expect(tempDiskWarnings([{ name: 'w-1', etcdMember: false, volumes: [] }]).map(sayFinding)).toEqual([])
 })

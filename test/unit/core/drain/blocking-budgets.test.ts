@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { blockingBudgets, type PodsToDrain } from '../../../../src/core/drain/blocking-budgets.js'
+import { listsOf } from '../../../../src/core/findings/lists.js'
 import type { BudgetRecord } from '../../../../src/core/pods.js'
 import type { DrainPolicy } from '../../../../src/core/spec.js'
 import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
@@ -26,8 +27,8 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
 ])('CKS-16 the plan for a disruption budget that %s', (_, budgets, changes, warnings, failures) => {
   const drained = { pods: [{ node: 'w-1', pods: [POD] }], isComplete: true, moved: new Set<string>(), ...changes }
 
-  const found = blockingBudgets(drained, budgets, { ...DRAIN_POLICY, ...changes })
+  const found = listsOf(blockingBudgets(drained, budgets, { ...DRAIN_POLICY, ...changes }))
 
   expect(found.warnings).toHaveLength(warnings)
-  expect(found.failures.map(({ why }) => why)).toEqual(failures)
+  expect(found.predictedFailures.map(({ why }) => why)).toEqual(failures)
 })

@@ -8,6 +8,7 @@ import {
   usersOf,
   withoutSharedBudgets,
 } from '../../../../src/core/drain/disruption-budgets.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { BudgetRecord, LabelSelector, PodRecord } from '../../../../src/core/pods.js'
 import { aBatch, aPod, aWorker } from '../../../support/builders.js'
 
@@ -186,7 +187,7 @@ describe('a batch whose nodes have pods of the same PodDisruptionBudget', () => 
       { node: 'w-2', pods: [web()] },
     ]
 
-    expect(withoutSharedBudgets(three, podsOf, [aBudget()]).notes).toEqual([
+    expect(withoutSharedBudgets(three, podsOf, [aBudget()]).notes.map(sayFinding)).toEqual([
       'w-2 waits for w-1: disruption budget shop/web protects its pods, and allows 1 eviction now',
     ])
   })
@@ -214,7 +215,9 @@ describe('a batch whose nodes have pods of the same PodDisruptionBudget', () => 
   ])('is named in the plan: %s', (_, disruptionsAllowed, expected) => {
     const podsOf = ['w-1', 'w-2'].map((node) => ({ node, pods: [web()] }))
 
-    expect(sharedBudgets([...podsOf, { node: 'w-3', pods: [] }], [aBudget({ disruptionsAllowed })])).toEqual(expected)
+    expect(
+      sharedBudgets([...podsOf, { node: 'w-3', pods: [] }], [aBudget({ disruptionsAllowed })]).map(sayFinding),
+    ).toEqual(expected)
   })
 
   it('lists the nodes with unfinished pods of the budget', () => {

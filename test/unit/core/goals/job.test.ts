@@ -3,6 +3,7 @@ import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { toBatch } from '../../../../src/core/choice/next-batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
 import type { RolloutFacts, Work } from '../../../../src/core/choice/work.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { GoalFacts } from '../../../../src/core/goals/goal.js'
 import { assessJob, jobRefusals, jobWarnings } from '../../../../src/core/goals/job.js'
 import type { MachineType } from '../../../../src/core/model/machine.js'
@@ -93,7 +94,9 @@ describe('the nodes of a job', () => {
     ['this rollout changed no stored setting', { undo: 'own' }, WORKERS, { lastChange }],
     ['has changed the settings of pool worker', { undo: 'last' }, WORKERS, { lastChange, pools: edited }],
   ])('refuses: %s', (says, job, members, stored) => {
-    expect(jobRefusals(seenBy(job, members, stored), { job }, HOLDER)).toEqual([expect.stringContaining(says)])
+    expect(jobRefusals(seenBy(job, members, stored), { job }, HOLDER).map(sayFinding)).toEqual([
+      expect.stringContaining(says),
+    ])
   })
 })
 
@@ -122,6 +125,6 @@ describe('the last change', () => {
     const job: Job = { undo: 'last' }
     const facts = seenBy(job, WORKERS, { lastChange: { ...lastChange, pools: { worker: { from: NO_SETTINGS, to } } } })
 
-    expect([...jobWarnings(facts, { job, pools: [] })]).toEqual([expect.stringContaining(says)])
+    expect([...jobWarnings(facts, { job, pools: [] })].map(sayFinding)).toEqual([expect.stringContaining(says)])
   })
 })

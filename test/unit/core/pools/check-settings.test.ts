@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { Machine } from '../../../../src/core/model/machine.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import type { PoolSettings } from '../../../../src/core/model/pool.js'
@@ -238,7 +239,7 @@ describe('the warning about nodes whose restart cannot be verified', () => {
   ])('CKS-18 depends on the boot id of the node: %s', (_, member, expected) => {
     const pools = [aPool('worker', { settings: LARGE })]
 
-    expect(cannotProve({ members: [withNeed(member, pools)] })).toEqual(
+    expect(cannotProve({ members: [withNeed(member, pools)] }).map(sayFinding)).toEqual(
       expected
         ? ['noderoll cannot verify a restart of w-1: the boot id is empty, masked or shared with another node']
         : [],

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import { firstHoldups } from '../../../../src/core/safety/first-preflight.js'
 import { aWorker, someFacts } from '../../../support/builders.js'
@@ -27,7 +28,7 @@ it.each<[string, Member, number, unknown[]]>([
 ])('CKS-12 the first preflight of a plan %s', (_, other, tolerateUnready, expected) => {
   const facts = someFacts([aWorker('w-1'), aWorker('w-2'), other])
 
-  expect(firstHoldups(planRollout(facts, START_POSITION), facts, { tolerateUnready, startStopped: true })).toEqual(
-    expected,
-  )
+  expect(
+    firstHoldups(planRollout(facts, START_POSITION), facts, { tolerateUnready, startStopped: true }).map(sayFinding),
+  ).toEqual(expected)
 })

@@ -6,6 +6,7 @@ import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
 import { describeChange } from '../../../../src/core/description/describe.js'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { GoalFacts } from '../../../../src/core/goals/goal.js'
 import { assessJob, jobRefusals } from '../../../../src/core/goals/job.js'
 import { task as goal } from '../../../../src/core/goals/task.js'
@@ -91,7 +92,7 @@ function seen(situation: Situation): { facts: GoalFacts & RolloutFacts; spec: Jo
 
 function refusals(situation: Situation): string {
   const { facts, spec } = seen(situation)
-  return [...jobRefusals(facts, spec, ''), ...openTaskRefusals(facts, spec)].join('\n')
+  return [...jobRefusals(facts, spec, ''), ...openTaskRefusals(facts, spec)].map(sayFinding).join('\n')
 }
 
 describe('the hosts that get a task', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import type { BudgetRecord, PodRecord } from '../../../../src/core/pods.js'
 import type { DrainPolicy } from '../../../../src/core/spec.js'
@@ -56,7 +57,7 @@ function impactOf(
     workloads: DEFAULT_POLICY,
     obstacles: new Map(),
     ...more,
-  })
+  }).map(sayFinding)
 }
 
 describe('the impact of a plan', () => {

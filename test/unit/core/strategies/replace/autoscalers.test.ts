@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { listsOf } from '../../../../../src/core/findings/lists.js'
 import type { Member } from '../../../../../src/core/model/member.js'
 import { autoscaleVerdict, type PeakFacts, peaksOf } from '../../../../../src/core/strategies/replace/autoscalers.js'
 import { aWorker, inGroup } from '../../../../support/builders.js'
@@ -43,7 +44,8 @@ it.each<[string, Partial<PeakFacts>, number[], 'refusals' | 'warnings' | null]>(
     { name: 'other', group: 'other', maxima: [1] },
   ]
 
-  const verdict = autoscaleVerdict(peaksOf({ ...facts, ...changes }, undefined), autoscalers)
+  const { refusals, warnings } = listsOf(autoscaleVerdict(peaksOf({ ...facts, ...changes }, undefined), autoscalers))
+  const verdict = { refusals, warnings }
 
   expect(verdict).toEqual({
     refusals: [],

@@ -1,0 +1,35 @@
+import { drainedNodes } from '../../core/choice/plan.js'
+import { blockingBudgets } from '../../core/drain/blocking-budgets.js'
+import { sharedBudgets } from '../../core/drain/disruption-budgets.js'
+import type { Finding } from '../../core/findings/finding.js'
+import { podsOf } from '../batch/budgets.js'
+import type { PlanInput } from './check-input.js'
+
+/** Maximum number of nodes whose pods noderoll reads for a plan. */
+const MOST_NODES = 50
+
+/** Finds the disruption budgets that are in the way of the planned drains. */
+export async function budgetsInPlan({
+  step,
+  spec,
+  plan: { groups },
+  workloads: { moved, disturbed },
+  readBudgets,
+}: PlanInput): Promise<Finding[]> {
+  const names = drainedNodes(groups)
+  const budgets = names.length === 0 ? [] : await readBudgets()
+  if (budgets.length === 0) return []
+  const pods = await podsOf(step, names.slice(0, MOST_NODES))
+  const unread = new Set<string | null>(names.slice(MOST_NODES))
+  const later = disturbed.flatMap((pod) => (unread.has(pod.nodeName) ? { node: pod.nodeName ?? '', pods: [pod] } : []))
+  const together = groups.filter(({ atOnce }) => atOnce > 1).map((group) => new Set(drainedNodes([group])))
+  return [
+    ...blockingBudgets({ pods: [...pods, ...later], isComplete: unread.size === 0, moved }, budgets, spec.drain),
+    ...together.flatMap((nodes) =>
+      sharedBudgets(
+        pods.filter(({ node }) => nodes.has(node)),
+        budgets,
+      ),
+    ),
+  ]
+}

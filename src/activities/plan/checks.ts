@@ -1,0 +1,102 @@
+import { ONLY_STORED } from '../../core/choice/plan.js'
+import { attention, type Finding } from '../../core/findings/finding.js'
+import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
+import { cannotProve } from '../../core/pools/check-settings.js'
+import { scopeRefusals } from '../../core/pools/pool-scope.js'
+import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
+import { canaryNotes, windowRefusals } from '../../core/steering/plan-notes.js'
+import { scheduleNotes } from '../../core/steering/schedule.js'
+import { openTaskRefusals } from '../../core/tasks/refusals.js'
+import { unclaimedNotes, unclaimedWarnings } from '../../core/unclaimed-machines.js'
+import { strandedInPlan } from '../batch/stranded-pods.js'
+import { checkAccess } from '../cluster/check-access.js'
+import { selfHostingRefusals } from '../cluster/self-hosting.js'
+import { lockRefusals } from '../cluster/take-lease.js'
+import { notThisCluster, providerIsBusy, withoutEtcd } from '../cluster/this-cluster.js'
+import { dataRefusals, dataWarnings } from '../data/data-loss.js'
+import { startFirstRefusals, startFirstWarnings } from '../drain/check-start-first.js'
+import { checkAutomaticUndo, endpointRefusals, planMetricGates } from '../steering/check-rules.js'
+import { planObjectGates } from '../steering/plan-object-gates.js'
+import { autoscalerRefusals, autoscalerWarnings } from '../strategies/replace/check-autoscalers.js'
+import { zoneRefusals } from '../strategies/replace/zone-refusals.js'
+import { hostRefusals } from '../strategies/services/host-refusals.js'
+import { budgetsInPlan } from './budgets-in-plan.js'
+import type { PlanInput, PreviewInput, StartInput, SteeringInput } from './check-input.js'
+import { preflightInPlan } from './preflight-in-plan.js'
+
+/** A check runs if its caller has the input for it. */
+interface Inputs {
+  readonly preview?: PreviewInput | undefined
+  readonly start?: StartInput
+  readonly plan?: PlanInput
+  readonly steering?: SteeringInput
+}
+
+type Check<Input> = (input: Input) => Iterable<Finding> | Promise<Iterable<Finding>>
+
+/** All checks of a plan. None changes anything. Findings of the same level appear in this order. */
+const CHECKS: readonly Check<Inputs>[] = [
+  at('preview', lockRefusals),
+  at('preview', ({ facts, spec }) => jobWarnings(facts, spec)),
+  at('preview', (input) => checkAccess(input, 'all')),
+
+  at('start', operationRefusals),
+  at('start', async ({ step }) => versionRefusals(await step.connections.cluster.serverVersion(step.attempt.signal))),
+  at('start', ({ spec, facts }) => notThisCluster(spec.target, facts)),
+  at('start', ({ step, spec, facts }) => jobRefusals(facts, spec, step.holder)),
+  at('start', ({ spec, facts }) => openTaskRefusals(facts, spec)),
+  at('start', ({ spec, facts }) => scopeRefusals(facts, facts.record.value, spec)),
+  at('start', ({ verdict }) => verdict.findings),
+  at('start', ({ spec, facts }) => withoutEtcd(spec.target, facts)),
+  at('start', ({ spec, facts }) => (spec.rollout ? cannotProve({ ...facts, only: spec.only }) : [])),
+  at('start', selfHostingRefusals),
+  at('start', dataRefusals),
+  at('start', startFirstRefusals),
+  at('start', hostRefusals),
+  at('start', autoscalerRefusals),
+  at('start', zoneRefusals),
+
+  at('plan', ({ spec }) => (spec.rollout ? [] : [ONLY_STORED])),
+  at('plan', ({ reservedPools }) => reservedPools),
+  at('plan', ({ plan }) => plan.notes),
+  at('plan', firstWaits),
+  at('plan', ({ facts }) => unclaimedWarnings(facts.unclaimed)),
+  at('plan', ({ facts }) => unclaimedNotes(facts.unclaimed)),
+  at('plan', preflightInPlan),
+  at('plan', strandedInPlan),
+  at('plan', ({ workloads }) => workloads.findings),
+  at('plan', dataWarnings),
+  at('plan', autoscalerWarnings),
+  at('plan', startFirstWarnings),
+  at('plan', budgetsInPlan),
+  at('plan', ({ workloads }) => workloads.unchecked),
+
+  at('steering', ({ schedule }) => scheduleNotes(schedule)),
+  at('steering', ({ policy, state, works, nowMs }) => canaryNotes(policy, state, works, nowMs)),
+  at('steering', endpointRefusals),
+  at('steering', checkAutomaticUndo),
+  at('steering', planMetricGates),
+  at('steering', planObjectGates),
+  at('steering', ({ policy, state, works, nowMs }) => windowRefusals(policy, state, works, nowMs)),
+]
+
+export async function runChecks(inputs: Inputs): Promise<Finding[]> {
+  const findings: Finding[] = []
+  for (const check of CHECKS) findings.push(...(await check(inputs)))
+  return findings
+}
+
+function at<When extends keyof Inputs>(when: When, check: Check<NonNullable<Inputs[When]>>): Check<Inputs> {
+  return ({ [when]: input }) => (input ? check(input) : [])
+}
+
+async function operationRefusals({ step }: StartInput): Promise<Finding[]> {
+  const operation = await step.connections.machines.clusterOperation(step.attempt.signal, 'seconds')
+  return operation === null ? [] : [providerIsBusy(operation)]
+}
+
+function firstWaits({ plan }: PlanInput): Finding[] {
+  return plan.waitsFor.map((why) =>
+    attention('waitsFirst', 'cluster', `before the first change, the rollout waits for: ${why}`),
+  )
+}

@@ -1,0 +1,57 @@
+import type { PredictedFailure } from '../description/predicted-failure.js'
+import type { Problem } from '../model/problem.js'
+
+/**
+ * - `refusal`: the rollout does not begin.
+ * - `failure`: the rollout would begin, and then fail.
+ * - `warning`: a risk, or work that the rollout leaves out.
+ * - `impact`: what a drain does to a workload.
+ * - `attention`: a note that a user must see.
+ * - `note`: a detail.
+ */
+export type FindingLevel = 'refusal' | 'failure' | 'warning' | 'impact' | 'attention' | 'note'
+
+export interface Cause {
+  readonly reason: string
+  /** A sentence, or a clause in lower case that continues the reason. Null if noderoll has no advice of its own. */
+  readonly remedy: string | null
+}
+
+/** One result of a check of the plan. Its texts can change between releases; its code does not. */
+export interface Finding extends Cause {
+  readonly level: FindingLevel
+  readonly code: string
+  /** What it is about: a field of the spec, `cluster`, or names, for example of a pool, a pod or some nodes. */
+  readonly subject: string
+  /** Set if the rollout would fail at this. A warning or an impact can have it, too. */
+  readonly fails?: PredictedFailure['kind'] | undefined
+}
+
+type Make = (code: string, subject: string, reason: string, remedy?: string | null) => Finding
+
+function ofLevel(level: FindingLevel): Make {
+  return (code, subject, reason, remedy = null) => ({ level, code, subject, reason, remedy })
+}
+
+export const refusal: Make = ofLevel('refusal')
+export const expectedFailure: Make = ofLevel('failure')
+export const warning: Make = ofLevel('warning')
+export const impact: Make = ofLevel('impact')
+export const attention: Make = ofLevel('attention')
+export const note: Make = ofLevel('note')
+
+export function refusalsFor(code: string, problems: readonly Problem[]): Finding[] {
+  return problems.map(({ where, what, fix }) => refusal(code, where, `${where}: ${what}`, fix))
+}
+
+export function failingAt(kind: PredictedFailure['kind'], finding: Finding): Finding {
+  return { ...finding, fails: kind }
+}
+
+export function isRefusal({ level }: Finding): boolean {
+  return level === 'refusal'
+}
+
+export function sayFinding({ reason, remedy }: Cause): string {
+  return remedy === null ? reason : `${reason}${/^[A-Z]/.test(remedy) ? '.' : ';'} ${remedy}`
+}
