@@ -103,6 +103,16 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     expect((plan as unknown as { result: PlanReport }).result).toMatchObject({
       warnings: [warning],
       predictedFailures: [{ kind: 'budget', why: warning }],
+      findings: expect.arrayContaining([
+        {
+          level: 'warning',
+          code: 'budgetNeverAllows',
+          subject: 'default/only-on-w-2',
+          reason: expect.stringContaining('cannot drain w-2'),
+          remedy: 'Add a replica, or set maxUnavailable of the budget to at least 1',
+          fails: 'budget',
+        },
+      ]),
     })
     expect(end).toMatchObject({
       kind: 'failed',

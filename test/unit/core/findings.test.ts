@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest'
+import { passedBudgets } from '../../../src/core/drain/disruption-budgets.js'
+import {
+  attention,
+  expectedFailure,
+  failingAt,
+  impact,
+  note,
+  refusal,
+  warning,
+} from '../../../src/core/findings/finding.js'
+import { listsOf, withoutPredictions } from '../../../src/core/findings/lists.js'
+
+const FINDINGS = [
+  attention('waitsFirst', 'cluster', 'the rollout waits'),
+  note('schedule', 'stages', 'one canary'),
+  refusal('locked', 'cluster', 'the cluster is locked', 'Wait'),
+  failingAt('budget', warning('budgetNeverAllows', 'shop/api', 'a budget blocks', 'add a replica')),
+  failingAt('preflight', expectedFailure('preflightFails', 'w-1', 'w-1 is not Ready')),
+  impact('workloadDown', 'shop/db', 'shop/db is down'),
+]
+
+it('derives each list of sentences from the findings', () => {
+  expect(listsOf(FINDINGS)).toEqual({
+    findings: FINDINGS,
+    refusals: ['the cluster is locked. Wait'],
+    warnings: ['a budget blocks; add a replica'],
+    impact: ['shop/db is down'],
+    notes: ['one canary', 'the rollout waits'],
+    importantNotes: ['the rollout waits'],
+    predictedFailures: [
+      { kind: 'preflight', why: 'w-1 is not Ready' },
+      { kind: 'budget', why: 'a budget blocks; add a replica' },
+    ],
+  })
+})
+
+it('keeps a refusal and a predicted failure that come after too many warnings', () => {
+  const many = Array.from({ length: 500 }, (_, index) => warning('emptyPool', `p-${index}`, 'no machine'))
+
+  const { warnings, refusals, predictedFailures } = listsOf([...many, ...FINDINGS])
+
+  expect([warnings.length, refusals.length, predictedFailures.length]).toEqual([100, 1, 2])
+})
+
+it('keeps the warnings of a request that changes no node, and predicts no failure', () => {
+  expect(listsOf(withoutPredictions(FINDINGS))).toMatchObject({
+    warnings: ['a budget blocks; add a replica'],
+    predictedFailures: [],
+  })
+})
+
+it.each([
+  [[], ['shop/api']],
+  [['shop/api-v2'], ['shop/api']],
+  [['shop/api'], []],
+])('after drains that were forced past %j, the passed budgets are %j', (forced, passed) => {
+  expect(passedBudgets(FINDINGS, forced).map(({ subject }) => subject)).toEqual(passed)
+})
