@@ -13,9 +13,7 @@ import { Scheduler } from './scheduler.js'
  * stop: no phase then begins a node, and there is no proof.
  */
 export async function rollCluster(rollout: Rollout): Promise<RolloutResult> {
-  const scheduler = new Scheduler(rollout)
-
-  const proof = await scheduler.supervise(async () => {
+  const proof = await Scheduler.run(rollout, async (scheduler) => {
     await readPlan(rollout)
     await finishEarlierAttempts(rollout, scheduler) // only the machines that they have reached, with a proof
     const lastChoice = await scheduler.rollSelectedNodes() // all other nodes: see roll-node.ts

@@ -28,15 +28,17 @@ export class Scheduler {
   /** A bug fails the workflow task at once. After a fix, Temporal continues the workflow where it stopped. */
   private readonly bug = new Trigger<never>()
 
-  constructor(rollout: Rollout) {
+  private constructor(rollout: Rollout) {
     this.rollout = rollout
   }
 
   /** Runs phases that start nodes. Always waits for the nodes in progress. */
-  supervise<T>(phases: () => Promise<T>): Promise<T> {
-    return this.rollout.underAdmission(async () => {
-      const result = await Promise.race([this.bug, phases()])
-      await Promise.race([this.bug, this.untilIdle()])
+  static run<T>(rollout: Rollout, phases: (scheduler: Scheduler) => Promise<T>): Promise<T> {
+    return rollout.underAdmission(async () => {
+      // Outside this scope, Temporal's cancel would reject the trigger `bug`.
+      const scheduler = new Scheduler(rollout)
+      const result = await Promise.race([scheduler.bug, phases(scheduler)])
+      await Promise.race([scheduler.bug, scheduler.untilIdle()])
       return result
     })
   }

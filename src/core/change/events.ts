@@ -9,10 +9,10 @@ import { type Change, type ChangeFailure, FIRST_STAGE, type OwedHook, union } fr
 import { keyOf } from './machine-key.js'
 
 /** What a rollout tells its changes. Each event may arrive twice. One without a pool is for all its changes. */
-export type ChangeEvent = {
-  readonly pool?: string
-} & /** `newIn` is the group of a new machine that has passed its verification. */
-(
+export type ChangeEvent = { readonly pool?: string } & EventContent
+
+type EventContent =
+  /** `newIn` is the group of a new machine that has passed its verification. */
   | { readonly kind: 'touched'; readonly machineId: string; readonly stage?: number; readonly newIn?: string }
   /** The machine has stayed as it was, or is gone without a replacement. */
   | { readonly kind: 'untouched'; readonly machineId: string }
@@ -30,7 +30,6 @@ export type ChangeEvent = {
   | { readonly kind: 'failed'; readonly failure: Omit<ChangeFailure, 'of'>; readonly blamed?: string }
   /** All that the change had touched has passed its checks. */
   | { readonly kind: 'settled' }
-)
 
 /** For all changes together, so that the ConfigMap stays small. */
 const MOST_BASELINES = 1_000
