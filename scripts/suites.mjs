@@ -11,9 +11,8 @@ import { ROOT } from './install.mjs'
 export const SUITES = {
   // `npm run test:unit`
   unit: ['test/unit/'],
-  // `npm test`: the main job with each provider that needs no root, the main path of the CLI, and cheap tests.
+  // `npm test`: the main job with each provider that needs no root, the output of the CLI, and cheap tests.
   test: [
-    'test/cli/commands.test.ts',
     'test/rollout/change/cloudstack.test.ts',
     'test/rollout/open-change/workloads.test.ts',
     'test/rollout/change/success.test.ts',
@@ -50,6 +49,7 @@ export const SUITES = {
   ],
   // `.ci/run`: the main good and bad case of each provider and job, and a test of each guarantee.
   ci: [
+    'test/cli/commands.test.ts',
     // Upgrades, crashes and random troubles.
     'test/compatibility/steering.test.ts',
     'test/compatibility/recording/steering.test.ts',

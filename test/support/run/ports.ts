@@ -1,5 +1,7 @@
 import { createServer } from 'node:net'
-import { SLOTS } from './slots.js'
+
+/** The maximum number of test files that run in parallel. Each has its own control plane and Temporal namespace. */
+export const SLOTS = 7
 
 /** Each test process has its own ports, and so has the global setup. A server that is down thus keeps its port. */
 const PORTS_PER_PROCESS = Math.floor(12_000 / (SLOTS + 1))

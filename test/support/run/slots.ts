@@ -10,8 +10,7 @@ declare module 'vitest' {
   }
 }
 
-/** The maximum number of test files that run in parallel. Each has its own control plane and Temporal namespace. */
-export const SLOTS = 7
+export { SLOTS } from './ports.js'
 
 export interface SlotAccess {
   access: ControlPlaneAccess

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 
 const inRepository = (path: string) => new URL(`../../../${path}`, import.meta.url)
 const page = readFileSync(inRepository('ARCHITECTURE.md'), 'utf8')
-const quoted = (text: string) => [...text.matchAll(/`([^`]+)`/g)].map(([, word = '']) => word)
+const quoted = (text: string) => [...text.matchAll(/`([^`\n]+)`/g)].map(([, word = '']) => word)
 
 it('ARCHITECTURE.md names only files and folders that exist', () => {
   const paths = quoted(page).filter((word) => /^(src|test|simulation|docs)\//.test(word))

@@ -45,6 +45,6 @@ describe.each(['restart', 'reimage', 'replace', 'services'] as const)('zones wit
     const { groups, notes } = planRollout(someFacts(members, { pools }), START_POSITION)
 
     expect(groups.map(({ works }) => works.length)).toEqual([2, 2, 2])
-    expect(notes).toEqual([expect.stringContaining('one zone at a time')])
+    expect(notes).toMatchObject([{ code: 'oneZoneAtATime', reason: expect.stringContaining('one zone at a time') }])
   })
 })
