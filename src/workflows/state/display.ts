@@ -5,7 +5,7 @@ import type { SteeringPlan } from '../../api/steering.js'
 import { type Hold, sayHold } from '../../core/admission/hold.js'
 import { batchNodeName, leftToRoll } from '../../core/choice/batch.js'
 import type { ChangeDescription } from '../../core/description/description.js'
-import { passedBudgets } from '../../core/drain/disruption-budgets.js'
+import { passedBudgets, withoutPassedBudgets } from '../../core/drain/disruption-budgets.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
 import { bounded, expectedEnd, type Phase, type Progress, skippedIn } from '../../core/progress.js'
@@ -169,9 +169,9 @@ export class Display {
 
   /** Leaves out the warnings of the plan that a success has disproved. */
   get warningsAfterSuccess(): readonly string[] {
+    if (this.plan?.findings === undefined) return withoutPassedBudgets(this.warnings)
     const lasting = new Set(this.warnings)
-    for (const passed of passedBudgets(this.plan?.findings ?? [], this.forcedBudgets))
-      lasting.delete(sayFinding(passed))
+    for (const passed of passedBudgets(this.plan.findings, this.forcedBudgets)) lasting.delete(sayFinding(passed))
     return [...lasting]
   }
 

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
-import { passedBudgets } from '../../../src/core/drain/disruption-budgets.js'
+import type { PlanReport } from '../../../src/api/activities.js'
+import { findingsOf } from '../../../src/cli/output/older-findings.js'
+import { passedBudgets, withoutPassedBudgets } from '../../../src/core/drain/disruption-budgets.js'
 import {
   attention,
   expectedFailure,
@@ -56,4 +58,20 @@ it.each([
   [['shop/api'], []],
 ])('after drains that were forced past %j, the passed budgets are %j', (forced, passed) => {
   expect(passedBudgets(FINDINGS, forced).map(({ subject }) => subject)).toEqual(passed)
+})
+
+it('finds a passed budget in the sentences of an older worker', () => {
+  const warned = 'noderoll cannot drain w-2: disruption budget shop/api never allows an eviction'
+  const forced = 'pod shop/api-1 was deleted although it is protected by budget shop/api (needs 1 healthy)'
+
+  expect(withoutPassedBudgets([warned, 'another warning'])).toEqual(['another warning'])
+  expect(withoutPassedBudgets([warned, forced])).toEqual([warned, forced])
+})
+
+it('shows a warning that an older workflow has added without a finding', () => {
+  const plan = listsOf(FINDINGS) as PlanReport
+  const mixed = { ...plan, warnings: ['a gate is closed', ...plan.warnings] }
+
+  expect(findingsOf(plan)).toEqual(FINDINGS)
+  expect(listsOf(findingsOf(mixed)).warnings).toEqual(mixed.warnings)
 })
