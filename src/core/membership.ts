@@ -5,7 +5,7 @@ import { type Machine, type MachineType, sayPower, TYPE_ORDER } from './model/ma
 import type { ClusterNodes, PooledMachine } from './model/member.js'
 import type { NodeRecord } from './model/node.js'
 import type { Selector } from './model/pool.js'
-import type { Problem } from './model/problem.js'
+import type { CommonProblem, Problem } from './model/problem.js'
 import { isDedicatedEtcd } from './safety/quorum.js'
 
 /** The fields of a pool that decide which nodes belong to it. */
@@ -19,7 +19,7 @@ export interface Membership extends ClusterNodes<PooledMachine> {
   /** Machines without a Node and without a pool. noderoll does not change them, but lists them in the plan. */
   readonly unclaimed: readonly Machine[]
   /** All reasons why noderoll must not change this cluster (CKS-00). */
-  readonly problems: readonly Problem[]
+  readonly problems: readonly CommonProblem[]
 }
 
 /**
@@ -35,7 +35,7 @@ export function membership(
   poolsOfGroups: ReadonlyMap<string, string> = new Map(),
   touched: ReadonlyMap<string, string> = new Map(),
 ): Membership {
-  const problems = restBesideOthers(pools)
+  const problems: CommonProblem[] = restBesideOthers(pools)
   const members: PooledMachine[] = []
   const outsiders: NodeRecord[] = []
   const unclaimed: Machine[] = []
@@ -53,13 +53,13 @@ export function membership(
     const owners = poolsOf(node, itsMachines, pools)
     const [owner] = owners
     const [machine] = itsMachines
-    const where = `node ${node.name}`
+    const about = { where: `node ${node.name}`, of: { kind: 'node', name: node.name } } as const
     if (owner === undefined) outsiders.push(node)
     else if (owners.length > 1) {
       const what = `is in ${owners.length} pools: ${owners.map(({ name }) => name).join(', ')}`
-      problems.push({ where, what, fix: 'change the selectors so that only one pool selects this node' })
+      problems.push({ ...about, what, fix: 'change the selectors so that only one pool selects this node' })
     } else {
-      problems.push(...faultsOf(node, owner, itsMachines, nodesOn, hasHosts).map((fault) => ({ where, ...fault })))
+      problems.push(...faultsOf(node, owner, itsMachines, nodesOn, hasHosts).map((fault) => ({ ...about, ...fault })))
       if (machine !== undefined && itsMachines.length === 1)
         members.push({ pool: owner.name, type: owner.type, machine, node })
     }
@@ -93,6 +93,7 @@ export function membership(
     if (named?.type !== 'etcd' && machine.power !== 'stopped' && !mayLackNode(machine)) {
       problems.push({
         where: `machine ${machine.name}`,
+        of: { kind: 'machine', name: machine.name },
         what: `has no Node in the cluster, ${machine.power === 'unknown' ? 'and' : 'but'} ${sayPower('it', machine)}`,
         fix:
           machine.group !== undefined && ofGroup === undefined
@@ -138,7 +139,7 @@ function restBesideOthers(pools: readonly PoolSelection[]): Problem[] {
     })
 }
 
-type Fault = Pick<Problem, 'what' | 'fix'>
+type Fault = Pick<CommonProblem, 'what' | 'common' | 'fix'>
 
 function faultsOf(
   node: NodeRecord,
@@ -155,7 +156,8 @@ function faultsOf(
   if (machine === undefined || machines.length > 1) {
     const count = machine === undefined ? 'no machine' : `${machines.length} machines`
     const fix = 'check the provider options of the spec and the providerID of the node'
-    return [...faults, { what: `has ${count} at the provider ${providerId}`, fix }]
+    const common = `has ${count} at the provider`
+    return [...faults, { what: `${common} ${providerId}`, common, fix }]
   }
   // If two Nodes have the same machine, one is outdated. Refuse both, so that the machine is not stopped twice.
   const twins = nodesOn.get(machine.id)?.filter((name) => name !== node.name) ?? []

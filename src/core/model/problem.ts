@@ -4,3 +4,10 @@ export interface Problem {
   readonly what: string
   readonly fix: string
 }
+
+/** A problem that several nodes or machines can have in common. */
+export interface CommonProblem extends Problem {
+  readonly of?: { readonly kind: 'node' | 'machine'; readonly name: string }
+  /** `what`, without the details that differ from one to the next. */
+  readonly common?: string
+}

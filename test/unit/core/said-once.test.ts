@@ -41,3 +41,12 @@ describe('a problem that affects every node of a pool', () => {
     ])
   })
 })
+
+it.each([
+  [1, 'w-1'],
+  [2, 'w-1, w-2'],
+])('the subject of a problem of %i nodes is %s', (count, subject) => {
+  const { problems } = membership([pool('worker')], nodes, machines.slice(count))
+
+  expect(saidOnce('code', problems)).toMatchObject([{ subject }])
+})
