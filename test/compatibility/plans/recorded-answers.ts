@@ -21,7 +21,10 @@ export class RecordedAnswers {
     const fileOf = (release: string) => new URL(`../fixtures/${release}-${subject}.json.gz`, import.meta.url)
     this.#bed = bed
     this.#recorded = (RECORDED_RELEASE ? [] : releasesFrom('d6cf829c')).map((release) => {
-      const answers: Record<string, unknown> = JSON.parse(gunzipSync(readFileSync(fileOf(release))).toString())
+      const answers: Record<string, unknown> = JSON.parse(
+        gunzipSync(readFileSync(fileOf(release))).toString(),
+        inFixedOrder,
+      )
       return { release, answers, fields: new Set(fieldsOf(Object.values(answers), '')) }
     })
     afterAll(() => {
