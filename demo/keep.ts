@@ -25,7 +25,7 @@ ${commandsFor(asked, example)
   .map((line) => `  ${line}`)
   .join('\n')}
 
-There, noderoll reaches only this demo. kubectl and temporal also work.
+There, noderoll reaches only this demo. kubectl and temporal also work, if they are installed.
 More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
   await untilCtrlC()
