@@ -19,7 +19,7 @@ export default defineConfig({
     execArgv: ['--always-sparkplug', '--max-semi-space-size=32', '--initial-old-space-size=2000'],
     // Share loaded modules between test files. Otherwise, loading them again takes a fifth of the CPU time.
     isolate: false,
-    // Must not exceed SLOTS in test/support/run/slots.ts. A real control plane needs much CPU time, so run fewer test
+    // Must not exceed SLOTS in test/support/run/ports.ts. A real control plane needs much CPU time, so run fewer test
     // files at once.
     maxWorkers: withoutServers ? availableParallelism() : isReal ? 4 : 7,
     // Must equal AT_ONCE in the chaos test, so that each parallel run has its own cluster.

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream'
 import { printableLine } from '../../core/printable.js'
 import { type Deadline, unlessAborted } from '../../ports/deadline.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
-import type { Address } from './address.js'
+import { type Address, mustBePlain } from './address.js'
 import type { SshEnvironment, SshKeys } from './environment.js'
 import { BUSY, UNSUPPORTED } from './host-scripts.js'
 import { type Executed, execute } from './openssh/command.js'
@@ -98,6 +98,8 @@ export class SshClient {
 
   async #connect(host: Address, forget: () => void): Promise<Shared> {
     if (host.jump === undefined) return this.#open(host, undefined, forget)
+    // A direct connection must not hide a mistake in the inventory.
+    for (let hop: Address | undefined = host.jump; hop; hop = hop.jump) mustBePlain(hop)
     return this.#connection(host.jump).then(
       (jump) => this.#open(host, jump, forget),
       (error: unknown) => this.#openWithoutJump(host, error, forget),
