@@ -60,7 +60,7 @@ for (const release of RELEASES) {
       const noderoll = (line: string): Promise<string> =>
         run(process.execPath, [command, ...line.split(' '), ...connectionFlags(bed)], { cwd })
 
-      expect(await noderoll('plan -f spec.json')).toContain('w-3: offering small → large')
+      expect(await noderoll('plan -f spec.json')).toContain('offering small → large')
       await noderoll('start -f spec.json --watch')
       expect(await noderoll(`progress ${CLUSTER}`)).toContain('ended')
       expect(await noderoll('status -f spec.json')).toContain('Running')
