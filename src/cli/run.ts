@@ -14,11 +14,15 @@ Ctrl-C stops the rollout safely. After a crash, repeat the command to continue.`
 
 export const yesOption = (): Option => new Option('-y, --yes', 'Answer all questions with yes')
 
+const takeOverSilentOption = (): Option =>
+  new Option('--take-over-silent', 'Take over from a run that gives no sign of life')
+
 export function addRun(program: Command): void {
   const command = addSpecArgument(program.command('run'))
     .description('Show the plan, ask, and roll from this computer')
     .addOption(yesOption())
     .option('--continue', 'Finish an interrupted rollout with its own spec')
+    .addOption(takeOverSilentOption())
   addJobOptions(command)
     .addOption(verboseOption())
     .addOption(strictOption())

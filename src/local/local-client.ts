@@ -17,6 +17,7 @@ import type { RolloutRequest } from '../spec/schema.js'
 import { isInterrupted } from './interrupted.js'
 import { isOwnQueue, ownQueue } from './own-queue.js'
 import type { LocalContext, OwnWorkers } from './own-workers.js'
+import type { RunLock } from './run-lock.js'
 import { readState, writeState } from './state-folder.js'
 
 export interface Unfinished {
@@ -31,10 +32,16 @@ export interface Unfinished {
 export class LocalClient extends NoderollClient {
   readonly #context: LocalContext
   #workers: Promise<OwnWorkers> | null = null
+  #lock: RunLock | undefined
 
   constructor(context: LocalContext) {
     super({ client: context.client, taskQueue: context.settings.taskQueue.value, onWait: context.note })
     this.#context = context
+  }
+
+  /** Gives this lock to all later workers. */
+  useLock(lock: RunLock): void {
+    this.#lock = lock
   }
 
   override planRollout(request: RolloutRequest): Promise<PlanReport> {
@@ -120,6 +127,7 @@ export class LocalClient extends NoderollClient {
   async close(): Promise<void> {
     // The request that needed the workers has already thrown their error.
     await (await this.#workers?.catch(() => null))?.stopAll()
+    this.#lock?.close()
   }
 
   /** Uses a separate task queue, so that a plan does not continue an interrupted rollout. */
@@ -137,7 +145,7 @@ export class LocalClient extends NoderollClient {
 
   async #startWorker(taskQueue: string, target: Target | null, task?: Task): Promise<() => Promise<void>> {
     this.#workers ??= import('./own-workers.js').then(({ OwnWorkers }) => OwnWorkers.connect(this.#context))
-    return (await this.#workers).start(taskQueue, target, task)
+    return (await this.#workers).start(taskQueue, target, task, this.#lock)
   }
 
   /** Temporal would first offer each query to the killed worker, which takes longer than the query may. */

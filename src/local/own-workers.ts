@@ -9,6 +9,7 @@ import { lastPolls } from '../client/task-queue.js'
 import { routeToTemporal, workerOptions } from '../client/temporal-route.js'
 import type { Target } from '../core/spec.js'
 import type { Task } from '../core/tasks/task.js'
+import type { OwnLock } from '../ports/own-lock.js'
 import { useSudoPassword } from '../providers/ssh/sudo/own-password.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { ownBundle } from '../worker/bundle.js'
@@ -59,9 +60,9 @@ export class OwnWorkers {
   }
 
   /** Starts a worker for one target, and returns a function that stops it. Without a target, it runs no activity. */
-  async start(taskQueue: string, target: Target | null, task?: Task): Promise<() => Promise<void>> {
+  async start(taskQueue: string, target: Target | null, task?: Task, ownLock?: OwnLock): Promise<() => Promise<void>> {
     const { client, folder, fail } = this.#context
-    const worker = await this.#create(taskQueue, target, task)
+    const worker = await this.#create(taskQueue, target, task, ownLock)
     const running = worker.run().catch((cause: Error) => {
       const message = `the worker of this command stopped: ${cause.message}; read ${logIn(folder)}, then run the command again`
       fail(new NoderollError('noWorker', message, { cause }))
@@ -80,7 +81,12 @@ export class OwnWorkers {
     await Promise.all(this.#stops.map((stop) => stop()))
   }
 
-  async #create(taskQueue: string, onlyTarget: Target | null, task: Task | undefined): Promise<Worker> {
+  async #create(
+    taskQueue: string,
+    onlyTarget: Target | null,
+    task: Task | undefined,
+    ownLock?: OwnLock,
+  ): Promise<Worker> {
     const { address, namespace, uiAddress } = this.#context.settings
     const { access, activitiesPerSecond, activitySlots, place, workflowBundle: codePath } = this.#config
     const workflowBundle = codePath === null ? await ownBundle() : { codePath }
@@ -93,6 +99,7 @@ export class OwnWorkers {
       // Any client of the Temporal server can send work, so the worker runs only the task that its user has named.
       access: { ...access, tasks: task === undefined ? [] : [task.path === null ? task.name : resolve(task.path)] },
       onlyTarget,
+      ownLock,
       activitiesPerSecond,
       activitySlots,
       place,

@@ -8,6 +8,7 @@ import type { ControlPlane } from './etcd.js'
 import type { Executions } from './executions.js'
 import type { Machines } from './machines.js'
 import type { Objects } from './objects.js'
+import type { OwnLock } from './own-lock.js'
 import type { Records } from './records.js'
 import type { TaskFolder } from './tasks.js'
 
@@ -38,4 +39,6 @@ export interface World {
   readTask(task: Task): Promise<TaskFolder>
   readonly executions: Executions
   readonly endpoints: Endpoints
+  /** Only in the worker of `noderoll run`. */
+  readonly ownLock?: OwnLock | undefined
 }

@@ -1,3 +1,4 @@
+import type { Lock } from '../core/lock.js'
 import type { ClusterRecord } from '../core/record.js'
 import type { Deadline } from './deadline.js'
 
@@ -8,8 +9,7 @@ export interface Versioned<T> {
 }
 
 /** The content of the cluster's Lease. `holder` is null if no rollout holds the lock. */
-export interface LeaseRecord {
-  readonly holder: string | null
+export interface LeaseRecord extends Lock {
   /** Time at which the holder took the lock (ISO 8601), by the holder's clock. Null if unknown. */
   readonly since: string | null
 }

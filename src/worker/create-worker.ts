@@ -10,6 +10,7 @@ import { workflowPage } from '../client/web-ui.js'
 import type { Access } from '../core/access/access.js'
 import type { PodPlace } from '../core/safety/self-hosting.js'
 import type { Target } from '../core/spec.js'
+import type { OwnLock } from '../ports/own-lock.js'
 import { temporalExecutions, workerIdentity } from '../providers/temporal/executions.js'
 import { ownBundle } from './bundle.js'
 import { noticeWatch } from './notice-watch.js'
@@ -28,6 +29,8 @@ export interface WorkerSettings {
   readonly access: Access
   /** If set, the worker allows everything that this target names, and refuses all other targets. */
   readonly onlyTarget?: Target
+  /** Only for `noderoll run`. */
+  readonly ownLock?: OwnLock | undefined
   /** By default, the worker uses the workflow code of this version. */
   readonly workflowBundle?: NonNullable<WorkerOptions['workflowBundle']>
   readonly shutdownGraceSeconds?: number
@@ -62,7 +65,7 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     namespace,
     taskQueue,
     activities: {
-      ...withSlots(createActivities(world), settings.activitySlots ?? DEFAULT_SLOTS),
+      ...withSlots(createActivities({ ...world, ownLock: settings.ownLock }), settings.activitySlots ?? DEFAULT_SLOTS),
       ...noticeActivities(world),
       deliverNotification: deliverNotification(world.endpoints, (id) =>
         uiAddress ? workflowPage(uiAddress, namespace, id) : null,

@@ -2,10 +2,13 @@ import { failure } from '../../api/failures.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { isSameRollout } from '../../core/holder.js'
 import type { ClusterRecord } from '../../core/record.js'
+import { portErrorKind } from '../../ports/errors.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { beginStrategies } from '../strategies/once-per-rollout.js'
 import { providerIsBusy } from './this-cluster.js'
 import { updateRecord } from './update-record.js'
+
+const MOST_CONFLICTS = 3
 
 /** Sets the cluster state to `Updating` (CKS-07). Throws if the provider is changing the whole cluster (CKS-02). */
 export const beginRollout = defineStep<'beginRollout', 'needsLease'>(
@@ -32,10 +35,18 @@ export const letGo = defineStep<'letGo'>(
 
 /** Releases the Lease if this rollout holds it. */
 export async function freeLease({ connections: { records }, attempt, holder }: Step): Promise<void> {
-  const lease = await records.lease(attempt.signal)
-  if (!isSameRollout(lease.value.holder, holder)) return
-  attempt.mayStillAct()
-  await records.writeLease({ holder: null, since: null }, lease.version, attempt.signal)
+  for (let conflicts = 0; ; conflicts++) {
+    const lease = await records.lease(attempt.signal)
+    if (!isSameRollout(lease.value.holder, holder)) return
+    attempt.mayStillAct()
+    try {
+      await records.writeLease({ holder: null, since: null }, lease.version, attempt.signal)
+      return
+    } catch (error) {
+      // `noderoll run` renews the Lease at the same time.
+      if (portErrorKind(error) !== 'conflict' || conflicts === MOST_CONFLICTS) throw error
+    }
+  }
 }
 
 function updating(record: ClusterRecord, holder: string): ClusterRecord {

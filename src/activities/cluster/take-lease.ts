@@ -2,6 +2,7 @@ import type { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../api/failures.js'
 import { type Finding, refusal, sayFinding } from '../../core/findings/finding.js'
 import { type HolderState, isSameRollout, parseHolder, shortRunId } from '../../core/holder.js'
+import { isSilentSince, nextSign, sayLastSign, sayOwner, TAKE_OVER_SILENT, withTakeover } from '../../core/lock.js'
 import { isLeftBehind } from '../../core/record.js'
 import { capacityOf } from '../../core/safety/health.js'
 import { endRecord } from '../../core/safety/release.js'
@@ -16,7 +17,7 @@ import { updateRecord } from './update-record.js'
 /**
  * Takes the Lease, which prevents two rollouts of a cluster at the same time, even from different Temporal servers. The
  * Lease never expires, because a pause or an outage can last for days. noderoll takes it from another rollout only if
- * that rollout has ended, or if `takeOver` specifies that rollout.
+ * that rollout has ended, if `takeOver` specifies it, or if `noderoll run` has watched it stay silent.
  */
 export const takeLease = defineStep<'takeLease'>(
   { does: 'take the Lease of', refusedAs: 'ClusterBusy' },
@@ -32,7 +33,7 @@ export async function mustNotBeBusy(step: Step, takeOver: string | null): Promis
   const lease = await step.connections.records.lease(step.attempt.signal)
   const { holder } = lease.value
   if (holder === null || [step.holder, takeOver].some((one) => isSameRollout(holder, one))) return lease
-  const state = await holderState(step, holder)
+  const state = await stateForTaker(step, lease.value)
   if (state !== 'ended') throw busy(lease.value, state)
   return lease
 }
@@ -41,6 +42,20 @@ export async function holderState({ world, attempt }: Step, text: string): Promi
   const holder = parseHolder(text)
   const chain = holder === null ? 'unknown' : await world.executions.chain(holder, attempt.signal)
   return ({ open: 'running', closed: 'ended', unknown: 'unknown' } as const)[chain]
+}
+
+/** A silent holder counts as ended, until its next sign of life. */
+async function stateForTaker(step: Step, lease: LeaseRecord): Promise<HolderState> {
+  const state = await holderState(step, lease.holder ?? '')
+  return state === 'unknown' && isSilentSince(step.world.ownLock?.silent, lease) ? 'ended' : state
+}
+
+function takenBy({ holder, world: { ownLock } }: Step, found: LeaseRecord): LeaseRecord {
+  const since = new Date().toISOString()
+  if (ownLock === undefined) return { holder, since }
+  const { owner, silent } = ownLock
+  const takeovers = isSilentSince(silent, found) ? withTakeover(found, owner, since) : undefined
+  return { holder, since, signOfLife: nextSign(owner, since), takeovers }
 }
 
 async function takeIt(step: Step, takeOver: string | null): Promise<boolean> {
@@ -54,10 +69,12 @@ async function takeIt(step: Step, takeOver: string | null): Promise<boolean> {
   if (tookOver) await mustNotBeBusy(step, takeOver)
   attempt.mayStillAct()
   try {
-    await records.writeLease({ holder, since: new Date().toISOString() }, found.version, attempt.signal)
+    await records.writeLease(takenBy(step, found.value), found.version, attempt.signal)
   } catch (error) {
     if (portErrorKind(error) !== 'conflict') throw error
     const now = await records.lease(attempt.signal)
+    // The other write was no takeover, for example a new label. Temporal repeats the step, with all its checks.
+    if (tookOver && now.value.holder === found.value.holder) throw error
     if (!isSameRollout(now.value.holder, holder)) throw busy(now.value, await holderState(step, now.value.holder ?? ''))
   }
   return tookOver
@@ -84,16 +101,20 @@ function busy(lease: LeaseRecord, state: HolderState): ApplicationFailure {
 
 export async function lockRefusals({ step, lease }: PreviewInput): Promise<Finding[]> {
   const { holder } = lease.value
-  return holder === null ? [] : lockedBy(lease.value, await holderState(step, holder))
+  return holder === null ? [] : lockedBy(lease.value, await stateForTaker(step, lease.value))
 }
 
-function lockedBy({ holder, since }: LeaseRecord, state: HolderState): Finding[] {
+function lockedBy({ holder, since, signOfLife }: LeaseRecord, state: HolderState): Finding[] {
   if (holder === null || state === 'ended') return []
   const held = `another rollout has held the Lease since ${since ?? 'an unknown time'}`
   const known = state === 'running' && parseHolder(holder)
   if (known) {
     const reason = `${held}, and is still running (workflow ${known.workflowId}, run ${shortRunId(known.firstRunId)})`
     return [refusal('locked', holder, reason, 'Wait until it has ended, or cancel it')]
+  }
+  if (signOfLife) {
+    const reason = `the cluster is locked by ${sayOwner(signOfLife)}. Last sign of life: ${sayLastSign(signOfLife, Date.now())}`
+    return [refusal('lockedByUnknownHolder', holder, reason, TAKE_OVER_SILENT)]
   }
   const remedy = `If it no longer exists, run noderoll release --file SPEC --take-over ${inShell(holder)} (or the workflow releaseCluster with takeOver)`
   return [refusal('lockedByUnknownHolder', holder, `${held}, and this Temporal server does not know it`, remedy)]

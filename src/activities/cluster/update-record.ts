@@ -6,13 +6,14 @@ const MOST_CONFLICTS = 5
 
 /** Changes the data in the ConfigMap `noderoll`. Repeats the change if another client writes at the same time. */
 export async function updateRecord(
-  { connections: { records }, attempt }: Step,
+  { world, connections: { records }, attempt, holder }: Step,
   decide: (record: ClusterRecord) => ClusterRecord,
 ): Promise<ClusterRecord> {
   for (let conflicts = 0; ; conflicts++) {
     const found = await records.read(attempt.signal)
     const wanted = decide(found.value)
     if (JSON.stringify(wanted) === JSON.stringify(found.value)) return found.value
+    await world.ownLock?.beforeWrite(holder, attempt.signal)
     attempt.mayStillAct()
     try {
       return (await records.write(wanted, found.version, attempt.signal)).value

@@ -19,7 +19,7 @@ interface Decision {
  * read the node.
  */
 export async function changeNode<D extends Decision>(
-  { connections: { cluster }, attempt }: Step,
+  { world, connections: { cluster }, attempt, holder }: Step,
   name: string,
   decide: (node: NodeRecord) => D,
   found: NodeRecord | null = null,
@@ -33,6 +33,7 @@ export async function changeNode<D extends Decision>(
       if (isFresh) return { node, decision }
       continue
     }
+    await world.ownLock?.beforeWrite(holder, attempt.signal)
     attempt.mayStillAct()
     try {
       const changed = await cluster.patchNode(name, node.resourceVersion, decision.change, attempt.signal)

@@ -5,6 +5,7 @@ import { type FailureType, failure, notYet } from '../../api/failures.js'
 import type { WorkLimit } from '../../api/timing.js'
 import { type Batch, batchNodeName } from '../../core/choice/batch.js'
 import { isSameRollout, sayHolder } from '../../core/holder.js'
+import { sayOwner } from '../../core/lock.js'
 import { type NodeStep, sayNames } from '../../core/progress.js'
 import type { JobSpec } from '../../core/spec.js'
 import type { Connections, World } from '../../ports/connections.js'
@@ -89,11 +90,14 @@ export function defineStep<
     const connecting = world.connect(target)
     const runAttempt = async (attempt: Attempt): Promise<O> => {
       const connections = await connecting
+      await world.ownLock?.beforeStep(holder)
       tell = (about, event) => tellNode(connections.cluster, holder, about, event)
       if (attempt.isFirst) report(events?.began?.(input))
       const mustHoldLease = async () => {
         const { value } = await connections.records.lease(attempt.signal)
-        if (!isSameRollout(value.holder, holder)) throw leaseLost(value.holder)
+        if (isSameRollout(value.holder, holder)) return
+        await world.ownLock?.beforeWrite(holder, attempt.signal)
+        throw leaseLost(value.signOfLife ? sayOwner(value.signOfLife) : value.holder)
       }
       const step: LeaseStep = { world, connections, attempt, holder, spec, tell, mustHoldLease }
       const output = await run(input, step)

@@ -7,6 +7,7 @@ import { untilNotificationsAreSent } from '../../client/pending-notifications.js
 import type { RolloutHandle } from '../../client/rollout-handle.js'
 import { webUiPage } from '../../client/web-ui.js'
 import type { ChangeDescription } from '../../core/description/description.js'
+import { sayChange } from '../../core/description/say.js'
 import { printableIn, printableLine } from '../../core/printable.js'
 import { accessEntryOf } from '../../core/tasks/task.js'
 import type { Unfinished } from '../../local/local-client.js'
@@ -22,13 +23,13 @@ import { planText } from '../output/plan-text.js'
 import { sayError } from '../output/say-error.js'
 import { followToEnd, isOutage, openView } from './follow-rollout.js'
 import type { LocalSession } from './local-session.js'
+import { LockDialog, type TakeOverOptions } from './lock-dialog.js'
 
 const RETRY_MS = 1_000
 const STOPPING =
   'noderoll: stopping safely. Machines that are off must start first, and their nodes must return to service. Please wait'
 
-export interface RunOptions extends GlobalOptions, PlanViewOptions {
-  readonly yes?: true
+export interface RunOptions extends GlobalOptions, PlanViewOptions, TakeOverOptions {
   readonly continue?: true
   readonly by?: string
 }
@@ -47,16 +48,17 @@ export async function runRollout(
   session: LocalSession,
 ): Promise<ExitCode> {
   const { cluster } = request
-  const unfinished = await session.noderoll.unfinished(request)
+  const lock = new LockDialog(request, recordedName(options), session)
+  const unfinished = await lock.unfinished()
   if (unfinished === null && options.continue) {
     throw new NoderollError('notFound', `${cluster} has no unfinished rollout; to start one, remove --continue`)
   }
   if (unfinished !== null && !options.continue) mustHaveSameSpec(unfinished, request)
   if (unfinished !== null) mustNameSameTask(unfinished, request)
-  const offer = unfinished ? offerToContinue(unfinished) : await showPlan(request, options, session)
+  const offer = unfinished ? offerToContinue(unfinished) : await showPlan(request, options, session, lock)
   if (typeof offer === 'number') return offer
-  const { question } = offer
-  if (await agrees(question, options)) return roll(request, offer, options, session)
+  const question = lock.question(offer.question)
+  if (await agrees(question, options)) return roll(request, offer, options, session, lock)
   if (process.stdin.isTTY) throw new NoderollError('cancelled', 'nothing was changed')
   throw new NoderollError('usage', `could not ask "${question}" without a terminal; to agree, add --yes`)
 }
@@ -91,9 +93,10 @@ function offerToContinue({ rollout, change }: Unfinished): Offer {
 async function showPlan(
   request: RolloutRequest,
   options: RunOptions,
-  { noderoll, output }: LocalSession,
+  { output }: LocalSession,
+  lock: LockDialog,
 ): Promise<Offer | ExitCode> {
-  const plan = await noderoll.planRollout(request)
+  const plan = await lock.plan(options)
   output.event({ kind: 'plan', plan }, (event) => planText(event.plan, options))
   if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(planText(printableIn(plan), options)))
   const code = exitCodeOfPlan(plan, options)
@@ -109,6 +112,7 @@ async function roll(
   { continued, change }: Offer,
   options: RunOptions,
   { noderoll, client, settings, output, interrupts }: LocalSession,
+  lock: LockDialog,
 ): Promise<ExitCode> {
   const name = recordedName(options)
   const by = name === null ? {} : { by: name }
@@ -121,8 +125,10 @@ async function roll(
     view.note(STOPPING)
     requestStop()
   })
+  if (change) lock.describe(sayChange(change))
   await noderoll.workOn(request, checkRollout(request).job?.task)
   const rollout = continued ?? (await noderoll.startRollout(request, { ...by, change }))
+  lock.keep(rollout)
   void stopRequested.then(() => cancelNow(rollout, by, view))
 
   const { cluster, workflowId, runId } = rollout
@@ -131,7 +137,9 @@ async function roll(
   output.event({ kind: continued ? 'continued' : 'started', cluster, workflowId, runId, webUi }, (event) =>
     [`${event.kind} ${event.workflowId} (run ${runId})`, ...(webUi === null ? [] : [`Web UI: ${webUi}`])].join('\n'),
   )
-  return followToEnd(rollout, output, view).finally(() => untilNotificationsAreSent(client, workflowId))
+  return followToEnd(rollout, output, view)
+    .catch((error) => lock.explain(rollout, error))
+    .finally(() => untilNotificationsAreSent(client, workflowId))
 }
 
 async function cancelNow(rollout: RolloutHandle, by: { readonly by?: string }, view: WatchView): Promise<void> {

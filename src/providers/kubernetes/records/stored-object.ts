@@ -71,7 +71,8 @@ export class StoredObject<Fields, Value> {
     if (found !== null && isStoredIn(found)) return { value: written, version }
     const labels = { 'app.kubernetes.io/managed-by': NAME }
     const base = found ?? { metadata: { name: NAME, namespace: this.#namespace, labels } }
-    const stored = await this.#send({ ...base, apiVersion, kind, ...fields }, found === null, signal)
+    const metadata = { ...base.metadata, ...(fields as { metadata?: object }).metadata }
+    const stored = await this.#send({ ...base, apiVersion, kind, ...fields, metadata }, found === null, signal)
     if (!isStoredIn(stored)) throw this.#conflict('the API server accepted the change, but did not store it')
     return { value: written, version: stored.metadata.resourceVersion }
   }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { printableLine } from '../../../core/printable.js'
-import { answerIn, detailsIn } from '../../../core/tasks/answer.js'
+import { answerIn, detailsIn, STILL_RUNNING } from '../../../core/tasks/answer.js'
 import type { HostAnswer } from '../../../core/tasks/task.js'
 import type { Deadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
@@ -90,5 +90,5 @@ function unitOf(run: TaskRun): string {
 function whyBusy(output: string): string | null {
   const unit = /^busy (\S+)/.exec(output)?.[1]
   if (unit === undefined) return null
-  return `a program of an earlier rollout is still running; wait for its end, or end it with: systemctl stop ${printableLine(unit)}`
+  return `${STILL_RUNNING}; wait for its end, or end it with: systemctl stop ${printableLine(unit)}`
 }
