@@ -6,6 +6,7 @@ import { strictOption, verboseOption } from './input/plan-options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import type { ExitCode } from './output/exit-codes.js'
 import { connectedLocally } from './session/connected.js'
+import type { RecordOptions } from './session/run-record.js'
 import type { RunOptions } from './session/run-rollout.js'
 
 const ABOUT = `
@@ -27,14 +28,25 @@ export function addRun(program: Command): void {
     .addOption(verboseOption())
     .addOption(strictOption())
     .addOption(byOption())
+    .option('--report <file>', 'Write a .md, .html or .json report; repeat it for several', addPath)
     .addHelpText('after', ABOUT)
     .action(async (spec: string | undefined) => {
-      const options = command.optsWithGlobals<RunOptions & JobOptions & FileOption>()
-      process.exitCode = await run(await readJob(specPathOf(spec, options), options), options)
+      const options = command.optsWithGlobals<RunOptions & RecordOptions & JobOptions & FileOption>()
+      const path = specPathOf(spec, options)
+      if (options.report) (await import('./report/files.js')).checkReportPaths(options.report, path)
+      process.exitCode = await run(await readJob(path, options), options)
     })
 }
 
-export async function run(request: RolloutRequest, options: RunOptions): Promise<ExitCode> {
+export async function run(request: RolloutRequest, options: RunOptions & RecordOptions): Promise<ExitCode> {
   const { runRollout } = await import('./session/run-rollout.js')
-  return connectedLocally(options, (session) => runRollout(request, options, session))
+  const { RunRecord } = await import('./session/run-record.js')
+  const record = new RunRecord(request, options)
+  return record.around(() =>
+    connectedLocally(options, (local) => record.during(local, (session) => runRollout(request, options, session))),
+  )
+}
+
+function addPath(path: string, others: readonly string[] = []): string[] {
+  return [...others, path]
 }

@@ -57,6 +57,7 @@ export function alertsOf({ error, isComplete, account }: RolloutReport): string[
 }
 
 export function saySource({ workflowId, runIds }: RolloutReport): string {
+  if (runIds.length === 0) return 'All times are UTC. Source: the command noderoll run'
   return `All times are UTC. Source: workflow ${workflowId}, ${runIds.length === 1 ? 'run' : 'runs'} ${runIds.join(', ')}`
 }
 

@@ -1,0 +1,26 @@
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import type { RolloutReport } from '../../../src/core/report/report.js'
+import { freePort } from '../run/ports.js'
+import { workflowBundle } from '../temporal/bundle.js'
+import { withDefaultPortAt } from '../temporal/default-port.js'
+import { CommandBed } from './command.js'
+import { stopLocalServer, temporalCli } from './local-commands.js'
+
+/** A computer without state, which has this spec as rollout.yaml. Its commands bring their own Temporal server. */
+export async function commandsFor(spec: object, env: Readonly<Record<string, string>> = {}): Promise<CommandBed> {
+  const commands = await CommandBed.open({
+    ...withDefaultPortAt(await freePort()),
+    TEMPORAL_CLI: await temporalCli(),
+    NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+    ...env,
+  })
+  onTestFinished(() => stopLocalServer(commands.folder).finally(() => commands.close()))
+  await commands.file('rollout.yaml', spec)
+  return commands
+}
+
+export async function reportIn({ folder }: CommandBed): Promise<RolloutReport> {
+  return JSON.parse(await readFile(join(folder, 'report.json'), 'utf8'))
+}
