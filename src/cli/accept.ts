@@ -3,7 +3,7 @@ import { NoderollError } from '../client/noderoll-error.js'
 import { byOption, type GlobalOptions, recordedName } from './input/options.js'
 import { addClusterArgument, clusterAndValue, readSubject, subjectOf } from './input/spec-argument.js'
 import { acceptText } from './output/change-text.js'
-import { connected } from './session/connected.js'
+import { connectedToCluster } from './session/connected-to-cluster.js'
 
 interface AcceptOptions extends GlobalOptions {
   readonly reason: string
@@ -37,8 +37,7 @@ export function addAccept(program: Command): void {
       const message = `the spec in --file is for the cluster ${asked.cluster}, not for ${argument}; name a spec of ${argument}`
       throw new NoderollError('usage', message)
     }
-    await connected(options, async ({ noderoll, output }) => {
-      const spec = typeof asked === 'string' ? await noderoll.lastTarget(asked) : asked
+    await connectedToCluster(asked, options, async ({ noderoll, output }, spec) => {
       output.answer(await noderoll.acceptFailure({ spec, id, by, reason }), acceptText)
     })
   })

@@ -6,8 +6,8 @@ import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argum
 import { readTarget } from './input/spec-file.js'
 import { changeLines, waysOn } from './output/change-text.js'
 import { paragraphs } from './output/layout.js'
-import { lastErrorLine, poolLines } from './output/progress-text.js'
-import { connected } from './session/connected.js'
+import { poolLines } from './output/progress-text.js'
+import { connectedToCluster } from './session/connected-to-cluster.js'
 
 interface ReleaseOptions extends GlobalOptions, FileOption {
   readonly takeOver?: string
@@ -26,15 +26,16 @@ export function addRelease(program: Command): void {
     .action(async (spec: string | undefined, _, command: Command) => {
       const { takeOver, ...options } = command.optsWithGlobals<ReleaseOptions>()
       const target = await readTarget(specPathOf(spec, options), options.knownSpec)
-      await connected(options, async ({ noderoll, output }) => {
+      await connectedToCluster(target, options, async ({ noderoll, output }) => {
         const released = await noderoll.releaseCluster(target, takeOver === undefined ? {} : { takeOver })
         output.answer(released, (answer) => releaseText(target.cluster, answer))
       })
     })
 }
 
+/** Leaves out the last error: an interrupted rollout has stored none, so it belongs to an earlier one. */
 function releaseText(cluster: string, released: Released): string {
-  const { givenBack, lastError, leftCordoned, state, unhealthy, openChanges = [] } = released
+  const { givenBack, leftCordoned, state, unhealthy, openChanges = [] } = released
   return paragraphs(
     [
       styleText(state === 'Alert' ? 'yellow' : 'green', `${cluster}: cleanup complete; the cluster is ${state}`),
@@ -45,8 +46,7 @@ function releaseText(cluster: string, released: Released): string {
       ...leftCordoned.map(({ name, why }) => styleText('yellow', `${name} stays cordoned: ${why}`)),
     ],
     poolLines(released.pools),
-    [lastError !== null && lastErrorLine(lastError)],
-    changeLines(openChanges, (message) => lastError?.includes(message) === true),
+    changeLines(openChanges),
     waysOn(cluster, openChanges),
   ).join('\n')
 }

@@ -11,7 +11,7 @@ import type { Output } from './output/output.js'
 import { resultText } from './output/result-text.js'
 import { sayError } from './output/say-error.js'
 import { run, yesOption } from './run.js'
-import { connectedToWorkers, isLocal } from './session/connected.js'
+import { connectedToWorkers, isLocal, lacksServer } from './session/connected.js'
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './session/follow-rollout.js'
 
 const SPEC = `
@@ -52,8 +52,9 @@ function startingCommand(program: Command, name: string, job: JobOptions): Comma
 
 async function start(spec: string | undefined, options: StartOptions): Promise<ExitCode> {
   const request = await readJob(specPathOf(spec, options), options)
-  if (options.undo && (await isLocal(options))) {
-    if (options.wait && options.workflowId === undefined) return run(request, options)
+  const canRunHere = options.wait && options.workflowId === undefined
+  if (options.undo && ((await isLocal(options)) || (canRunHere && (await lacksServer(options))))) {
+    if (canRunHere) return run(request, options)
     throw new NoderollError('usage', '--no-wait and --workflow-id need shared workers; remove them')
   }
   if (options.local) throw new NoderollError('usage', 'the command start needs shared workers; use: noderoll run')

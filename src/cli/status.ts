@@ -2,7 +2,7 @@ import { type Command, InvalidArgumentError } from 'commander'
 import type { GlobalOptions } from './input/options.js'
 import { addClusterArgument, readSubject, subjectOf } from './input/spec-argument.js'
 import { statusText } from './output/status-text.js'
-import { connected, connectedToRead } from './session/connected.js'
+import { connectedToCluster } from './session/connected-to-cluster.js'
 
 interface StatusOptions extends GlobalOptions {
   readonly file?: string
@@ -22,11 +22,9 @@ export function addStatus(program: Command): void {
       const options = command.optsWithGlobals<StatusOptions>()
       const subject = subjectOf(argument, options)
       const asked = await readSubject(subject, options)
-      const connect = subject.kind === 'cluster' ? connected : connectedToRead
-      await connect(options, async (session) => {
+      await connectedToCluster(asked, options, async (session, target) => {
         const { noderoll, output } = session
         const { holderNow } = await import('./session/open-rollout.js')
-        const target = typeof asked === 'string' ? await noderoll.lastTarget(asked) : asked
         const status = await noderoll.clusterStatus(target, options.page)
         output.answer({ ...status, ...(await holderNow(session, status)) }, statusText)
       })

@@ -7,7 +7,8 @@ import { whyUnreachable } from './why-unreachable.js'
 
 const CONNECT_MS = 5_000
 const WITHOUT_ADDRESS =
-  'set TEMPORAL_ADDRESS to your server. Without a server, use run instead of start, and add --local to other commands'
+  'set TEMPORAL_ADDRESS to your server. Without a server, use run instead of start, and add --local to other commands. ' +
+  'Only the computer of a run can steer or report it; from here, use: noderoll status --file SPEC'
 
 /** Connects to Temporal. The caller must close the connection. */
 export async function connectClient(settings: ConnectionSettings): Promise<Client> {

@@ -19,7 +19,7 @@ export const readStatus = defineStep<'readStatus'>(
   async ({ target, page }, step) => {
     const { connections, attempt } = step
     const facts = await readFacts(step, [], 'recent')
-    const { holder, since } = (await connections.records.lease(attempt.signal)).value
+    const { holder, since, signOfLife } = (await connections.records.lease(attempt.signal)).value
     const state = holder === null ? null : await holderState(step, holder)
     const working = state === 'ended' ? null : holder
     const { lastError, capacity } = facts.record.value
@@ -32,6 +32,7 @@ export const readStatus = defineStep<'readStatus'>(
       state: await stateOf(step, facts, working),
       holder,
       holderSince: since,
+      ...(signOfLife && { signOfLife }),
       ...(state && { holderState: state }),
       lastError,
       capacity,

@@ -33,11 +33,13 @@ export async function readTarget(path: string, known: KnownSpec): Promise<Target
   return checkTarget((document.value ?? {}) as TargetRequest, document)
 }
 
-/** Lets the commands in the output use the default spec, if it is a spec of this cluster. */
-export async function useDefaultSpecOf(cluster: string, known: KnownSpec): Promise<void> {
-  if (!existsSync(DEFAULT_SPEC)) return
+/** Lets the commands in the output use the default spec, if it is a spec of this cluster. Returns whether it is. */
+export async function useDefaultSpecOf(cluster: string, known: KnownSpec): Promise<boolean> {
+  if (!existsSync(DEFAULT_SPEC)) return false
   const { readSpecDocument } = await import('./spec-document.js')
   // The command does not need this file, so a mistake in it must not stop the command.
   const document = await readSpecDocument(DEFAULT_SPEC).catch(() => null)
-  if (Object(document?.value).cluster === cluster) known.use(DEFAULT_SPEC)
+  if (Object(document?.value).cluster !== cluster) return false
+  known.use(DEFAULT_SPEC)
+  return true
 }

@@ -6,6 +6,9 @@ export const DEFAULT_SPEC = 'rollout.yaml'
 /** Workers do not know the user's file, so the commands in their messages contain `--file SPEC`. */
 const FILE = / --file SPEC|(?<=\brun:? noderoll (?:release|undo))\b(?! --file)/g
 
+/** With only the name of the cluster, this command would need the state folder of its last rollout. */
+const ACCEPT = /\bnoderoll accept \S+ \S+ --reason TEXT(?! --file)/g
+
 /** The spec that one call of noderoll has read. The commands in its output name this file. */
 export class KnownSpec {
   #option: string | undefined
@@ -16,6 +19,8 @@ export class KnownSpec {
 
   /** Leaves the placeholder if no spec is known, because the default file can name another cluster. */
   completeCommands(text: string): string {
-    return text.replaceAll(FILE, (written) => this.#option ?? written)
+    return text
+      .replaceAll(FILE, (written) => this.#option ?? written)
+      .replaceAll(ACCEPT, (written) => written + (this.#option ?? ''))
   }
 }

@@ -4,11 +4,13 @@ import { saySettings } from '../../client/static-texts.js'
 import type { AccountReason } from '../../core/account/account.js'
 import { sayMoment } from '../../core/admission/hold.js'
 import { parseHolder, shortRunId } from '../../core/holder.js'
+import { sayLastSign, sayOwner } from '../../core/lock.js'
 import { counted, sayNames } from '../../core/progress.js'
 import type { HolderNow } from '../session/open-rollout.js'
 import { accountLines } from './account-text.js'
 import { changeLines, waysOn } from './change-text.js'
 import { paragraphs } from './layout.js'
+import { signLines } from './lock-text.js'
 import { changeLine, headline, lastErrorLine, poolLines, waitLines } from './progress-text.js'
 import { scopeLines } from './scope-text.js'
 
@@ -51,11 +53,13 @@ function isListed({ group, count }: AccountReason, pools: readonly PoolStatus[])
 }
 
 function holderLines(holder: string, status: ClusterStatus & HolderNow): (string | false)[] {
-  const { holderSince, holderState, interruption, progress } = status
+  const { holderSince, holderState, interruption, progress, signOfLife: sign } = status
   const since = holderSince === null ? 'an unknown time' : sayMoment(Date.parse(holderSince))
   const run = parseHolder(holder)?.firstRunId
   const isKnown = run !== undefined && (holderState === 'running' || holderState === 'ended')
-  const lock = `locked since ${since} by ${isKnown ? `run ${shortRunId(run)}` : holder}`
+  if (sign && !isKnown) return [`locked since ${since} by ${sayOwner(sign)}`, ...signLines(holder, sign, Date.now())]
+  const of = sign ? ` of ${sign.user} on ${sign.computer}; last sign of life: ${sayLastSign(sign, Date.now())}` : ''
+  const lock = `locked since ${since} by ${isKnown ? `run ${shortRunId(run)}` : holder}${of}`
   if (progress) return [changeLine(progress.change), lock, headline(progress), ...waitLines(progress)]
   if (interruption) {
     const { change, command } = interruption

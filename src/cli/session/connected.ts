@@ -22,16 +22,19 @@ export async function connected<T>(options: GlobalOptions, act: Act<T>): Promise
   return (await isLocal(options)) ? connectedLocally(options, act) : connectedToWorkers(options, act)
 }
 
-/** Like `connected`, for a command that only reads the cluster of a spec. It also works before the first `run`. */
+/** Like `connected`, for a command that needs only the cluster of a spec. It also works before the first `run`. */
 export async function connectedToRead<T>(options: GlobalOptions, act: Act<T>): Promise<T> {
   if (await isLocal(options)) return connectedLocally(options, act)
-  const { hasNoServer } = await import('../../local/shared-server.js')
-  if (!(await hasNoServer(await settingsOf(options)))) return connectedToWorkers(options, act)
+  if (!(await lacksServer(options))) return connectedToWorkers(options, act)
   const { withLocalSession } = await import('./local-session.js')
   return withLocalSession(
     { ...(await configure(options, 'own')), sources: sourcesOf(options), options, onlyReads: true },
     act,
   )
+}
+
+export async function lacksServer(options: GlobalOptions): Promise<boolean> {
+  return (await import('../../local/shared-server.js')).hasNoServer(await settingsOf(options))
 }
 
 /** True if the command must bring its own worker. */

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { nextSign } from '../../../src/core/lock.js'
 import { type ClusterRecord, EMPTY_RECORD } from '../../../src/core/record.js'
-import type { Records } from '../../../src/ports/records.js'
+import type { LeaseRecord, Records } from '../../../src/ports/records.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
 import { Bed, patient, portError } from '../../support/kubernetes/bed.js'
 import { deleteRecords } from '../../support/kubernetes/clean.js'
@@ -294,5 +295,44 @@ describe('the Lease for the cluster lock', () => {
 
     expect(await records.writeLease(taken, version, patient())).toEqual({ value: taken, version })
     expect(bed.proxy.requests.filter(({ method }) => method === 'PUT')).toMatchObject([{ status: 201 }])
+  })
+})
+
+describe('signs of life in the Lease, with the permissions of deploy/rbac.yaml', () => {
+  const at = '2026-01-01T00:00:00.000Z'
+  const owner = { user: 'ci', computer: 'runner-1', change: 'patch 6 nodes' }
+  const takeovers = [{ ...owner, from: 'earlier', at }]
+  const signed = { holder: HOLDER, since: at, signOfLife: nextSign(owner, at), takeovers }
+  const read = async () => (await records.lease(patient())).value
+  const write = async (lease: LeaseRecord) =>
+    records.writeLease(lease, (await records.lease(patient())).version, patient())
+
+  it('removes the sign with its holder, and keeps the takeovers', async () => {
+    await write(signed)
+    expect(await read()).toEqual(signed)
+    await write({ holder: null, since: null })
+    expect(await read()).toEqual({ holder: null, since: null, takeovers })
+  })
+
+  it('makes foreign names short and printable', async () => {
+    await write({
+      ...signed,
+      signOfLife: nextSign({ ...owner, user: '\u001b[2J\nroot', change: `x${'🙂'.repeat(999)}` }, at),
+    })
+    const { signOfLife } = await read()
+    expect(signOfLife?.user).toBe('\\u001b[2J root')
+    expect(signOfLife?.change).toHaveLength(200)
+  })
+
+  it.each([
+    ['an older release has taken the Lease', { holderIdentity: 'older' }, {}],
+    ['its time is missing', { renewTime: undefined }, {}],
+    ['its annotation is damaged', {}, { 'noderoll.io/owner': '{' }],
+  ])('CKS-23 ignores the sign if %s', async (_, spec, annotations) => {
+    await write(signed)
+    const { body } = await bed.admin.call('GET', LEASE)
+    Object.assign(body.metadata.annotations, annotations)
+    await bed.admin.ok('PUT', LEASE, { ...body, spec: { ...body.spec, ...spec } })
+    expect(await read()).not.toHaveProperty('signOfLife')
   })
 })

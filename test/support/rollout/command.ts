@@ -31,9 +31,9 @@ export class CommandBed {
     this.#env = env
   }
 
-  static async open(env: Readonly<Record<string, string>> = {}): Promise<CommandBed> {
+  static async open(env: Readonly<Record<string, string>> = {}, main?: string): Promise<CommandBed> {
     const folder = await mkdtemp(join(tmpdir(), 'noderoll-cli-'))
-    return new CommandBed(folder, await compiled('src/cli/main.ts'), { ...(await compileCache()), ...env })
+    return new CommandBed(folder, main ?? (await compiled('src/cli/main.ts')), { ...(await compileCache()), ...env })
   }
 
   async close(): Promise<void> {
