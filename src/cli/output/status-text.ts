@@ -4,7 +4,7 @@ import { saySettings } from '../../client/static-texts.js'
 import type { AccountReason } from '../../core/account/account.js'
 import { sayMoment } from '../../core/admission/hold.js'
 import { parseHolder, shortRunId } from '../../core/holder.js'
-import { sayLastSign, sayOwner } from '../../core/lock.js'
+import { type Lock, sayLastSign, sayOwner } from '../../core/lock.js'
 import { counted, sayNames } from '../../core/progress.js'
 import type { HolderNow } from '../session/open-rollout.js'
 import { accountLines } from './account-text.js'
@@ -52,7 +52,7 @@ function isListed({ group, count }: AccountReason, pools: readonly PoolStatus[])
   return group === 'outOfDate' && count === pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0)
 }
 
-function holderLines(holder: string, status: ClusterStatus & HolderNow): (string | false)[] {
+function holderLines(holder: string, status: ClusterStatus & HolderNow & Lock): (string | false)[] {
   const { holderSince, holderState, interruption, progress, signOfLife: sign } = status
   const since = holderSince === null ? 'an unknown time' : sayMoment(Date.parse(holderSince))
   const run = parseHolder(holder)?.firstRunId
