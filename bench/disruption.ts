@@ -59,9 +59,9 @@ async function compare(cluster: RealCluster, noderoll: Installation): Promise<vo
 
   await placeWorkloads(cluster)
   await allowStartFirst(cluster)
-  const { drain } = await noderoll.init()
+  const { drain, slowStart } = await noderoll.init()
   if (drain === undefined) throw new Error('noderoll init wrote no drain settings')
-  const ours = await measure('', cluster, () => roll('small', { drain }))
+  const ours = await measure('', cluster, () => roll('small', { drain, slowStart }))
 
   await placeWorkloads(cluster)
   await measure('kubectl_', cluster, () => restartWithKubectl(cluster, 'large', []))
@@ -69,6 +69,9 @@ async function compare(cluster: RealCluster, noderoll: Installation): Promise<vo
   await placeWorkloads(cluster)
   const careful = await measure('careful_', cluster, () => restartWithKubectl(cluster, 'small', WORKLOADS))
   figure('disruption', 'wall_over_careful_loop', ours.seconds / careful.seconds, 'ratio')
+  // The pods of `slow` start in turn. The first one moves twice, because it has only unchanged nodes to go to.
+  const leastSeconds = (SIZE.nodes.length + 1) * SIZE.slowStartSeconds
+  if (leastSeconds > 0) figure('disruption', 'wall_over_least', ours.seconds / leastSeconds, 'ratio')
   if (ours.failures > 0) throw new Error(`${ours.failures} requests failed with the drain settings of noderoll init`)
 }
 

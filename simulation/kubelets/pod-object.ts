@@ -29,9 +29,20 @@ export function hasScript(pod: PodObject, key: keyof typeof POD_SCRIPT): boolean
   return value !== undefined && value !== 'false'
 }
 
-/** Returns the pod's grace period. A simulated pod stops only at the end of this period. */
-export function graceMsOf(pod: PodObject): number {
-  return (pod.metadata.deletionGracePeriodSeconds ?? 30) * 1000
+/** The annotations for how long the containers of a pod need to start and to stop. */
+export const POD_TIMES = {
+  startMs: 'simulation.noderoll.io/start-ms',
+  stopMs: 'simulation.noderoll.io/stop-ms',
+} as const
+
+export function startMsOf(pod: PodObject): number {
+  return Number(pod.metadata.annotations?.[POD_TIMES.startMs] ?? 0)
+}
+
+/** Without its own time, a simulated pod stops only at the end of its grace period. */
+export function graceMsOf({ metadata }: PodObject): number {
+  const graceMs = (metadata.deletionGracePeriodSeconds ?? 30) * 1000
+  return Math.min(graceMs, Number(metadata.annotations?.[POD_TIMES.stopMs] ?? graceMs))
 }
 
 export function isReady(pod: PodObject): boolean {

@@ -10,6 +10,7 @@ import {
   notReadyPatch,
   type PodObject,
   runningPatch,
+  startMsOf,
 } from './pod-object.js'
 import { RetryLoop } from './retry-loop.js'
 
@@ -31,6 +32,8 @@ interface Pod {
    * machine, it may still report running containers.
    */
   mustStart: boolean
+  /** Time of the first start of its containers, as a value of `performance.now()`. */
+  startsAt?: number
   /** Time when the pod's containers stop, as a value of `performance.now()`. Null until a client deletes the pod. */
   endsAt: number | null
   endTimer: NodeJS.Timeout | undefined
@@ -130,6 +133,9 @@ export class Pods {
     if (object.metadata.deletionTimestamp !== undefined) return await this.#end(pod)
     if (isFinished(object)) return
     if (pod.mustStart && cannotStartPods) return await this.#failToStart(pod)
+    pod.startsAt ??= performance.now() + startMsOf(object)
+    const leftMs = pod.startsAt - performance.now()
+    if (pod.mustStart && leftMs > 0) return void setTimeout(() => pod.updates.wake(), leftMs + 1).unref()
     const wantsReady = !hasScript(object, 'neverReady') && !failingApps.includes(object.metadata.labels?.app ?? '')
     if (!pod.mustStart && isReady(object) === wantsReady) return
     const patch = runningPatch(object, machine, pod.ip, pod.restarts, new Date().toISOString(), wantsReady)
