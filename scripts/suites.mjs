@@ -53,6 +53,7 @@ export const SUITES = {
     'test/rollout/drain/tied-pods.test.ts',
     'test/rollout/living/last-working.test.ts',
     'test/rollout/living/spread.test.ts',
+    'test/rollout/living/slow-start.test.ts',
     // Upgrades, crashes and random troubles.
     'test/compatibility/steering.test.ts',
     'test/compatibility/recording/steering.test.ts',

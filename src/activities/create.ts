@@ -44,6 +44,7 @@ import { revertServices } from './strategies/services/revert-services.js'
 import { taskActivities } from './strategies/task/task-activities.js'
 import { verifyHealth } from './verify/verify-health.js'
 import { awaitWorkloads } from './workloads/await-workloads.js'
+import { findPodsWithoutRoom } from './workloads/find-pods-without-room.js'
 import { findUnfitNodes } from './workloads/find-unfit-nodes.js'
 import { readWorkloads } from './workloads/read-workloads.js'
 
@@ -70,6 +71,7 @@ export function createActivities(world: World): RolloutActivities {
     cordonNodes: cordonNodes(world),
     readWorkloads: readWorkloads(world),
     awaitWorkloads: awaitWorkloads(world),
+    findPodsWithoutRoom: findPodsWithoutRoom(world),
     findUnfitNodes: findUnfitNodes(world),
     drainNode: drainNode(world),
     drainNodeGently: drainNode(world),

@@ -160,6 +160,8 @@ export interface PlannedGroup {
   readonly nodeCount: number
   /** Maximum number of nodes of this group that may be out of service at the same time. */
   readonly atOnce: number
+  /** Set if the pool begins with single nodes, and speeds up to `atOnce`. */
+  readonly slowStart?: true
   /** Each entry contains the name of a node and its planned changes, for example `w-1: offering small → large`. */
   readonly nodes: readonly string[]
 }
@@ -287,7 +289,13 @@ export interface RolloutActivities
   letGo(input: InCluster & { readonly putBack: boolean }): Promise<void>
   /** Without `disturbance`, the choice ignores workloads. Releases do not set `takesTurns`, and never call `awaitTurn`. */
   chooseNodes(
-    input: WithSpec & AtPosition & { readonly disturbance?: Disturbance | undefined; readonly takesTurns?: true },
+    input: WithSpec &
+      AtPosition & {
+        readonly disturbance?: Disturbance | undefined
+        readonly takesTurns?: true
+        /** True if no node has ended since the last choice. */
+        readonly isRepeated?: boolean
+      },
   ): Promise<Choice>
   preflightBatch(input: WithSpec & AtPosition & { readonly batch: Batch }): Promise<void>
   /**

@@ -5,7 +5,11 @@ import type { RolloutSpec } from '../core/spec.js'
 import type { Changes, Disturbed, Disturbs, WorkloadNews, WorkloadState } from '../core/workloads/ledger.js'
 import type { WorkloadId } from '../core/workloads/workload.js'
 
-export type Choice = NextBatch & { readonly workloads?: WorkloadNews }
+export type Choice = NextBatch & {
+  readonly workloads?: WorkloadNews
+  /** True if workloads or their budgets keep slots free. Version 0.4.0 does not set this field. */
+  readonly isHeldBack?: boolean
+}
 
 export type Occasion =
   /** The next node would take more from these workloads. */
@@ -34,6 +38,8 @@ export type Recovery =
   | {
       readonly kind: 'recovered' | 'proven'
       readonly warnings: readonly string[]
+      /** True if a changed node runs a new pod, even if each further node must wait for its pods. */
+      readonly hasRunPods?: boolean
       readonly excused?: readonly WorkloadId[]
       /** The state of each of them. Version 0.4.0 does not set this field. */
       readonly states?: Readonly<Record<WorkloadId, WorkloadState>>
@@ -53,4 +59,6 @@ export interface WorkloadActivities {
   awaitWorkloads(input: RecoveryJob): Promise<Recovery>
   /** Finds changed nodes on which the pods of these workloads cannot start. Does not wait. */
   findUnfitNodes(input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'>): Promise<readonly UnfitNode[]>
+  /** Returns the new pods of these workloads for which the scheduler finds no room. */
+  findPodsWithoutRoom(input: Pick<RecoveryJob, 'spec' | 'workloads'>): Promise<readonly string[]>
 }

@@ -152,6 +152,8 @@ export interface RolloutSpec {
   readonly tolerateUnready: number
   /** If set, nodes of several zones may be out of service at the same time. */
   readonly zones?: 'together' | undefined
+  /** If set, each pool begins with single nodes, and then speeds up to its limit. */
+  readonly slowStart?: true | undefined
   /** If set, noderoll may stop the only control-plane node. */
   readonly acceptApiDowntime?: true
   readonly acceptDataLoss?: AcceptedLoss | undefined

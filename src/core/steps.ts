@@ -42,6 +42,7 @@ export const ACTIVITIES = {
   readWorkloads: { name: 'read workloads', colour: 'check', needsSlot: true },
   awaitWorkloads: { name: 'await workloads', colour: 'check', needsSlot: true },
   findUnfitNodes: { name: 'find unfit nodes', colour: 'check', needsSlot: true },
+  findPodsWithoutRoom: { name: 'check room', colour: 'check', needsSlot: true },
   findUnverified: { name: 'find unverified', colour: 'check', needsSlot: true },
   readChanges: { name: 'read change', colour: 'check', needsSlot: true },
   completeGroups: { name: 'complete groups', colour: 'check', needsSlot: true },

@@ -187,6 +187,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     pools: Object.entries(request.pools).map(([name, pool]) => toPool(name, pool)),
     tolerateUnready: preflight.tolerateUnready,
     zones: request.zones === 'together' ? 'together' : undefined,
+    ...(request.slowStart && { slowStart: true }),
     ...(request.acceptApiDowntime && { acceptApiDowntime: true }),
     acceptDataLoss: request.acceptDataLoss,
     drain: toDrainPolicy(request.drain),

@@ -136,6 +136,12 @@ export const rolloutSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe("allow a rollout of the cluster that runs Temporal or noderoll's only worker"),
+  slowStart: z
+    .boolean()
+    .optional()
+    .describe(
+      "true: change single nodes until a changed one has run pods, then double the nodes at a time, up to the pool's limit. Default: false",
+    ),
   zones: z
     .enum(['oneAtATime', 'together'])
     .default('oneAtATime')

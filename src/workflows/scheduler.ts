@@ -3,12 +3,15 @@ import { condition, Trigger } from '@temporalio/workflow'
 import type { Choice } from '../api/workloads.js'
 import type { Held } from '../core/admission/rule.js'
 import { type Batch, batchNodeName } from '../core/choice/batch.js'
+import { secondsUntilNextChoice } from '../core/choice/free-slots.js'
 import { turnKindOf, whyNoProgress } from '../core/choice/loop-guard.js'
+import { averageSeconds } from '../core/choice/node-times.js'
 import { continueInNewRun, isHistoryLong } from './next-run.js'
 import { cohortsOf } from './node/cohort.js'
 import { RollingNode } from './node/rolling-node.js'
 import { rollNode } from './roll-node.js'
 import { type Rollout, Withdrawn } from './rollout.js'
+import { countInSlowStart, withinSlowStart } from './slow-start.js'
 import { askAdmission } from './steering/ask.js'
 import { countInStage, isAdmitted, withinStage } from './steering/choice.js'
 import { drainDonor } from './steering/drain-donor.js'
@@ -20,11 +23,15 @@ import { awaitRecovery } from './workloads/recovery.js'
 /** The choice that has found no further node. */
 export type NoneLeft = Extract<Choice, { readonly kind: 'done' }>
 
-/** Keeps the slots of a rollout full. Wakes when a node ends, a command arrives or a hold expires. */
+/** Keeps the slots of a rollout full. Wakes when a node ends, a command arrives, or a hold or a pause expires. */
 export class Scheduler {
   private readonly rollout: Rollout
   private inProgress = 0
   private ended = 0
+  /** The value of `ended` before the last choice. */
+  private endedAtChoice = 0
+  /** The choices since a node last began or ended. */
+  private choicesInVain = 0
   /** A bug fails the workflow task at once. After a fix, Temporal continues the workflow where it stopped. */
   private readonly bug = new Trigger<never>()
 
@@ -64,7 +71,7 @@ export class Scheduler {
 
   /** Starts as many nodes as the limits allow, then waits until another choice could start more. */
   private async fillSlots(): Promise<NoneLeft | null> {
-    const { rollout, ended } = this
+    const { rollout } = this
     const { fleet } = rollout
     const { maxUnavailable, maxSurge } = fleet.position
     const isOutdated = (): boolean =>
@@ -77,16 +84,16 @@ export class Scheduler {
       return choice
     }
     if (choice === null || !(await isAdmitted(rollout, choice)) || isOutdated()) return null
-    const next = withinStage(rollout, choice, this.inProgress)
+    const next = withinSlowStart(rollout, withinStage(rollout, choice, this.inProgress), this.inProgress)
     rollout.workloads.hear(next.workloads, next.kind === 'batch' ? next.batch.pool : undefined)
     switch (next.kind) {
       case 'batch':
         this.start(next.batch)
-        await (next.batch.overlaps ? this.untilSlotIsFree(ended, isOutdated) : this.untilIdle())
+        await (next.batch.overlaps ? this.untilSlotIsFree(next, isOutdated) : this.untilIdle())
         return null
       case 'full':
         if (next.workloads?.awaited.length) await awaitRecovery(rollout, next.workloads.awaited)
-        else if (next.until === 'oneEnds') await this.untilSlotIsFree(ended, isOutdated)
+        else if (next.until === 'oneEnds') await this.untilSlotIsFree(next, isOutdated)
         else await condition(() => this.inProgress === 0 || isOutdated())
         return null
       default:
@@ -99,13 +106,16 @@ export class Scheduler {
     const { rollout } = this
     const { spec, fleet, display } = rollout
     const budgetSeconds = spec.limits.preflightSeconds + SLACK_SECONDS
+    const isRepeated = this.inProgress > 0 && this.ended === this.endedAtChoice
+    this.endedAtChoice = this.ended
+    this.choicesInVain = isRepeated ? this.choicesInVain + 1 : 0
     try {
       return await rollout.whileAdmitted('begin', async () => {
         display.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
         const summary = `choose the next nodes (${fleet.done.count} done so far)`
         const input = { ...rollout.inFleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
         const activity = activityFor(spec, 'chooseNodes')
-        const next = await step(activity, { summary, budgetSeconds }, { ...input, takesTurns: true })
+        const next = await step(activity, { summary, budgetSeconds }, { ...input, takesTurns: true, isRepeated })
         rollout.hearChoice(next)
         return next
       })
@@ -124,6 +134,7 @@ export class Scheduler {
       rollout.fail({ node: batchNodeName(node), message, step: 'plan', type: 'NodeChanged', outcome: 'untouched' })
       return
     }
+    this.choicesInVain = 0
     fleet.begin(batch)
     display.beginBatch()
     // The baselines are then stored during the preflight. Each node waits for this write, or repeats it if it has failed.
@@ -138,6 +149,7 @@ export class Scheduler {
     const end = await rollNode(node)
     if (end === 'done') this.rollout.workloads.changed(node.job, node.chosenAtMs)
     if (end === 'done') countInStage(node)
+    if (end === 'done') countInSlowStart(node)
     this.rollout.workloads.ended(node.job)
     this.inProgress--
     this.ended++
@@ -160,14 +172,17 @@ export class Scheduler {
     await waitOnHold(rollout, held, () => hasNews() || isHistoryLong(this.inProgress))
   }
 
-  /** `endedBefore` is the count that the last choice knew. Nodes that ended during that choice free their slots too. */
-  private async untilSlotIsFree(endedBefore: number, isOutdated: () => boolean): Promise<void> {
+  /** Nodes that ended during the last choice free their slots too. Workloads can free one at any time. */
+  private async untilSlotIsFree({ isHeldBack }: Choice, isOutdated: () => boolean): Promise<void> {
+    const { nodeTimes, batch } = this.rollout.fleet
     const haveEnded = (count: number): boolean =>
-      this.ended - endedBefore >= count || this.inProgress === 0 || isOutdated()
-    await condition(() => haveEnded(1))
+      this.ended - this.endedAtChoice >= count || this.inProgress === 0 || isOutdated()
+    const seconds = secondsUntilNextChoice(this.choicesInVain, averageSeconds(nodeTimes)[batch?.pool ?? ''])
+    if (isHeldBack && !haveEnded(1)) await condition(() => haveEnded(1), Math.round(seconds * 1000))
+    else await condition(() => haveEnded(1))
     // Each choice reads all machines. With many nodes in progress, wait a moment, so that one choice fills more slots.
     const tenth = this.inProgress / 10
-    if (!haveEnded(tenth)) await condition(() => haveEnded(tenth), '3 seconds')
+    if (haveEnded(1) && !haveEnded(tenth)) await condition(() => haveEnded(tenth), '3 seconds')
     // A group cannot grow during a deletion, nor while it creates machines. So free slots wait, and fill together.
     await condition(() => !this.rollout.fleet.nodes.isDeleting || isOutdated())
     // A preflight would take the nodes of a later choice for broken nodes, and wait for them.

@@ -67,7 +67,8 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const baselines = baselinesInForce(runningChanges(facts), facts.members, spec)
   const workloads =
     input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets, baselines))
-  const { next: unblocked, notes } = await withinBudgets(input, step, known, readBudgets, workloads)
+  const allowed = decide(known, input.position)
+  const { next: unblocked, notes } = await withinBudgets(input, step, known, allowed, readBudgets, workloads)
   const next = input.takesTurns ? await withQueue(input, known, unblocked, workloads) : unblocked
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
@@ -78,7 +79,12 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     waits: [...notes, ...(workloads?.notes() ?? [])],
   }
   const news = await workloads?.news(next.kind === 'batch' ? next.batch.nodes : [])
-  return { done: { ...next, view, ...(news && { workloads: news }) } }
+  const isHeldBack = sizeOf(next) < sizeOf(allowed)
+  return { done: { ...next, view, ...(news && { workloads: news }), ...(isHeldBack && { isHeldBack }) } }
+}
+
+function sizeOf(next: NextBatch): number {
+  return next.kind === 'batch' ? next.batch.nodes.length : 0
 }
 
 /** True for a machine of a group that should be done. Another worker may have changed it since this one listed it. */
@@ -112,9 +118,10 @@ const MOST_ROUNDS = 5
 
 /** Chooses nodes whose drains do not block each other. If a budget or a workload blocks a node, chooses another. */
 async function withinBudgets(
-  { position, running = [] }: Input,
+  { position, running = [], isRepeated }: Input,
   step: Step,
   facts: RolloutFacts,
+  first: NextBatch,
   readBudgets: ReadBudgets,
   workloads: WorkloadCheck | undefined,
 ): Promise<{ readonly next: NextBatch; readonly notes: ReadonlySet<string> }> {
@@ -123,7 +130,6 @@ async function withinBudgets(
   const checkBudgets = budgetCheck(step, running, readBudgets)
   const check = async (batch: Batch, mayWait: boolean) =>
     checkBudgets((await workloads?.admit(batch)) ?? batch, mayWait)
-  const first = decide(facts, position)
   let next = first
   for (let round = 1; next.kind === 'batch'; round++) {
     const found = await check(next.batch, running.length === 0)
@@ -139,8 +145,8 @@ async function withinBudgets(
   }
   if (first.kind !== 'batch') return { next: first, notes }
   // Disruption budgets block all nodes that noderoll has checked. If no drain is running, choose some of these nodes
-  // anyway: their drains can wait until the budgets allow evictions.
-  const { batch } = await check(first.batch, !running.some(({ isDraining }) => isDraining))
+  // anyway: their drains can wait until the budgets allow evictions. But they must not wait for a whole other node.
+  const { batch } = await check(first.batch, !isRepeated && !running.some(({ isDraining }) => isDraining))
   const isEmpty = batch.nodes.length === 0
   return { next: isEmpty ? { kind: 'full', until: 'oneEnds', view: first.view } : { ...first, batch }, notes }
 }

@@ -19,9 +19,9 @@ export async function rolloutFacts(
     verdict ?? settingsVerdict(step, facts, { ...spec, rollout: true }),
     goingLast(step, facts),
   ])
-  const { only, startStopped, zones, tolerateUnready } = spec
+  const { only, startStopped, zones, slowStart, tolerateUnready } = spec
   const { groups } = facts.record.value
-  return { ...facts, skippedPools, only, startStopped, zones, tolerateUnready, goLast, groups }
+  return { ...facts, skippedPools, only, startStopped, zones, slowStart, tolerateUnready, goLast, groups }
 }
 
 /** Returns the nodes that noderoll rolls last in their pools: the etcd leader, and nodes that run noderoll itself. */

@@ -86,9 +86,16 @@ async function openChangesOf(step: Step): Promise<Pick<PlanReport, 'openChanges'
 /** Lists at most 100 nodes in total, to keep the result small. */
 function named(groups: readonly PlanGroup[]): PlannedGroup[] {
   let left = MOST_NAMES
-  return groups.map(({ pool, recovery, atOnce, works }) => {
+  return groups.map(({ pool, recovery, atOnce, slowAfter, works }) => {
     const nodes = works.slice(0, left).map(({ member, why }) => `${nameOf(member)}: ${why}`)
     left -= nodes.length
-    return { pool, recovery, atOnce, nodeCount: works.length, nodes }
+    return {
+      pool,
+      recovery,
+      atOnce,
+      ...(slowAfter !== undefined && { slowStart: true }),
+      nodeCount: works.length,
+      nodes,
+    }
   })
 }

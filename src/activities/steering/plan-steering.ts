@@ -51,7 +51,15 @@ function workOfPools(facts: RolloutFacts): PoolWork[] {
     const nodes = works.filter(takesDown).length
     const machines = facts.members.filter((member) => member.pool === pool).length
     const hasDonors = works.slice(-1).some((work) => asDonor(work, facts, START_POSITION) !== null)
-    if (nodes > 0) pools.set(pool, { pool, machines, atOnce, hasDonors, nodes: nodes + (pools.get(pool)?.nodes ?? 0) })
+    if (nodes > 0)
+      pools.set(pool, {
+        pool,
+        machines,
+        atOnce,
+        ...(facts.slowStart && { slowAfter: 0 }),
+        hasDonors,
+        nodes: nodes + (pools.get(pool)?.nodes ?? 0),
+      })
   }
   return [...pools.values()]
 }

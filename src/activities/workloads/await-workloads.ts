@@ -73,8 +73,11 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
   const inProgress = [...job.inProgress, ...(spec.settles && !isEnd ? waiting.map(nameOf) : [])]
   const around = circumstancesOf(wait.facts, spec, reader.nowMs, inProgress)
   const judged = await inParallel(wait.left, READS_AT_ONCE, async (one) => ({ one, ...(await judge(one)) }))
-  if (occasion.kind === 'beforeChange' && (await isProven(occasion.pool, changed)))
-    return { done: { kind: 'proven', warnings: [] } }
+  const pool = occasion.kind === 'beforeChange' ? occasion.pool : null
+  const hasRunPods = pool !== null && (await runsNewPod(pool, changed))
+  const isProven = hasRunPods && !wait.facts.changes.some((change) => change.pool === pool && change.hasHarmed)
+  // A slow start speeds up after this answer, so one good pod must not hide the others.
+  if (isProven && !spec.slowStart) return { done: { kind: 'proven', warnings: [] } }
   const foreign = judged.filter((found) => found.kind === 'foreign' || found.kind === 'deploying')
   const harmed = judged.filter((found) => found.kind === 'harmed')
   const awaited = isLate ? [] : foreign.filter((found) => mayHeal(found, found.one.id, occasion))
@@ -101,7 +104,8 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
       ? { why, atOnce: true }
       : {
           done: {
-            kind: 'recovered',
+            kind: isProven ? 'proven' : 'recovered',
+            hasRunPods,
             warnings: bounded([...wait.warnings]),
             excused: [...wait.excused.keys()],
             states: Object.fromEntries(wait.excused),
@@ -120,7 +124,7 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
     const workload = await reader.workload(one.id)
     const existing = workload?.wanted ?? 0
     // Only its existing pods show how many an operator wants.
-    if (isEnd && !APPS_KINDS.includes(partsOf(one.id).kind) && existing < one.ready) {
+    if (isEnd && !APPS_KINDS.includes(partsOf(one.id).kind) && existing < one.ready && reader.canCheck(one.id)) {
       const why = `${one.id} has ${existing} of its ${one.ready} earlier pods; check that its operator wants no more`
       if (!isLate && step.attempt.sinceScheduledMs() < OPERATOR_SECONDS * 1000) return { kind: 'harmed', why, pods: [] }
       wait.warnings.add(why)
@@ -143,8 +147,7 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
     return verdict
   }
 
-  async function isProven(pool: string, changed: readonly ChangedNode[]): Promise<boolean> {
-    if (wait.facts?.changes.some((change) => change.pool === pool && change.hasHarmed)) return false
+  async function runsNewPod(pool: string, changed: readonly ChangedNode[]): Promise<boolean> {
     const latest = changed.filter(({ member }) => member.pool === pool).slice(-MOST_PROOF_NODES)
     const pods = await Promise.all(latest.map(({ member }) => reader.podsOn(nameOf(member))))
     return pods.flat().some((pod) => provesNode(pod, around))

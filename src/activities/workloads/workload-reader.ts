@@ -40,6 +40,7 @@ export class WorkloadReader {
   /** The checks that noderoll had to leave out. */
   readonly warnings = new Set<string>()
   readonly nowMs = Date.now()
+  readonly #crowded = new Set<string>()
   readonly #step: Step
   readonly #spec: RolloutSpec | undefined
 
@@ -64,6 +65,11 @@ export class WorkloadReader {
     if (found === 'forbidden') this.warnings.add(sayFinding(uncheckedKind(id)))
     return typeof found === 'string' ? null : withoutLeavingPods(this.#step, id, found)
   })
+
+  /** False if the namespace had too many pods to find those of an operator. */
+  canCheck(id: WorkloadId): boolean {
+    return !this.#crowded.has(partsOf(id).namespace)
+  }
 
   /** Returns the workloads that have pods on this node, except those that the spec excludes. */
   async workloadsOn(node: string): Promise<WorkloadOnNode[]> {
@@ -115,6 +121,7 @@ export class WorkloadReader {
     }
     if (await this.#step.connections.cluster.searchPods(search, see, this.#step.attempt.signal))
       return byWorkloadOrRemains(pods)
+    this.#crowded.add(namespace)
     this.warnings.add(
       `noderoll does not check that the pods of operators recover in namespace ${namespace}, because it has more than ${MOST_PODS_OF_NAMESPACE} pods. Protect them with disruption budgets`,
     )

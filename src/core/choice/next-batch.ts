@@ -203,7 +203,9 @@ export function clampNotes(facts: RolloutFacts, position: Position): Finding[] {
   return facts.pools.flatMap(({ name, type }) => {
     if (!facts.members.some(({ pool }) => pool === name)) return []
     const { hasLimit, limitOf } = rulesOfPool(facts.members, name)
-    const { clamped } = limitOf(facts, position, name)
+    const { count, clamped } = limitOf(facts, position, name)
+    // `init` writes the same percentage for pools of all sizes.
+    if (facts.slowStart && count === 1) return []
     return clamped === null || !hasLimit(type) ? [] : [note('limitLowered', name, `pool ${name}: ${clamped}`)]
   })
 }

@@ -8,6 +8,7 @@ import { type PoolCounts, type Position, takesDown } from './batch.js'
 import { LARGEST_BATCH } from './budget.js'
 import { clampNotes } from './next-batch.js'
 import { USUAL_NODE_SECONDS } from './node-times.js'
+import { roundsOf } from './slow-start.js'
 import { openWork, type RolloutFacts, type Work } from './work.js'
 import { zoneOf } from './zones.js'
 
@@ -23,6 +24,8 @@ export interface PlanGroup {
   readonly recovery: boolean
   /** Maximum number of nodes of this group that may be out of service at the same time. */
   readonly atOnce: number
+  /** Only with slow start: how many nodes of the pool go before this group. */
+  readonly slowAfter?: number
   readonly works: Work[]
 }
 
@@ -35,6 +38,7 @@ export function planRollout(facts: RolloutFacts, position: Position) {
   const work = found.waiting.length === 0 ? found : openWork(settled(facts), position)
   const groups: PlanGroup[] = []
   const byZone = new Map<string, Finding>()
+  const rolled = new Map<string, number>()
   const add = (one: Work, recovery: boolean) => {
     const { type, pool } = one.member
     const clamp =
@@ -55,8 +59,11 @@ export function planRollout(facts: RolloutFacts, position: Position) {
           'To ignore zones, set zones to together',
         ),
       )
+    const slowAfter = rolled.get(pool) ?? 0
+    if (takesDown(one)) rolled.set(pool, slowAfter + 1)
+    const isSlow = facts.slowStart && takesDown(one) && atOnce > 1
     if (isAlike && !beginsZone) last.works.push(one)
-    else groups.push({ pool, recovery, atOnce, works: [one] })
+    else groups.push({ pool, recovery, atOnce, ...(isSlow && { slowAfter }), works: [one] })
   }
   for (const one of work.recovery) add(one, true)
   for (const one of work.outOfDate) add(one, false)
@@ -75,8 +82,8 @@ export function drainedNodes(groups: readonly PlanGroup[]): string[] {
 }
 
 export function expectedSeconds(groups: readonly PlanGroup[], nodeSeconds: Readonly<Record<string, number>>): number {
-  return groups.reduce((sum, { pool, atOnce, works }) => {
-    const rounds = Math.max(1, works.length / atOnce)
+  return groups.reduce((sum, { pool, atOnce, slowAfter, works }) => {
+    const rounds = roundsOf(works.length, atOnce, slowAfter)
     return sum + rounds * (nodeSeconds[pool] ?? USUAL_NODE_SECONDS)
   }, 0)
 }

@@ -18,7 +18,7 @@ import { awaitsOthers, onlyWorking } from './last-working.js'
 import { inRollOrder } from './order.js'
 
 /** The current state of the cluster, from which noderoll chooses the next nodes. */
-export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStopped' | 'only' | 'zones'> {
+export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStopped' | 'only' | 'zones' | 'slowStart'> {
   readonly pools: readonly EffectivePool[]
   /** Pools whose stored settings noderoll cannot apply (CKS-04), with reasons. Their stopped nodes still start. */
   readonly skippedPools: Readonly<Record<string, string>>

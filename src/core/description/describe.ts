@@ -44,6 +44,7 @@ export function describeChange(
         names: alike.slice(0, MOST_NAMES).map(({ member }) => nameOf(member)),
         ...(job.undo === undefined && bySource(alike, effective).stored.length > 0 && { isOfEarlierRequest: true }),
         atOnce: Math.max(...limits.map((group) => Math.min(group.atOnce, group.works.length))),
+        ...(limits.some(({ slowAfter }) => slowAfter !== undefined) && { slowStart: true }),
         ...(kind === 'replace' && hasNoSpares && { hasNoSpares }),
         reasons: commonReasons(alike, job),
       }

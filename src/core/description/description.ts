@@ -38,6 +38,8 @@ export interface PoolAction extends Action {
   /** Set if settings that an earlier request has stored, and not this spec, cause a part of the action. */
   readonly isOfEarlierRequest?: true
   readonly atOnce: number
+  /** Set if the pool begins with single nodes, and speeds up to `atOnce`. */
+  readonly slowStart?: true
   /** Set if noderoll deletes each old machine before it adds the new one. */
   readonly hasNoSpares?: true
   /** Why nodes are due, if no value says it. The 3 most common reasons. */

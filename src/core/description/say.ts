@@ -42,7 +42,8 @@ export function sayAction(change: ChangeDescription, count: 'ofAll' | 'nodes' = 
 /** Returns the lines of one pool, without its name: the action, what happens to a machine, the values, the reasons. */
 export function sayPoolAction(action: PoolAction, change: ChangeDescription): string[] {
   const { kind, nodes, atOnce, values, reasons } = action
-  const pace = nodes === 1 || kind === 'recover' ? '' : `, ${atOnce} at a time`
+  const count = action.slowStart && atOnce > 1 ? `first 1, then up to ${atOnce}` : atOnce
+  const pace = nodes === 1 || kind === 'recover' ? '' : `, ${count} at a time`
   return [
     `${verbOf(action, change)} ${counted(nodes, 'node')}${pace}`,
     ...values.filter(({ to }) => to !== null).map(sayValue),

@@ -19,7 +19,7 @@ export function recoversFirst({ groups, waitsFor }: Plan): boolean {
 export function firstHoldups(plan: Plan, facts: RolloutFacts, options: PreflightOptions): Finding[] {
   const [group] = plan.groups
   const [first] = group?.works ?? []
-  const batch = group && toBatch(facts, group.works.slice(0, group.atOnce), false)
+  const batch = group && toBatch(facts, group.works.slice(0, facts.slowStart ? 1 : group.atOnce), false)
   if (first === undefined || !batch || recoversFirst(plan)) return []
   return [...new Set(nodeHoldups(batch, facts, options))].map((why) => failingPreflight(first.member, why))
 }

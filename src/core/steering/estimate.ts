@@ -1,4 +1,5 @@
 import { usualSeconds } from '../admission/window.js'
+import { roundsOf } from '../choice/slow-start.js'
 import { settleSecondsOf } from './gate.js'
 import type { Stage, SteeringPolicy } from './policy.js'
 import { isUnsoaked, positionIn, sizeOf, stageAt } from './stages.js'
@@ -10,6 +11,8 @@ export interface PoolWork {
   /** How many nodes are not done yet. */
   readonly nodes: number
   readonly atOnce: number
+  /** Only with slow start: how many nodes of the pool this rollout has finished. */
+  readonly slowAfter?: number | undefined
   /** True if noderoll may drain a node ahead of its turn, to give a canary pods. */
   readonly hasDonors?: boolean
 }
@@ -45,9 +48,11 @@ export function estimateEndMs(
   let atMs = soak === null ? nowMs : Math.max(nowMs, (soak.checkedAtMs ?? nowMs) + soak.leftMs)
   for (const work of works) {
     const nodeMs = (usualSeconds(policy, state, work.pool) + settleSecondsOf(policy.gates)) * 1000
+    let { slowAfter } = work
     for (const { stage, nodes } of stagesLeft(policy, state, work)) {
       if (nodes === 0 && soak !== null) continue
-      const rounds = Math.ceil(nodes / Math.max(1, work.atOnce))
+      const rounds = Math.ceil(roundsOf(nodes, work.atOnce, slowAfter))
+      if (slowAfter !== undefined) slowAfter += nodes
       const isFree = calendar === null || stage.ignoresWindows || rounds === 0
       atMs = isFree ? atMs + rounds * nodeMs : afterRounds(calendar.spans, atMs, rounds, nodeMs)
       atMs += stage.soakSeconds * 1000

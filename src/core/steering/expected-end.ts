@@ -1,6 +1,7 @@
 import type { Hold } from '../admission/hold.js'
 import type { FleetView, Position } from '../choice/batch.js'
 import { unavailableClamp } from '../choice/budget.js'
+import type { NodeTimes } from '../choice/node-times.js'
 import { estimateEndMs, type PoolWork } from './estimate.js'
 import type { SteeringPolicy } from './policy.js'
 import type { SteeringState } from './state.js'
@@ -11,11 +12,13 @@ interface Running {
   readonly position: Position
   readonly hold: Hold | null
   readonly steering: SteeringState
+  /** Only with slow start. */
+  readonly finished?: NodeTimes | undefined
 }
 
 /** Estimates the end of a running rollout. Returns null during a hold of unknown length. */
 export function expectedSteeredEnd(policy: SteeringPolicy, rollout: Running, nowMs: number): string | null {
-  const { plan, view, position, hold, steering } = rollout
+  const { plan, view, position, hold, steering, finished } = rollout
   if (plan === null || view.counts.length === 0 || hold?.kind === 'approval' || hold?.until === null) return null
   const atOnce = new Map(plan.order.map((group) => [group.pool, group.atOnce]))
   const leftOut = [...view.skipped, ...(view.quarantined ?? [])]
@@ -24,7 +27,7 @@ export function expectedSteeredEnd(policy: SteeringPolicy, rollout: Running, now
     const limit = position.maxUnavailable[pool]
     const nodes = Math.max(0, outOfDate - unselected - leftOut.filter((one) => one.pool === pool).length)
     const work = { pool, machines, nodes, atOnce: limit ? unavailableClamp(limit, machines).count : planned }
-    return rolled === false ? [] : [work]
+    return rolled === false ? [] : [{ ...work, slowAfter: finished && (finished[pool]?.nodes ?? 0) }]
   })
   const endMs = estimateEndMs(policy, steering, works, nowMs)
   return endMs === null ? null : new Date(endMs).toISOString()

@@ -1,6 +1,7 @@
 import { parse, stringify } from 'yaml'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { parseStrictRollout } from '../../client/strict-spec.js'
+import { USUAL_LIMIT } from '../../core/choice/slow-start.js'
 import { settingsOfToday } from '../../core/pools/settings.js'
 import { printableLine } from '../../core/printable.js'
 import { counted, sayNames } from '../../core/progress.js'
@@ -27,8 +28,15 @@ export function specText({ cluster, kubernetes, machines, pools, mayStartFirst, 
           ...fields({ acceptApiDowntime: true }),
         ])
       : [],
+    [
+      ...comments([`Change single nodes until a changed one has run pods. Then speed up to the ${USUAL_LIMIT} above.`]),
+      ...fields({ slowStart: true }),
+    ],
     drainLines(mayStartFirst),
-    [...comments(['With false, noderoll only stores the settings.']), ...fields({ rollout: true })],
+    [
+      ...comments(['With false, and without maxUnavailable, noderoll only stores the settings.']),
+      ...fields({ rollout: true }),
+    ],
   ]
   const texts = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'))
   return validated(`${texts.join('\n\n')}\n`)
@@ -87,8 +95,8 @@ function settingLines({ machines }: SurveyedPool): string[] {
 
 function paceLine({ machines }: SurveyedPool): string {
   return machines.some(({ group }) => group?.updatesBy === 'replace')
-    ? '# maxSurge: 1  # new machines at the same time, or a percentage'
-    : '# maxUnavailable: 1  # nodes at the same time, or a percentage'
+    ? `maxSurge: ${USUAL_LIMIT}  # most new machines at the same time; at least 1`
+    : `maxUnavailable: ${USUAL_LIMIT}  # most nodes at the same time; at least 1`
 }
 
 function drainLines(mayStartFirst: boolean): string[] {

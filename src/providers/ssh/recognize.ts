@@ -1,4 +1,5 @@
 import { isLoopback } from '../../core/access/address.js'
+import { USUAL_LIMIT } from '../../core/choice/slow-start.js'
 import { hostEntryOf } from '../../core/hosts/host-entry.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { isWorkerNode } from '../../core/pools/guess-pools.js'
@@ -18,7 +19,8 @@ export function asSshHosts(nodes: readonly NodeRecord[], etcdServers: readonly s
     'To install the updates of the operating system, use: noderoll run --task patch',
   ]
   const options = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0))
-  return { provider: 'ssh', options, advice }
+  const limit = lists.nodes.length > 0 && { serial_nodes: USUAL_LIMIT }
+  return { provider: 'ssh', options: { ...options, ...limit }, advice }
 }
 
 /** Returns no host if etcd runs on exactly the control-plane nodes, because noderoll assumes this. */

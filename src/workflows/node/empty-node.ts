@@ -1,4 +1,5 @@
 import type { Exempt } from '../../core/drain/evicted.js'
+import { noteTrial } from '../slow-start.js'
 import { awaitEvictedPods, waitFor } from '../workloads/recovery.js'
 import { drain } from './drain.js'
 import type { RollingNode } from './rolling-node.js'
@@ -6,7 +7,8 @@ import type { RollingNode } from './rolling-node.js'
 /** Drains a node. A pod that only this node can run is down from its eviction on, so it goes after all waits. */
 export async function emptyNode(node: RollingNode): Promise<void> {
   const moved = await drain(node, 'movable')
-  await awaitEvictedPods(node) // only until a new pod has started on a changed node
+  const hasRunPods = await awaitEvictedPods(node) // only until a new pod has started on a changed node
+  await noteTrial(node, hasRunPods)
   if (moved?.beforeDeletion) await awaitReadyElsewhere(node, moved.beforeDeletion)
   if (moved?.hasTiedPods) await drain(node, 'tied')
 }

@@ -3,6 +3,7 @@ import type { NodeJob } from '../../api/activities.js'
 import type { FailureType } from '../../api/failures.js'
 import type { VerifiedNode, VerifyJob } from '../../api/verify-activities.js'
 import { type BatchNode, batchNodeName, NO_BASELINE } from '../../core/choice/batch.js'
+import type { Trial } from '../../core/choice/slow-start.js'
 import type { PoolSettings } from '../../core/model/pool.js'
 import type { NodeStep } from '../../core/progress.js'
 import type { DrainPolicy } from '../../core/spec.js'
@@ -44,6 +45,8 @@ export class RollingNode {
   isNoted = false
   /** Identifies this turn of the node for its hooks. Null until its cordon, and without hooks. */
   hookId: string | null = null
+  /** Null until its drain, and without slow start. */
+  trial: Trial | null = null
 
   constructor(node: BatchNode, cohort: Cohort, rollout: Rollout) {
     this.name = batchNodeName(node)
@@ -91,6 +94,10 @@ export class RollingNode {
     const isFresh = Date.now() - this.workloadsReadAtMs < FRESH_MS
     this.areWorkloadsChecked = isFresh && !this.job.node.surge
     return isFresh
+  }
+
+  tried(trial: Trial): void {
+    this.trial = trial
   }
 
   beginHooks(): void {

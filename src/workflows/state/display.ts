@@ -4,6 +4,7 @@ import { SEARCH_ATTRIBUTES } from '../../api/messages.js'
 import type { SteeringPlan } from '../../api/steering.js'
 import { type Hold, sayHold } from '../../core/admission/hold.js'
 import { batchNodeName, leftToRoll } from '../../core/choice/batch.js'
+import { averageSeconds } from '../../core/choice/node-times.js'
 import type { ChangeDescription } from '../../core/description/description.js'
 import { passedBudgets, withoutPassedBudgets } from '../../core/drain/disruption-budgets.js'
 import { sayFinding } from '../../core/findings/finding.js'
@@ -11,7 +12,7 @@ import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
 import { bounded, expectedEnd, type Phase, type Progress, skippedIn } from '../../core/progress.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { expectedSteeredEnd } from '../../core/steering/expected-end.js'
-import type { SteeringPolicy } from '../../core/steering/policy.js'
+import { NO_STEERING, type SteeringPolicy } from '../../core/steering/policy.js'
 import { Monitor, type Monitored } from '../monitoring/monitor.js'
 import type { Fleet } from './fleet.js'
 import type { Requests } from './requests.js'
@@ -235,9 +236,16 @@ export class Display {
 
   private expectedEnd(): string | null {
     const { policy, plan, hold } = this
-    const { view, position, done } = this.sources.fleet
+    const { view, position, done, nodeTimes } = this.sources.fleet
     const steering = this.sources.steering.state
-    if (policy !== undefined) return expectedSteeredEnd(policy, { plan, hold, view, position, steering }, Date.now())
+    const finished = plan?.order?.some(({ slowStart }) => slowStart) ? nodeTimes : undefined
+    const running = { plan, hold, view, position, steering, finished }
+    if (policy !== undefined) return expectedSteeredEnd(policy, running, Date.now())
+    // The pace so far says little about a slow start.
+    if (finished !== undefined && done.count > 0) {
+      const measured = { ...steering, recordedSeconds: averageSeconds(finished) }
+      return expectedSteeredEnd(NO_STEERING, { ...running, steering: measured }, Date.now())
+    }
     const left = Math.max(0, leftToRoll(view.counts) - skippedIn(view) - (view.quarantined?.length ?? 0))
     return expectedEnd(this.startedAtMs + this.pausedMs, Date.now(), done.count, left)
   }

@@ -9,6 +9,7 @@ import {
 } from '../../core/choice/batch.js'
 import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../../core/choice/loop-guard.js'
 import { type NodeTimes, withNodeTime } from '../../core/choice/node-times.js'
+import { ONE_SLOT, type SlowStart } from '../../core/choice/slow-start.js'
 import { bounded, type LoggedStep, MOST_NAMES, type NodeStep, type Progress } from '../../core/progress.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import { NodeSteps } from './node-steps.js'
@@ -19,7 +20,7 @@ const NO_NAMES: Names = { count: 0, names: [] }
 
 export type CarriedFleet = Pick<
   Fleet,
-  'view' | 'position' | 'batchNumber' | 'done' | 'deleted' | 'added' | 'undoing' | 'nodeTimes' | 'turns'
+  'view' | 'position' | 'batchNumber' | 'done' | 'deleted' | 'added' | 'undoing' | 'nodeTimes' | 'turns' | 'slowStarts'
 > & {
   readonly lastSteps: readonly LoggedStep[]
 }
@@ -38,6 +39,7 @@ export class Fleet {
   undoing: { readonly why: string; readonly done: Names } | null
   nodeTimes: NodeTimes
   turns: Turns
+  slowStarts: Readonly<Record<string, SlowStart>>
   private tried: Omit<Position, 'maxUnavailable'>
   private readonly requests: Requests
   private readonly show: () => void
@@ -52,15 +54,16 @@ export class Fleet {
     this.undoing = earlier.undoing ?? null
     this.nodeTimes = earlier.nodeTimes ?? {}
     this.turns = earlier.turns ?? NO_TURNS
+    this.slowStarts = earlier.slowStarts ?? {}
     this.tried = earlier.position ?? START_POSITION
     this.requests = requests
     this.show = show
   }
 
   carried(): CarriedFleet {
-    const { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns } = this
+    const { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns, slowStarts } = this
     const lastSteps = this.nodes.log.slice(-MOST_NAMES)
-    return { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns, lastSteps }
+    return { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns, slowStarts, lastSteps }
   }
 
   /** What the choice of the next nodes must know of this rollout. */
@@ -102,6 +105,14 @@ export class Fleet {
     this.tried = { ...this.tried, maxSurge: { ...this.tried.maxSurge, [pool]: count } }
   }
 
+  slowStartOf(pool: string): SlowStart {
+    return this.slowStarts[pool] ?? ONE_SLOT
+  }
+
+  pace(pool: string, change: (before: SlowStart) => SlowStart): void {
+    this.slowStarts = { ...this.slowStarts, [pool]: change(this.slowStartOf(pool)) }
+  }
+
   countTurn(kind: TurnKind, node: BatchNode): void {
     const poolSize = this.view.counts.find(({ pool }) => pool === node.pool)?.machines ?? 0
     this.turns = withTurn(this.turns, kind, node, poolSize)
@@ -122,6 +133,7 @@ export class Fleet {
     this.undoing = { why, done: this.done }
     this.done = NO_NAMES
     this.turns = NO_TURNS
+    this.slowStarts = {}
     this.tried = { ...this.tried, retried: [], recovered: [] }
   }
 

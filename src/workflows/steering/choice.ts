@@ -1,9 +1,10 @@
 import type { Choice } from '../../api/workloads.js'
 import { batchNodeName, leftToRoll, takesDown } from '../../core/choice/batch.js'
 import { sayReasons } from '../../core/progress.js'
-import { firstNodesOf, leftInStage } from '../../core/steering/stages.js'
+import { leftInStage } from '../../core/steering/stages.js'
 import type { SteeringState } from '../../core/steering/state.js'
 import { isToDelete } from '../../core/strategies/rules.js'
+import { withinRoom } from '../choice-room.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import type { Rollout } from '../rollout.js'
 import { askAdmission } from './ask.js'
@@ -45,11 +46,7 @@ export function withinStage({ steering, fleet, policy }: Rollout, choice: Choice
   const room = leftInStage(policy, steering.state, pool) - inProgress
   // The other nodes now wait for the next stage, whatever else has kept them out of this choice.
   if (room <= choice.batch.nodes.length) fleet.look({ ...choice.view, waits: [] })
-  if (room <= 0) return { kind: 'full', until: 'oneEnds', view: choice.view }
-  const batch = firstNodesOf(choice.batch, room)
-  if (choice.workloads === undefined) return { ...choice, batch }
-  const kept = Object.entries(choice.workloads.byNode).filter(([name]) => batch.nodes.some(({ node }) => node === name))
-  return { ...choice, batch, workloads: { ...choice.workloads, byNode: Object.fromEntries(kept) } }
+  return withinRoom(choice, room)
 }
 
 export function countInStage({ rollout: { spec, change, steering }, job, chosenAtMs, spare }: RollingNode): void {

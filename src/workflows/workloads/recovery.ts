@@ -1,8 +1,8 @@
-import type { Occasion } from '../../api/workloads.js'
+import type { Occasion, Recovery } from '../../api/workloads.js'
 import { isDrained, takesDown } from '../../core/choice/batch.js'
 import { sayNames } from '../../core/progress.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
-import { type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
+import { isDaemonSet, type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
 import { writeAhead } from '../change/write-ahead.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { asStepOf, failureOf, StepFailed } from '../node/step-failed.js'
@@ -23,18 +23,23 @@ export async function noteWorkloads(node: RollingNode): Promise<void> {
   if (rollout.change.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
 }
 
-/** An empty node can pass all checks and start no pod. Until a changed node has started one, waits for evicted pods. */
-export async function awaitEvictedPods({ name, job, rollout }: RollingNode): Promise<void> {
-  const { change, workloads } = rollout
+/**
+ * An empty node can pass all checks and start no pod. Until a changed node has started one, waits for evicted pods.
+ * Returns true if one has.
+ */
+export async function awaitEvictedPods({ name, job, rollout }: RollingNode): Promise<boolean> {
+  const { spec, change, fleet, workloads } = rollout
   const { pool } = job.node
-  if (!isDrained(job.node)) return
-  const evicted = workloads.evictedFrom(name)
-  if (evicted.length === 0 || change.known.ledger.pools[pool] !== 'changed') return
-  const end = await rollout.whileAdmitted('takeDown', () =>
-    waitFor(rollout, name, { kind: 'beforeChange', pool }, evicted),
+  const { open, pools } = change.known.ledger
+  if (!isDrained(job.node) || pools[pool] !== 'changed') return pools[pool] === 'proven'
+  const isTrial = spec.slowStart && !fleet.slowStartOf(pool).hasRunPods
+  const awaited = isTrial ? open.filter(({ id }) => !isDaemonSet(id)) : workloads.evictedFrom(name)
+  if (awaited.length === 0) return false
+  const { kind, hasRunPods = false } = await rollout.whileAdmitted('takeDown', () =>
+    waitFor(rollout, name, { kind: 'beforeChange', pool }, awaited),
   )
-  if (end !== 'proven') return
-  change.apply({ kind: 'ranPod', pool })
+  if (kind === 'proven') change.apply({ kind: 'ranPod', pool })
+  return hasRunPods
 }
 
 /** A trial that leaves its nodes empty has shown less than its "done" suggests. */
@@ -86,7 +91,7 @@ export async function waitFor(
   subject: string,
   occasion: Occasion,
   disturbed: readonly Disturbed[],
-): Promise<'recovered' | 'proven'> {
+): Promise<Exclude<Recovery, { readonly kind: 'broken' }>> {
   const names = disturbed.map(({ id }) => id)
   const summary = occasion.kind === 'atEnd' ? 'all changed nodes and disturbed workloads' : sayNames(names, 1)
   const options = { summary, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
@@ -98,7 +103,7 @@ export async function waitFor(
     case 'proven':
       display.warn(answer.warnings)
       if (answer.excused?.length) change.apply({ kind: 'excused', ids: answer.excused, states: answer.states })
-      return answer.kind
+      return answer
     case 'broken':
       workloads.foundUnfit(answer.unfit)
       throw new StepFailed({

@@ -146,6 +146,7 @@ export class StubWorker {
       letGo: nothing,
       readWorkloads: async () => ({ byNode: {}, warnings: [] }),
       awaitWorkloads: async () => ({ kind: 'recovered', warnings: [] }),
+      findPodsWithoutRoom: async () => [],
       findUnfitNodes: async () => [],
       chooseNodes: async ({ spec, position }) => this.nextBatch(spec.target.cluster, position),
       nextBatch: async ({ spec, position }) => this.nextBatch(spec.target.cluster, position),

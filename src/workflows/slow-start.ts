@@ -1,0 +1,36 @@
+import type { Choice } from '../api/workloads.js'
+import { isDrained, takesDown } from '../core/choice/batch.js'
+import { afterDrain, afterNode, saySlowStart } from '../core/choice/slow-start.js'
+import { withinRoom } from './choice-room.js'
+import type { RollingNode } from './node/rolling-node.js'
+import { asStepOf } from './node/step-failed.js'
+import type { Rollout } from './rollout.js'
+import { step } from './steps.js'
+
+/** Keeps as many of the chosen nodes as the slow start allows. Nodes that only return to service always pass. */
+export function withinSlowStart({ spec, fleet }: Rollout, choice: Choice, inProgress: number): Choice {
+  if (!spec.slowStart || choice.kind !== 'batch' || !choice.batch.nodes.some(takesDown)) return choice
+  const pace = fleet.slowStartOf(choice.batch.pool)
+  const room = pace.slots - inProgress
+  if (room < choice.batch.nodes.length) fleet.look({ ...choice.view, waits: [saySlowStart(pace)] })
+  return withinRoom(choice, room)
+}
+
+/** Notes what the drain has shown. Without a drain or the checks of workloads, the verification is the only evidence. */
+export async function noteTrial(node: RollingNode, hasRunPods: boolean): Promise<void> {
+  const { name, job, rollout } = node
+  const { spec, fleet, workloads } = rollout
+  if (!spec.slowStart || !takesDown(job.node)) return
+  const movesPods = workloads.isOn && isDrained(job.node)
+  const evicted = movesPods ? workloads.evictedFrom(name) : []
+  const find = (): Promise<readonly string[]> =>
+    asStepOf(name, 'recovery', step('findPodsWithoutRoom', { summary: name }, { spec, workloads: evicted }))
+  const withoutRoom = evicted.length === 0 ? [] : await rollout.whileAdmitted('takeDown', find)
+  const trial = { hasRunPods: hasRunPods || !movesPods, withoutRoom }
+  node.tried(trial)
+  fleet.pace(job.node.pool, (before) => afterDrain(before, trial, fleet.nodes.running.length))
+}
+
+export function countInSlowStart({ rollout, job, trial }: RollingNode): void {
+  if (trial !== null) rollout.fleet.pace(job.node.pool, (before) => afterNode(before, trial))
+}

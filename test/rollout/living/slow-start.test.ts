@@ -1,0 +1,128 @@
+import { expect, it } from 'vitest'
+import { useNewImage } from '../../support/azure/new-image.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { fewestAvailable, followPods, place } from '../../support/rollout/placed-pods.js'
+import { waitUntil } from '../../support/wait.js'
+import { BED, Living, REBOOT, RESIZE } from './living.js'
+
+const FAST = { pools: { worker: { offering: 'large', maxUnavailable: 4 } } }
+const SLOW = { ...FAST, slowStart: true }
+const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `w-${at + 1}`)
+
+describeRollout('the pace of a pool', BED, (bed) => {
+  const ops = new Living(bed)
+
+  /** Returns, for the stop of each machine, how many nodes were cordoned. */
+  function countAtStops(nodes: number): number[] {
+    const counts: number[] = []
+    for (const name of namesOf(nodes)) {
+      bed.cluster.kubelets.script(name, { notReadyMs: 1_000 })
+      ops.atStopOf(name, async () => counts.push((await ops.cordoned()).length))
+    }
+    return counts
+  }
+
+  async function startWithPods(nodes: number): Promise<void> {
+    await ops.start(nodes)
+    for (const name of namesOf(nodes)) await ops.workload('Deployment', `app-${name}`, 1)
+  }
+
+  it('CKS-32 begins with two single nodes, and then speeds up to the limit of this rollout', async () => {
+    await startWithPods(9)
+    const counts = countAtStops(9)
+
+    expect(await ops.run({ ...SLOW, overrideMaxUnavailable: 3 }), ops.said).toBe('done')
+
+    expect([counts.slice(0, 3), Math.max(...counts), ops.large()]).toEqual([[1, 1, 2], 3, 9])
+  })
+
+  it('CKS-32 lets a change that breaks one of the applications reach one machine, also in a retry', async () => {
+    await startWithPods(6)
+    await ops.workload('Deployment', 'good', 1, { preferred: 'w-1' })
+    await ops.workload('Deployment', 'web', 1, { preferred: 'w-2' })
+    await ops.workload('Deployment', 'other', 6)
+    const repair = makeChangeBad(bed, hasOffering('large'), { failingApps: ['web'] })
+    bed.expiresAt = /^awaitWorkloads.*web.*is not Ready/
+    // Both drains leave only one node to go to.
+    const others = (taints: object[]) =>
+      Promise.all(
+        namesOf(6)
+          .slice(2)
+          .map((name) => ops.api.ok('PATCH', `/api/v1/nodes/${name}`, { spec: { taints } })),
+      )
+    await others([{ key: 'full', effect: 'PreferNoSchedule' }])
+
+    expect([await ops.run(SLOW), await ops.run(SLOW), ops.stops()], ops.said).toEqual([
+      'WorkloadsUnhealthy',
+      'WorkloadsUnhealthy',
+      ['w-1'],
+    ])
+
+    repair()
+    bed.expiresAt = null
+    const counts = countAtStops(6)
+    expect([await ops.run(SLOW), counts[0], Math.max(...counts) > 1], ops.said).toEqual(['done', 1, true])
+  })
+
+  it('CKS-32 lets a change that breaks its node reach one machine', async () => {
+    await startWithPods(5)
+    makeChangeBad(bed, hasOffering('large'), { neverReady: true })
+    bed.expiresAt = /^verifyHealth/
+
+    expect([await ops.run(SLOW), ops.stops()], ops.said).toEqual(['VerifyFailed', ['w-1']])
+  })
+
+  it('stays with single nodes while evicted pods find no room', async () => {
+    await ops.start(5)
+    const { cpu } = (await ops.api.ok('GET', '/api/v1/nodes/w-1')).status.allocatable
+    const containers = [{ name: 'main', image: 'registry.example/app:1', resources: { requests: { cpu } } }]
+    for (const name of namesOf(5)) await place(bed, `app-${name}`, { on: [name], startMs: 0, spec: { containers } })
+    await ops.workload('Deployment', 'small', 5)
+    const counts = countAtStops(5)
+
+    const spec = { ...REBOOT, slowStart: true, overrideMaxUnavailable: 4, workloads: { maxUnavailable: '100%' } }
+
+    expect([await ops.run(spec), counts], ops.said).toEqual(['done', [1, 1, 1, 1, 1]])
+  })
+
+  it('stays within a stage, and keeps its speed after it', async () => {
+    await startWithPods(6)
+    const counts = countAtStops(6)
+
+    expect(await ops.run({ ...SLOW, stages: [{ nodes: 3 }] }), ops.said).toBe('done')
+
+    expect(counts.slice(0, 4)).toEqual([1, 1, 1, 3])
+  })
+
+  it('CKS-32 adds only one new machine until it has run pods', async () => {
+    const azure = new ScaleSetBed(bed)
+    await azure.startScaleSets({ workers: { capacity: 4 } })
+    await bed.startWorker()
+    for (const name of namesOf(4)) await ops.workload('Deployment', `app-${name}`, 1)
+    useNewImage(azure)
+    const old = azure.nodeNames()
+    let atFirstMove: string[] | undefined
+    followPods(bed, 'app-w-1', (_pod, isGone) => {
+      if (isGone) atFirstMove ??= azure.nodeNames()
+    })
+
+    const end = await azure.roll({ pools: { worker: { maxSurge: 3 } }, slowStart: true })
+
+    expect([end.kind, atFirstMove?.filter((name) => !old.includes(name)).length]).toEqual(['completed', 1])
+  })
+
+  it('uses a free slot when a workload has recovered, before the other node is back', async () => {
+    await ops.start(4)
+    await place(bed, 'web', { on: namesOf(4), startMs: 300 })
+    const fewest = await fewestAvailable(bed, 'web')
+    ops.atStopOf('w-2', async () => bed.cluster.kubelets.script('w-2', { neverReady: true }))
+
+    const handle = await ops.begin({ ...RESIZE, overrideMaxUnavailable: 2 })
+    await waitUntil(() => ops.stops().includes('w-2') && ops.stops().length === 4, { for: 'the other nodes' })
+    bed.cluster.kubelets.script('w-2', { neverReady: false })
+
+    expect([await ops.end(handle), fewest()], ops.said).toEqual(['done', 3])
+  })
+})
