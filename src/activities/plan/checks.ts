@@ -6,6 +6,7 @@ import { unknownGroupWarnings } from '../../core/hosts/inventory.js'
 import { cannotProve } from '../../core/pools/check-settings.js'
 import { scopeRefusals } from '../../core/pools/pool-scope.js'
 import { lastWorkingInPlan } from '../../core/safety/first-preflight.js'
+import { kuredWarnings } from '../../core/safety/kured.js'
 import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
 import { datastoreNotes } from '../../core/safety/sql-datastore.js'
 import { canaryNotes, windowRefusals } from '../../core/steering/plan-notes.js'
@@ -72,6 +73,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ facts }) => unclaimedWarnings(facts.unclaimed)),
   at('plan', ({ facts }) => unclaimedNotes(facts.unclaimed)),
   at('plan', ({ facts }) => cordonWarnings(facts.members)),
+  at('plan', ({ workloads }) => kuredWarnings(workloads.disturbed)),
   at('plan', preflightInPlan),
   at('plan', ({ facts, works }) => datastoreNotes(facts, works)),
   at('plan', ({ works, rollout }) => lastWorkingInPlan(works, rollout)),
