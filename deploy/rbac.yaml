@@ -82,6 +82,11 @@ rules:
     resources: [leases]
     resourceNames: [noderoll]
     verbs: [get, update, create]
+  # The time of the last successful patch, for an alert.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [noderoll-last-patch]
+    verbs: [get, update, create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

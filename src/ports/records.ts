@@ -27,4 +27,6 @@ export interface Records {
   write(record: ClusterRecord, version: string | null, signal: Deadline): Promise<Versioned<ClusterRecord>>
   lease(signal: Deadline): Promise<Versioned<LeaseRecord>>
   writeLease(lease: LeaseRecord, version: string | null, signal: Deadline): Promise<Versioned<LeaseRecord>>
+  /** Stores when a patch has last succeeded, for monitoring. No rollout reads it. */
+  writeLastPatch(atMs: number, signal: Deadline): Promise<void>
 }

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { ClusterRecord } from '../../../core/record.js'
 import type { Records } from '../../../ports/records.js'
 import type { KubernetesApi } from '../client/api.js'
+import { writeLastPatch } from './last-patch.js'
 import { LEASE } from './lease.js'
 import { type Data, dataOf, recordOf } from './record-data.js'
 import { type Kind, STORED_METADATA, StoredObject } from './stored-object.js'
@@ -22,6 +23,7 @@ export function kubernetesRecords(api: KubernetesApi, namespace: string): Record
   return {
     read: (signal) => record.read(signal),
     write: (value, version, signal) => record.write(value, version, signal),
+    writeLastPatch: (atMs, signal) => writeLastPatch(api, namespace, atMs, signal),
     lease: (signal) => lease.read(signal),
     writeLease: (value, version, signal) => lease.write(value, version, signal),
   }
