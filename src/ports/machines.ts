@@ -1,5 +1,6 @@
 import type { GroupModel } from '../core/groups/group-model.js'
 import type { Inventory } from '../core/hosts/inventory.js'
+import type { KeptReads } from '../core/hosts/kept-reads.js'
 import type { Machine, MachineType, RebootSignal, Size } from '../core/model/machine.js'
 import type { Need } from '../core/model/member.js'
 import type { Autoscaler } from '../core/strategies/replace/autoscalers.js'
@@ -75,10 +76,16 @@ export interface Listing {
  */
 export type Freshness = 'now' | 'seconds' | 'recent'
 
+/** For hosts, this replaces `Freshness`. Without it, or if it returns null, the provider reads all hosts. */
+export type KeptReadsOf = (inventory: Inventory) => Promise<KeptReads | null>
+
+/** How many hosts one step asks at the same time. */
+export const HOSTS_AT_ONCE = 50
+
 /** The machines of one cluster at one provider, and the capabilities that it has. Every error is a `PortError`. */
 export interface Machines extends Partial<Capabilities> {
   /** The default is `now`. */
-  list(signal: Deadline, freshness?: Freshness): Promise<Listing>
+  list(signal: Deadline, freshness?: Freshness, keptReadsOf?: KeptReadsOf): Promise<Listing>
   /** Returns a sentence while `list` must wait for the rate limit of this worker, and null otherwise. */
   whyListWaits?(): string | null
   /** Reads one machine from the provider, without a cache. Returns null if the machine does not exist. */

@@ -25,10 +25,13 @@ export interface HostService {
 
 export type CheckedService = Pick<HostService, 'name' | 'health'>
 
+/** Runs the copy to one host. It can limit the time of the copy, and repeat it. */
+export type HostCopy = (host: string, copy: (signal: Deadline) => Promise<void>) => Promise<void>
+
 /** Updates the services of hosts. The provider lists one machine for each role of a host. */
 export interface Services {
   /** Copies the new files to all hosts, before the first restart. Reports the remaining work with `tell`. */
-  prepare(signal: Deadline, tell: (why: readonly string[]) => Promise<void>): Promise<void>
+  prepare(signal: Deadline, tell: (why: readonly string[]) => Promise<void>, forHost?: HostCopy): Promise<void>
   /** Returns the services of this machine, in the order in which noderoll updates them. */
   servicesOf(id: string, signal: Deadline): Promise<readonly HostService[]>
   /** Returns all services that a rollout has prepared on this machine. Does not need the release. */

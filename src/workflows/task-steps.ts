@@ -11,7 +11,7 @@ const FOR_TASKS = {
 } as const
 
 /** The hosts prepare in turns. Each has its own time limit, so this one only ends a step that hangs. */
-const ALL_TURNS_SECONDS = 24 * 3600
+export const ALL_TURNS_SECONDS = 24 * 3600
 
 export function activityFor<Name extends keyof typeof FOR_TASKS>(spec: RolloutSpec, name: Name): Name {
   // Both names have the same signature.

@@ -9,6 +9,7 @@ import { controlNodes } from '../../core/safety/quorum.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import { readFacts } from '../cluster/facts.js'
+import { isHostBack } from '../cluster/host-reads.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { timeLimit, waitFor } from '../run/wait.js'
 import { runningChanges } from '../workloads/changed-facts.js'
@@ -38,6 +39,7 @@ export const preflightBatch = defineStep<'preflightBatch'>(
         // A repair and an undo must get past the damage that they remove.
         if (!spec.settles && !spec.job?.undo && !batch.recovery)
           why.push(...degradedNodes(facts.changes, facts.members))
+        if (why.length > 0 && (await isHostBack(step, facts))) return { why, atOnce: true }
         if (why.length === 0) why.push(...(await whyPodsWouldStrand(step, spec, facts, batch)))
         return why.length === 0 ? { done: true } : { why, remedies: preflightRemedies(batch, facts.members) }
       },
@@ -55,7 +57,8 @@ export async function preflightFacts(
   const readNodes = batch.type === 'worker' ? 'recent' : 'now'
   // For a replacement, the check that counts is that of its cordon.
   const isListedAgain = batch.nodes.every((node) => takesDown(node) && rulesOf(node).countsExactly)
-  const facts = await readFacts(step, spec.pools, readNodes, isListedAgain ? readNodes : 'now')
+  const readHosts = batch.type === 'worker' ? 'withoutNode' : 'servers'
+  const facts = await readFacts(step, spec.pools, readNodes, isListedAgain ? readNodes : 'now', readHosts)
   return { ...(await withQuorum(step, batch, facts)), changes: runningChanges(facts) }
 }
 

@@ -5,9 +5,12 @@ import { afterOpening, withOpened } from '../../core/change/opening.js'
 import { inheritedRules } from '../../core/change/rules.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { goalOf } from '../../core/goals/table.js'
+import { unknownHosts } from '../../core/hosts/host-problems.js'
 import { nameOf } from '../../core/model/member.js'
 import { isAnothers } from '../../core/record.js'
+import { saidOnce } from '../../core/said-once.js'
 import { readFacts } from '../cluster/facts.js'
+import { refuseIfAny } from '../cluster/this-cluster.js'
 import { updateRecord } from '../cluster/update-record.js'
 import { defineStep, leaseLost } from '../run/define-step.js'
 import { withinOwnPools } from './own-pools.js'
@@ -26,6 +29,9 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
     const { spec, facts, warnings } = isHandedOver
       ? { spec: asked, facts: first, warnings: [] }
       : await withinOwnPools(step, asked, first)
+    // Another worker may have checked the settings. A selected host that this one cannot ask would count as current.
+    if (!isHandedOver && !goalOf(spec).installsRelease)
+      refuseIfAny(saidOnce('hostUnknown', unknownHosts(facts, false, spec)))
     const named = new Set(changedNodes)
     const events = facts.members
       .filter((member) => named.has(nameOf(member)))

@@ -5,12 +5,13 @@ import { hasTraces, isLeft } from '../../core/change/reach.js'
 import { leftBy, whyUncleared } from '../../core/change/verdict.js'
 import type { Member } from '../../core/model/member.js'
 import { readFacts } from '../cluster/facts.js'
+import { scopeOfAllWork } from '../cluster/host-reads.js'
 import { defineStep } from '../run/define-step.js'
 
 export const readChanges = defineStep<'readChanges'>(
   { does: 'read the open change of', refusedAs: 'PreflightFailed' },
   async ({ spec }, step) => {
-    const cached = await readFacts(step, spec.pools, 'recent')
+    const cached = await readFacts(step, spec.pools, 'recent', 'now', scopeOfAllWork(spec))
     // The cache can still show a mark that this rollout has removed.
     const isClear = cached.changes.every((change) => whyUncleared(change, cached).length === 0)
     const facts = isClear ? cached : await readFacts(step, spec.pools, 'now')

@@ -5,6 +5,7 @@ import { runChecks } from '../plan/checks.js'
 import { defineStep } from '../run/define-step.js'
 import { checkAccess } from './check-access.js'
 import { readFacts } from './facts.js'
+import { scopeOfAllWork } from './host-reads.js'
 import { untilJoined } from './joining-machines.js'
 import { settingsVerdict } from './settings-verdict.js'
 import { mustNotBeBusy } from './take-lease.js'
@@ -18,14 +19,15 @@ export const checkSettings = defineStep<'checkSettings'>(
   { does: 'accept the settings of', refusedAs: 'SettingsRefused' },
   async ({ spec }, step) => {
     const lease = await mustNotBeBusy(step, null)
+    const hasLease = isSameRollout(lease.value.holder, step.holder)
     // Read the nodes from the API server. This also updates the cache, so later steps see all node changes that were
     // made before the rollout.
-    const found = await readFacts(step, spec.pools, 'now')
+    const found = await readFacts(step, spec.pools, 'now', 'now', hasLease ? scopeOfAllWork(spec) : 'all')
     refuseIfAny(notThisCluster(spec.target, found))
     const facts = await untilJoined(step, spec, found)
     refuseIfAny(await runChecks({ start: { step, spec, facts, verdict: await settingsVerdict(step, facts, spec) } }))
     // With the Lease, this rollout has already passed the next check.
-    if (isSameRollout(lease.value.holder, step.holder)) return
+    if (hasLease) return
     const refusals = (await checkAccess({ step, spec, facts, lease }, 'required')).filter(isRefusal).map(sayFinding)
     if (refusals.length > 0) throw failure('NotAllowed', `${refusals.join('. ')}. Nothing was changed`, refusals)
   },

@@ -10,6 +10,7 @@ import { withoutRemovedPools } from '../../core/goals/job.js'
 import { goalOf } from '../../core/goals/table.js'
 import { wrongHosts } from '../../core/hosts/host-problems.js'
 import type { Inventory } from '../../core/hosts/inventory.js'
+import type { HostScope } from '../../core/hosts/kept-reads.js'
 import { leavingNodes } from '../../core/leaving-nodes.js'
 import { type Membership, membership } from '../../core/membership.js'
 import type { EtcdView } from '../../core/model/etcd.js'
@@ -27,6 +28,7 @@ import type { Versioned } from '../../ports/records.js'
 import { assessWithCordons } from '../drain/skip-cordoned.js'
 import type { Step } from '../run/define-step.js'
 import { readTaskFacts } from '../tasks/task-facts.js'
+import { keptReadsOf } from './host-reads.js'
 import { listMachines } from './list-machines.js'
 import { readRebootSignals } from './reboot-signals.js'
 
@@ -53,20 +55,22 @@ export type ReadNodes = 'now' | 'recent'
 /** A provider can delay its list because of a rate limit. After this delay, the nodes are too old for a decision. */
 const STALE_NODES_MS = 3_000
 
+/** `readMachines` applies to a cloud, and `readHosts` to hosts (ADR 36). */
 export async function readFacts(
   step: Step,
   specPools: readonly PoolSpec[],
   readNodes: ReadNodes,
   readMachines: Freshness = 'now',
+  readHosts: HostScope = readMachines === 'now' ? 'all' : 'changed',
 ): Promise<ClusterFacts> {
   const { records, cluster } = step.connections
   const { signal } = step.attempt
   const nodesNow = () => (readNodes === 'now' ? cluster.nodes(signal) : cluster.recentNodes(signal))
-  const [record, identity, first, { machines, groups: machineGroups, inventory }] = await Promise.all([
-    records.read(signal),
+  const shared = Promise.all([records.read(signal), nodesNow().then((nodes) => ({ nodes, at: performance.now() }))])
+  const [[record, first], identity, { machines, groups: machineGroups, inventory }] = await Promise.all([
+    shared,
     cluster.identity(signal),
-    nodesNow().then((nodes) => ({ nodes, at: performance.now() })),
-    listMachines(step, readMachines),
+    listMachines(step, readMachines, keptReadsOf(step, readHosts, shared)),
   ])
   const listed = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
   const leaving = leavingNodes(listed, machines, machineGroups)

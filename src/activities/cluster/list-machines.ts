@@ -1,4 +1,4 @@
-import type { Freshness, Listing } from '../../ports/machines.js'
+import type { Freshness, KeptReadsOf, Listing } from '../../ports/machines.js'
 import type { Step } from '../run/define-step.js'
 
 /** Only a wait of this length is worth a report. */
@@ -8,13 +8,14 @@ const REPORT_AFTER_MS = 5_000
 export async function listMachines(
   { connections: { machines }, attempt }: Step,
   freshness: Freshness,
+  keptReadsOf?: KeptReadsOf,
 ): Promise<Listing> {
   const timer = setInterval(() => {
     const why = machines.whyListWaits?.()
     if (why) void attempt.waitsFor([why])
   }, REPORT_AFTER_MS)
   try {
-    return await machines.list(attempt.signal, freshness)
+    return await machines.list(attempt.signal, freshness, keptReadsOf)
   } finally {
     clearInterval(timer)
   }

@@ -1,10 +1,8 @@
 import { needsRebootSignals } from '../../core/goals/reboot.js'
 import type { Machine, RebootSignal } from '../../core/model/machine.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import { capabilityOf } from '../../ports/machines.js'
+import { capabilityOf, HOSTS_AT_ONCE } from '../../ports/machines.js'
 import type { Step } from '../run/define-step.js'
-
-const HOSTS_AT_ONCE = 50
 
 /** Asks each host whether it needs a reboot. */
 export async function readRebootSignals(

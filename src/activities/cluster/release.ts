@@ -46,7 +46,7 @@ export const release = defineStep<'release', 'needsLease'>(
       if (input.outcome === null) return report(stored)
       return { ...report({ ...stored, lastError: input.outcome.lastError }), verdict: earlierVerdict(stored, input) }
     }
-    const found = await readFacts(step, [], 'now')
+    const found = await readFacts(step, [], 'now', 'now', 'marked')
     let withdrawn: readonly string[] = []
     await updateRecord(step, (now) => {
       if (isAnothers(now, holder)) return now

@@ -25,7 +25,7 @@ const MOST_NAMED = 3
 export const checkSoak = defineStep<'checkSoak'>(
   { does: 'check the changed nodes of', refusedAs: 'SoakFailed' },
   async ({ spec, workloads, changes, pool, donorSearch }, step) => {
-    const cached = await readChanged(step, spec, changes, 'recent')
+    const cached = await readChanged(step, spec, changes, 'recent', 'latest')
     // The cache of this worker can be older than the last verification.
     const facts = whyBroken(cached, pool).length === 0 ? cached : await readChanged(step, spec, changes, 'now')
     const { changed, waiting } = facts

@@ -24,7 +24,11 @@ export async function findDonor(
   canaries: readonly Room[],
   wanted: readonly WorkloadId[] = [],
 ): Promise<BatchNode | undefined> {
-  const facts = await rolloutFacts(step, spec, await readFacts({ ...step, spec }, spec.pools, 'recent'))
+  const facts = await rolloutFacts(
+    step,
+    spec,
+    await readFacts({ ...step, spec }, spec.pools, 'recent', 'now', 'changed'),
+  )
   const { outOfDate } = openWork(facts, position)
   const candidates = outOfDate.filter(({ member }) => member.pool === pool && !tried.includes(nameOf(member)))
   const [{ cluster }, { signal }] = [step.connections, step.attempt]

@@ -1,22 +1,28 @@
+import { activityInfo } from '@temporalio/activity'
 import type { GoalFacts } from '../../core/goals/goal.js'
 import { assessJob } from '../../core/goals/job.js'
+import { parseHolder } from '../../core/holder.js'
 import { wrongHosts } from '../../core/hosts/host-problems.js'
 import { asWholeHosts } from '../../core/hosts/whole-hosts.js'
 import type { PooledMachine } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { isIncluded } from '../../core/spec.js'
 import type { HostAnswer, TaskFacts, TaskHost } from '../../core/tasks/task.js'
-import { PortError } from '../../ports/errors.js'
+import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import { capabilityOf, type Machines } from '../../ports/machines.js'
+import { capabilityOf, HOSTS_AT_ONCE, type Machines } from '../../ports/machines.js'
 import type { Step } from '../run/define-step.js'
+import { pause } from '../run/wait.js'
 import { readApiVersions } from './api-versions.js'
 import { asTaskHosts, taskCalls } from './task-call.js'
 
-const HOSTS_AT_ONCE = 50
+const MOST_TRIES = 3
+const RETRY_MS = 1_000
+/** Plans can run while a rollout begins. */
+const REMEMBERED_RUNS = 4
 
-/** A check can take minutes, and several steps at the start of a rollout need it. So the latest rollout asks once. */
-const remembered = new WeakMap<Machines, { readonly holder: string; readonly answers: Map<string, HostAnswer> }>()
+/** A check can take minutes, and several steps need it. So each plan and each rollout asks a host once. */
+const remembered = new WeakMap<Machines, Map<string, Map<string, HostAnswer>>>()
 
 /** Runs the program `check` on the selected hosts. Returns nothing unless a task is about to begin. */
 export async function readTaskFacts(
@@ -48,7 +54,7 @@ export async function readTaskFacts(
     }
   }
   const answers = await inParallel(asTaskHosts(leaders, cluster), HOSTS_AT_ONCE, async (host) => {
-    const answer = known.get(host.machineName) ?? (await ask(host).catch(asUnknown))
+    const answer = known.get(host.machineName) ?? (await withRetries(step, () => ask(host)).catch(asUnknown))
     if (answer.kind !== 'unknown') known.set(host.machineName, answer)
     return [host.machineName, answer] as const
   })
@@ -58,12 +64,26 @@ export async function readTaskFacts(
 }
 
 function answersOf({ connections: { machines }, holder }: Step): Map<string, HostAnswer> {
-  const last = remembered.get(machines)
-  if (last?.holder === holder) return last.answers
-  const answers = new Map<string, HostAnswer>()
   // A plan has no holder.
-  if (holder !== '') remembered.set(machines, { holder, answers })
+  const run = parseHolder(holder)?.firstRunId ?? activityInfo().workflowExecution?.runId
+  if (run === undefined) return new Map()
+  const runs = [...(remembered.get(machines) ?? [])]
+  const answers = runs.find(([id]) => id === run)?.[1] ?? new Map<string, HostAnswer>()
+  const others = runs.filter(([id]) => id !== run).slice(1 - REMEMBERED_RUNS)
+  remembered.set(machines, new Map([...others, [run, answers]]))
   return answers
+}
+
+/** A failed attempt of the whole step would also end the checks that are running on other hosts. */
+async function withRetries({ attempt }: Step, ask: () => Promise<HostAnswer>): Promise<HostAnswer> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await ask()
+    } catch (error) {
+      if (!isTemporary(error) || tries === MOST_TRIES) throw error
+      await pause(tries * RETRY_MS, attempt.signal)
+    }
+  }
 }
 
 /** Temporal repeats the step after a temporary error. A refusal belongs into the plan. */

@@ -1,5 +1,6 @@
 import type { Change } from '../../core/change/change.js'
 import { isOwn } from '../../core/change/events.js'
+import type { HostScope } from '../../core/hosts/kept-reads.js'
 import { sayLaterFault } from '../../core/offer/later-faults.js'
 import { isDemanded } from '../../core/safety/faults.js'
 import type { RolloutSpec } from '../../core/spec.js'
@@ -30,8 +31,9 @@ export async function readChanged(
   spec: Pick<RolloutSpec, 'pools' | 'workloads' | 'settles'>,
   latest: Changes,
   nodes: ReadNodes,
+  hosts: HostScope = 'changed',
 ): Promise<ChangedFacts> {
-  const facts = await readFacts(step, spec.pools, nodes, nodes)
+  const facts = await readFacts(step, spec.pools, nodes, nodes, hosts)
   const { members } = facts
   const changes = runningChanges(facts)
   return {

@@ -1,10 +1,12 @@
 import type { Change } from '../change/change.js'
 import { reachOf } from '../change/reach.js'
-import type { ClusterNodes, Member } from '../model/member.js'
+import { type ClusterNodes, isNamedIn, type Member } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Problem } from '../model/problem.js'
+import { isRolled, type JobSpec } from '../spec.js'
 import { type Identity, identityAmong, sayIdentity } from './identity.js'
 import { guessesWithoutNode, type Inventory } from './inventory.js'
+import { isSilentWorker } from './silent-worker.js'
 import { nodesOfHosts } from './whole-hosts.js'
 
 interface HostsFacts extends ClusterNodes {
@@ -22,13 +24,18 @@ export function wrongHosts(facts: HostsFacts): Problem[] {
  * Finds the hosts of which noderoll knows too little to begin. A host that an unfinished change has touched may still
  * be starting, so the rollout waits for it instead. `needsAll`: the rollout also copies files to skipped hosts.
  */
-export function unknownHosts(facts: HostsFacts, needsAll: boolean): Problem[] {
+export function unknownHosts(facts: HostsFacts, needsAll: boolean, { job, only }: JobSpec = {}): Problem[] {
   const reaches = facts.changes.map(reachOf)
   const touched = facts.members.filter(({ machine, node }) => node?.marks.acting || reaches.some((of) => of(machine)))
   const names = new Set(touched.map(({ machine }) => machine.name))
   const hosts = oneRoleOfEach(facts.members).filter(({ machine }) => !names.has(machine.name))
   const fix = `fix the host or its login, or ${needsAll ? 'remove it from the inventory' : 'skip it with --skip-node'}`
+  // A limit chooses among the hosts that are due, so it needs the answers of all.
+  const isUnrelated = (member: Member): boolean =>
+    isSilentWorker(member) && (!isRolled(only, member.pool) || (!!job?.nodes && !isNamedIn(job.nodes, member)))
+  const needed = new Set(facts.members.flatMap((member) => (isUnrelated(member) ? [] : member.machine.name)))
   const unread = hosts
+    .filter(({ machine }) => needsAll || needed.has(machine.name))
     .filter(({ machine, whySkipped }) => machine.power === 'unknown' && (needsAll || whySkipped === undefined))
     .filter(({ machine }) => machine.host?.refusal === undefined)
     .map(({ machine }) => ({ where: `host ${machine.name}`, what: `could not be read (${machine.whyUnknown})`, fix }))

@@ -1,6 +1,7 @@
 import type { Batch } from '../choice/batch.js'
 import { type OnlyWorking, onlyWorkingIn } from '../choice/last-working.js'
 import { EXCLUDE_KEY } from '../goals/selection.js'
+import { isSilentWorker } from '../hosts/silent-worker.js'
 import { isMarked } from '../model/marks.js'
 import { isOutOfDate, type Member, nameOf } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
@@ -16,7 +17,8 @@ export function preflightRemedies(batch: Batch, members: readonly Member[]): Rem
   const dead = bounded(
     members
       .filter(({ type, reach, whySkipped }) => type === 'worker' && reach === undefined && whySkipped === undefined)
-      .flatMap(({ node }) => (node === null || node.ready === 'ready' || isMarked(node.marks) ? [] : node.name)),
+      .filter((member) => member.node?.ready !== 'ready' || isSilentWorker(member))
+      .flatMap(({ node }) => (node === null || isMarked(node.marks) ? [] : node.name)),
   )
   if (dead.length === 0) return []
   return [

@@ -1,5 +1,6 @@
 import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../choice/batch.js'
 import { waitsForRole } from '../hosts/role-order.js'
+import { isSilentWorker } from '../hosts/silent-worker.js'
 import type { EtcdMember, EtcdView, Health } from '../model/etcd.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.js'
@@ -52,16 +53,18 @@ export function nodeHoldups(batch: Batch, facts: ClusterNodes, options: Prefligh
     const recovery = rules.recoveryOf(member, { differs: false, startStopped: options.startStopped, rolled }).kind
     if (recovery === 'leave' || (recovery === 'do' && waitsForRole(member, batch.type))) continue
     const holdup = whyNotThere(member)
-    const isRunning = member.machine.power === 'running'
-    const isRecovering = recovery === 'do' || !isRunning || (member.node !== null && isMarked(member.node.marks))
+    const mayRun = member.machine.power === 'running' || isSilentWorker(member)
+    const isRecovering = recovery === 'do' || !mayRun || (member.node !== null && isMarked(member.node.marks))
     if (holdup === null || (batch.recovery && (isRecovering || member.isBroken))) continue
-    if (isWorker && isRunning) unreadyWorkers.push(holdup)
+    if (isWorker && mayRun) unreadyWorkers.push(holdup)
     else why.push(holdup)
   }
   if (unreadyWorkers.length > options.tolerateUnready) why.push(...unreadyWorkers)
   if (unreadyWorkers.length > options.tolerateUnready && facts.members.some(({ machine }) => machine.host))
     why.push(
-      `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length}`,
+      facts.members.some((one) => isSilentWorker(one) && one.whySkipped === undefined)
+        ? `to continue beside these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length}`
+        : `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length}`,
     )
   for (const node of facts.outsiders) {
     if (node.controlPlane && node.ready !== 'ready') why.push(`control-plane node ${node.name} ${sayReadiness(node)}`)

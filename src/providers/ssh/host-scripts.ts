@@ -40,7 +40,7 @@ flock -w 30 9 || { echo 'an earlier update of this host is still running' >&2; e
 /**
  * Arguments: units, `--`, and paths. The script adds the services that an earlier rollout prepared. Prints what
  * noderoll has stored on the host, and the state of the units, their processes and the files. It starts few processes,
- * because noderoll runs it on all hosts before each node.
+ * because noderoll runs it several times for each node.
  */
 export const READ = `
 export LC_ALL=C

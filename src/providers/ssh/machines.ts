@@ -1,17 +1,23 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import type { KeptReads } from '../../core/hosts/kept-reads.js'
 import type { Machine, MachineType, RebootSignal } from '../../core/model/machine.js'
 import { printableLine } from '../../core/printable.js'
 import type { Deadline } from '../../ports/deadline.js'
-import { PortError } from '../../ports/errors.js'
+import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import type {
-  Listing,
-  MachineChange,
-  Machines,
-  OperatingSystem,
-  OperationState,
-  Together,
+import {
+  type Freshness,
+  HOSTS_AT_ONCE,
+  type KeptReadsOf,
+  type Listing,
+  type MachineChange,
+  type Machines,
+  type OperatingSystem,
+  type OperationState,
+  type Together,
 } from '../../ports/machines.js'
-import type { CheckedService, HostService, Services } from '../../ports/services.js'
+import type { CheckedService, HostCopy, HostService, Services } from '../../ports/services.js'
 import type { Shell } from '../../ports/shell.js'
 import type { Tasks } from '../../ports/tasks.js'
 import type { SshEnvironment } from './environment.js'
@@ -21,6 +27,7 @@ import { CHECK } from './host-scripts.js'
 import { propertiesIn } from './host-state.js'
 import { type FoundHost, Hosts } from './hosts.js'
 import { type Host, readHosts, readInventory } from './inventory.js'
+import { LastReads } from './last-reads.js'
 import type { SshOptions } from './options.js'
 import { REBOOT, REBOOT_SIGNAL, rebootSignalIn } from './reboot-scripts.js'
 import { Release } from './release.js'
@@ -31,7 +38,8 @@ import { SshTasks } from './tasks/tasks.js'
 import { ACCEPT, CONFIRM, FINISH_REVERT, REVERT, UPDATE } from './update-scripts.js'
 import type { WantedService } from './wanted-service.js'
 
-const HOSTS_AT_ONCE = 50
+/** Longer than the time for which the client remembers a failed login. */
+const SECOND_TRY_MS = 1_000
 /** Lower than `HOSTS_AT_ONCE`, because copying files needs much more bandwidth than reading the state of a host. */
 const COPIES_AT_ONCE = 10
 
@@ -43,6 +51,7 @@ export class SshMachines implements Machines, Services, OperatingSystem {
   readonly #options: SshOptions
   readonly #ssh: SshClient
   readonly #hosts: Hosts
+  readonly #reads = new LastReads()
   /** The hosts that `list` returned last. `together` checks their services. */
   #last: readonly FoundHost[] = []
   /** The hosts on which noderoll has found etcd or an API server. They stay here while they are off. */
@@ -55,18 +64,23 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     this.tasks = new SshTasks(this.#ssh, (id) => this.#mustHaveHost(id))
   }
 
-  async list(signal: Deadline): Promise<Listing> {
+  async list(signal: Deadline, _?: Freshness, keptReadsOf?: KeptReadsOf): Promise<Listing> {
     const [{ hosts, inventory }, release] = await Promise.all([readInventory(this.#options), this.#release()])
-    this.#last = await inParallel(hosts, HOSTS_AT_ONCE, (host) => this.#readOrWhy(host, release, signal))
-    const machines = this.#last.flatMap((found) =>
-      found.host.roles.map((role) => machineOf(found, role, this.#options)),
-    )
-    return { machines, groups: [], inventory }
+    const kept = await keptReadsOf?.(inventory)
+    this.#last = await inParallel(hosts, HOSTS_AT_ONCE, async (host) => {
+      const valid = kept && (await this.#validRead(host, release, kept))
+      return (
+        valid ?? this.#reads.keep(host.name, () => this.#readPatiently(host, release, signal), kept?.stampOf(host.name))
+      )
+    })
+    return { machines: this.#last.flatMap((found) => this.#rolesOf(found)), groups: [], inventory }
   }
 
   async get(id: string, signal: Deadline): Promise<Machine | null> {
     const [host, release] = await Promise.all([this.#host(id), this.#release()])
-    return host === null ? null : machineOf(await this.#readOrWhy(host, release, signal), roleIn(id), this.#options)
+    if (host === null) return null
+    const found = await this.#reads.keep(host.name, () => this.#readOrWhy(host, release, signal))
+    return machineOf(found, roleIn(id), this.#options)
   }
 
   async refusals(): Promise<string[]> {
@@ -106,7 +120,11 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     return { kind: 'done' }
   }
 
-  async prepare(signal: Deadline, tell: (why: readonly string[]) => Promise<void>): Promise<void> {
+  async prepare(
+    signal: Deadline,
+    tell: (why: readonly string[]) => Promise<void>,
+    forHost: HostCopy = (_, copy) => copy(signal),
+  ): Promise<void> {
     const [hosts, release] = await Promise.all([readHosts(this.#options), this.#release()])
     const found = await inParallel(hosts, HOSTS_AT_ONCE, (host) => this.#read(host, release, signal))
     if (release === null) {
@@ -120,7 +138,9 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     let left = found.length
     await inParallel(found, COPIES_AT_ONCE, async (one) => {
       await tell([`still copying files to ${left} of ${found.length} hosts`])
-      await this.#hosts.prepare(one, (sha256) => release.open(sha256, signal), signal)
+      await forHost(one.host.name, (within) =>
+        this.#hosts.prepare(one, (sha256) => release.open(sha256, within), within),
+      )
       left--
     })
   }
@@ -179,7 +199,14 @@ export class SshMachines implements Machines, Services, OperatingSystem {
   }
 
   async rebootSignal(id: string, signal: Deadline): Promise<RebootSignal> {
-    return rebootSignalIn(await this.#ssh.read(await this.#mustHaveHost(id), REBOOT_SIGNAL, [], signal))
+    const host = await this.#mustHaveHost(id)
+    try {
+      return rebootSignalIn(await this.#ssh.read(host, REBOOT_SIGNAL, [], signal))
+    } catch (error) {
+      // A step asks each host that the list shows as running.
+      this.#reads.forget(host.name)
+      throw error
+    }
   }
 
   async #run(id: string, script: string, args: readonly string[], signal: Deadline): Promise<string> {
@@ -203,6 +230,30 @@ export class SshMachines implements Machines, Services, OperatingSystem {
 
   async #read(host: Host, release: Release | null, signal: Deadline): Promise<FoundHost> {
     return this.#hosts.read(host, release && (await release.wanted(host)), signal)
+  }
+
+  #rolesOf(found: FoundHost): Machine[] {
+    return found.host.roles.map((role) => machineOf(found, role, this.#options))
+  }
+
+  /** Returns the last read, unless the cluster, the inventory or the release has changed for this host. */
+  async #validRead(host: Host, release: Release | null, kept: KeptReads): Promise<FoundHost | null> {
+    const { found, stamp } = this.#reads.of(host.name) ?? {}
+    if (!found || !stamp || !isDeepStrictEqual(found.host, host)) return null
+    if (!kept.isValid(host.name, stamp, this.#rolesOf(found))) return null
+    if (release === null) return found
+    // The new read reports a mistake in the release.
+    const wanted = await release.wanted(host).catch(() => null)
+    return isDeepStrictEqual(wanted, found.wanted ?? found.services.map((one) => one.wanted)) ? found : null
+  }
+
+  /** Among hundreds of logins, one can fail by chance. So a host that answered the last read gets a second try. */
+  async #readPatiently(host: Host, release: Release | null, signal: Deadline): Promise<FoundHost> {
+    const hasAnswered = this.#reads.of(host.name)?.found.identity !== undefined
+    const found = await this.#readOrWhy(host, release, signal)
+    if (!hasAnswered || !isTemporary(found.error)) return found
+    await sleep(SECOND_TRY_MS)
+    return this.#readOrWhy(host, release, signal)
   }
 
   /**

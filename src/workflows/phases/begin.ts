@@ -7,8 +7,8 @@ import type { RolloutSpec } from '../../core/spec.js'
 import { inherit } from '../change/inherit.js'
 import type { RolloutState } from '../state/rollout-state.js'
 import { checkSteering } from '../steering/plan.js'
-import { SHORT_SECONDS, SLACK_SECONDS, step } from '../steps.js'
-import { activityFor, prepareTask, withCheckTime } from '../task-steps.js'
+import { SHORT_SECONDS, step } from '../steps.js'
+import { ALL_TURNS_SECONDS, activityFor, prepareTask, withCheckTime } from '../task-steps.js'
 
 export function thisRollout(): RolloutId {
   const { workflowId, firstExecutionRunId } = workflowInfo()
@@ -49,7 +49,7 @@ export async function begin(request: unknown, rollout: RolloutId, state: Rollout
       return result
     })
     if (stored?.prepares) {
-      const budgetSeconds = spec.limits.machineSeconds + SLACK_SECONDS
+      const budgetSeconds = spec.limits.machineSeconds + ALL_TURNS_SECONDS
       const copy = { summary: `copy the new files to the hosts of ${summary}`, budgetSeconds }
       await step('prepareHosts', copy, { spec, rollout })
     }

@@ -19,7 +19,7 @@ export async function hostRefusals({ step: { connections, attempt }, spec, facts
     const apiVersion = await connections.cluster.serverVersion(attempt.signal)
     problems.push(...skewProblems(clusterVersions(facts, spec.only, apiVersion)))
   }
-  const unknown = spec.job?.hasBegun ? [] : unknownHosts(facts, goalOf(spec).installsRelease)
+  const unknown = spec.job?.hasBegun ? [] : unknownHosts(facts, goalOf(spec).installsRelease, spec)
   const refused = byCause(problems.map(({ machine, why }) => ({ name: machine, reason: why, remedy: null })))
   return [
     ...saidOnce('hostUnknown', unknown),

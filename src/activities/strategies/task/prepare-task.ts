@@ -23,7 +23,7 @@ export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
     const { attempt } = step
     const task = taskOf(spec)
     const tasks = capabilityOf(step.connections.machines, 'tasks')
-    const facts = await readFacts(step, spec.pools, 'recent')
+    const facts = await readFacts(step, spec.pools, 'recent', 'recent')
     const due = outOfDate({ ...facts, only: spec.only }).filter(
       ({ type }) => type === 'worker' || cannotLoseANode(type, facts) === null,
     )

@@ -49,7 +49,7 @@ export const startTask = defineStep<'startTask', 'needsLease'>(
 async function mustFollowApiServers(step: Step, { spec, node }: TaskJob): Promise<void> {
   const { kubernetesVersion } = taskOf(spec)
   if (kubernetesVersion === null || node.type !== 'worker') return
-  const facts = await readFacts(step, spec.pools, 'recent')
+  const facts = await readFacts(step, spec.pools, 'recent', 'recent')
   const why = whyWorkersWait(facts, await readApiVersions(step, facts), kubernetesVersion)
   if (why.length > 0) throw failure('PreflightFailed', why.join('; '))
 }

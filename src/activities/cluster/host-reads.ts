@@ -1,0 +1,60 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { NextBatch } from '../../core/choice/next-batch.js'
+import { goalOf } from '../../core/goals/table.js'
+import { parseHolder } from '../../core/holder.js'
+import { type HostScope, keptReads } from '../../core/hosts/kept-reads.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { ClusterNodes } from '../../core/model/member.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { ClusterRecord } from '../../core/record.js'
+import type { JobSpec } from '../../core/spec.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { HOSTS_AT_ONCE, type KeptReadsOf } from '../../ports/machines.js'
+import type { Step } from '../run/define-step.js'
+
+/** A provider of hosts waits for the Nodes and the ConfigMap, so that each read of a host is newer than its stamp. */
+export function keptReadsOf(
+  { holder, spec }: Step,
+  scope: HostScope,
+  reading: Promise<readonly [{ readonly value: ClusterRecord }, { readonly nodes: readonly NodeRecord[] }]>,
+): KeptReadsOf {
+  return async (inventory) => {
+    const [{ value: record }, { nodes }] = await reading
+    // The input of some steps does not name their rollout.
+    const rollout = parseHolder(holder || (record.rollout ?? ''))?.firstRunId
+    if (rollout === undefined) return null
+    const shared = { rollout, nodes, changes: record.changes ?? [], skipNodes: spec?.job?.skipNodes ?? [] }
+    return keptReads(shared, inventory, scope)
+  }
+}
+
+/** For a step that must miss no work. The cluster shows the progress of a task or a reboot, but not the files on a host. */
+export function scopeOfAllWork(spec: JobSpec): HostScope {
+  return goalOf(spec).installsRelease ? 'all' : 'changed'
+}
+
+/** Reads the hosts on which a choice depends. False if one differs from the list. The next list then has the new read. */
+export async function hostsConfirm(step: Step, cluster: ClusterNodes, next: NextBatch): Promise<boolean> {
+  if (next.kind === 'wait') return !(await isHostBack(step, cluster))
+  const chosen = new Set(next.kind === 'batch' ? next.batch.nodes.map(({ machineId }) => machineId) : [])
+  const needsAll = next.kind === 'done' && scopeOfAllWork(step.spec ?? {}) === 'all'
+  return !(await anyDiffers(step, cluster, ({ id }) => needsAll || chosen.has(id)))
+}
+
+/** Tries the hosts again that noderoll could not read. Call it only in a wait, because each try can take seconds. */
+export function isHostBack(step: Step, cluster: ClusterNodes): Promise<boolean> {
+  return anyDiffers(step, cluster, ({ power }) => power === 'unknown')
+}
+
+async function anyDiffers(
+  { connections, attempt }: Step,
+  { members }: ClusterNodes,
+  isAsked: (machine: Machine) => boolean,
+): Promise<boolean> {
+  const asked = members.filter(({ machine, whySkipped }) => machine.host && !whySkipped && isAsked(machine))
+  const found = await inParallel(asked, HOSTS_AT_ONCE, async ({ machine }) => {
+    const now = await connections.machines.get(machine.id, attempt.signal)
+    return now?.power !== machine.power || (now.power !== 'unknown' && !isDeepStrictEqual(now, machine))
+  })
+  return found.includes(true)
+}
