@@ -71,7 +71,8 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
   const reader = new WorkloadReader(step, spec)
   // The machines of an earlier attempt must not block their own repair.
   const inProgress = [...job.inProgress, ...(spec.settles && !isEnd ? waiting.map(nameOf) : [])]
-  const around = circumstancesOf(wait.facts, spec, reader.nowMs, inProgress)
+  const unrecovered = new Set(job.workloads.flatMap(({ id, hadRecovered }) => (hadRecovered ? [] : id)))
+  const around = { ...circumstancesOf(wait.facts, spec, reader.nowMs, inProgress), unrecovered }
   const judged = await inParallel(wait.left, READS_AT_ONCE, async (one) => ({ one, ...(await judge(one)) }))
   const pool = occasion.kind === 'beforeChange' ? occasion.pool : null
   const hasRunPods = pool !== null && (await runsNewPod(pool, changed))

@@ -117,7 +117,7 @@ export async function workloadCheck(
     const earlier = baselines.find((one) => one.id === id && hasRelapsed(one, now))
     // Pods that are Ready but not available yet count as disturbed, even if the rollout did not cause their start.
     const baseline = open.has(id) ? undefined : (earlier ?? (available < now.ready ? now : undefined))
-    if (baseline !== undefined) relapsed.set(id, baseline)
+    if (baseline !== undefined) relapsed.set(id, { ...baseline, hadRecovered: true })
     // This pod can show that the change is not the cause, but only until its node is changed.
     if (earlier !== undefined && pods.some((pod) => mayBeWitness(pod, earlier, now, reader.nowMs))) return false
     if (leaving === 0 && !open.has(id) && baseline === undefined) return true

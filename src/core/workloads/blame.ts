@@ -14,6 +14,8 @@ export interface Circumstances {
   readonly evictionsSinceMs?: number
   /** True while the change has a failure of its workloads or of a soak. */
   readonly hasFailed?: boolean
+  /** The workloads that no check has seen whole since their eviction. */
+  readonly unrecovered?: ReadonlySet<string>
   /** A new pod may take this long to become Ready. */
   readonly startSeconds?: number
   /** A pod that is not Ready for a shorter time is no evidence. */

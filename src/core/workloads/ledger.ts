@@ -17,6 +17,8 @@ export interface Disturbed extends WorkloadState {
   readonly id: WorkloadId
   /** A worse state that the change has not caused. It is stored, because the evidence ends with the unchanged nodes. */
   readonly excused?: WorkloadState | undefined
+  /** Set if it was whole again after its eviction. It is not stored. */
+  readonly hadRecovered?: true
 }
 
 /** A workload that has not been seen whole since the rollout disturbed it. */

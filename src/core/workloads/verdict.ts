@@ -63,7 +63,9 @@ export function judgeWorkload(
     return { kind: 'foreign', why, state: { ...before, ...counts }, isKnown: true }
   }
 
-  const { blamed, witnesses, all } = blameOf(before, now, placed, around)
+  // A restart with the strategy Recreate removes the failing successor, and so the evidence.
+  const isStillDown = now.ready === 0 && around.unrecovered?.has(baseline.id)
+  const { blamed, witnesses, all } = blameOf(before, now, placed, isStillDown ? { ...around, hasFailed: true } : around)
   const isUpdated = now.revision !== before.revision
   const brokenAt = placesOf(placed.filter((pod) => wasBroken(before, pod) || !changed.has(pod.nodeName ?? '')))
   const cameLater = !around.hasFailed && before.atMs < (around.evictionsSinceMs ?? 0)

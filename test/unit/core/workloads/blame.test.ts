@@ -66,6 +66,18 @@ function factsOf(unready: PodRecord[], { before, now, around }: Case) {
 describe('the rule of blame', () => {
   it.each<[string, PodRecord[], Case, string]>([
     [
+      'has been down since its eviction, and a restart has replaced the failing pod',
+      [failsOn('old-1', V2)],
+      { now: { ...UPDATED, ready: 0 }, around: { unrecovered: new Set([WEB]) } },
+      'harmed',
+    ],
+    [
+      'had recovered, and is down after a bad deploy',
+      [failsOn('old-1', V2)],
+      { now: { ...UPDATED, ready: 0 } },
+      'foreign',
+    ],
+    [
       'was excused, and its witness has moved to a changed node',
       [failsOn('new-1')],
       { before: { excused: EXCUSED }, now: runsOn('new-2') },
