@@ -41,7 +41,8 @@ describe('noderoll init', () => {
     const spec = await unchangedSpec()
 
     expect(spec.machines.provider).toBe('azure-vm')
-    expect(spec.pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64 } })
+    expect(spec.pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64, maxUnavailable: '10%' } })
+    expect(spec.slowStart).toBe(true)
     expect(specText(await survey())).toMatch(/# control:.*# etcd:/s)
   })
 
