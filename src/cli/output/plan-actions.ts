@@ -5,29 +5,28 @@ import { sayIrreversible, sayPoolAction, sayTotals } from '../../core/descriptio
 import { counted, sayNames } from '../../core/progress.js'
 import type { PlannedStage, Schedule } from '../../core/steering/schedule.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
-import { type Forms, listForms } from './one-screen.js'
+import { capped } from './capped.js'
 
 const LINE = 78
-const FEW_POOLS = 2
-const FEW_STAGES = 3
+const FEW_POOLS = 5
+const FEW_OLDER_LINES = 15
 
-/** Returns the forms of the paragraph that says what happens to the nodes. */
-export function actionForms(plan: PlanReport): Forms {
+/** Says what happens to the nodes. The totals cover the pools that it does not show. */
+export function actionLines(plan: PlanReport, isVerbose: boolean): string[] {
   const { change, schedule } = plan
-  if (change === undefined) return olderForms(plan)
-  const { pools } = change
-  if (pools.length === 0) return []
-  const rules = ruleLines(schedule)
-  const whole = [...pools.flatMap((action) => poolBlock(action, change, schedule)), ...rules]
-  const [first] = schedule?.pools ?? []
-  const stages = first ? [`  stages of pool ${first.pool}: ${sayStages(first.stages, schedule, FEW_STAGES)}`] : []
-  const totals = [...sayTotals(change).map((line) => `  ${line}`), ...stages, ...rules]
-  const withPools = listForms(pools.length, 0, (count) => [
-    ...totals,
-    ...pools.slice(0, count).map((action) => `  pool ${action.pool}: ${sayPoolAction(action, change)[0]}`),
-    ...(count > 0 && count < pools.length ? ['  and more pools (--verbose)'] : []),
-  ])
-  return pools.length <= FEW_POOLS ? [totals, whole] : [...withPools, whole]
+  if (change === undefined) return olderLines(plan, isVerbose)
+  if (change.pools.length === 0) return []
+  const others = isVerbose ? [] : [...new Set(change.pools.map(({ pool }) => pool))].slice(FEW_POOLS)
+  const rest = [`and ${counted(others.length, 'more pool')}: ${sayNames(others, 3)} (--verbose)`, 'all pools together:']
+  return [
+    ...change.pools.flatMap((action) => (others.includes(action.pool) ? [] : poolBlock(action, change, schedule))),
+    ...(others.length === 0 ? [] : indented([...rest, ...indented(sayTotals(change))])),
+    ...ruleLines(schedule),
+  ]
+}
+
+function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`)
 }
 
 export function irreversibleLines({ change, onlyStores, refusals }: PlanReport): string[] {
@@ -52,15 +51,13 @@ function poolBlock(action: PoolAction, change: ChangeDescription, schedule: Sche
 }
 
 /** Returns, for example, `1 node, soak 1h, approval, 5 nodes`. */
-function sayStages(stages: readonly PlannedStage[], schedule: Schedule | undefined, most = stages.length): string {
-  const steps = stages
-    .slice(0, most)
+function sayStages(stages: readonly PlannedStage[], schedule: Schedule | undefined): string {
+  return stages
     .flatMap(({ nodes, needsApproval, soakSeconds, ignoresWindows }) => [
       ...(needsApproval && nodes > 0 ? ['approval'] : []),
       ...(nodes > 0 ? [`${counted(nodes, 'node')}${ignoresWindows && schedule?.window ? ' at any time' : ''}`] : []),
       ...(soakSeconds > 0 ? [`soak ${sayTimeSpan(soakSeconds)}`] : []),
-    ])
-  return [...steps, ...(stages.length > most ? [counted(stages.length - most, 'more stage')] : [])].join(', ')
+    ]).join(', ')
 }
 
 function ruleLines(schedule: Schedule | undefined): string[] {
@@ -78,13 +75,10 @@ function ruleLines(schedule: Schedule | undefined): string[] {
 }
 
 /** The plan of an older worker has only sentences. */
-function olderForms(plan: PlanReport): Forms {
+function olderLines(plan: PlanReport, isVerbose: boolean): string[] {
   const reasons = plan.pools.flatMap(({ pool, why = [] }) => why.map((reason) => `pool ${pool}: ${reason}`))
   const lines = [...reasons, ...orderLines(plan)]
-  return listForms(lines.length, 1, (count) => [
-    ...lines.slice(0, count),
-    ...(count < lines.length ? ['  and more (--verbose)'] : []),
-  ])
+  return isVerbose ? lines : capped(lines, FEW_OLDER_LINES, (count) => `  and ${count} more lines`)
 }
 
 function groupLines({ pool, recovery, atOnce, nodeCount, nodes }: PlannedGroup): string[] {

@@ -8,7 +8,6 @@ import { scopeLines } from './scope-text.js'
 const FEW_NAMES = 3
 const SHOWN_ELSEWHERE = ['onlyStores', 'schedule']
 
-/** Returns what needs attention. The subjects take turns, so that a long list of one subject hides no other. */
 export function attentionOf(plan: PlanReport, isVerbose: boolean): string[] {
   const { startsStopped } = plan
   // The predicted failures and the unknown groups have their own paragraphs.
@@ -16,7 +15,7 @@ export function attentionOf(plan: PlanReport, isVerbose: boolean): string[] {
   const said = (level: FindingLevel): string[] => findings.filter((one) => one.level === level).map(sayFinding)
   const mostNames = isVerbose ? Number.POSITIVE_INFINITY : FEW_NAMES
   const started = `noderoll will start ${counted(startsStopped.length, 'stopped machine')}`
-  const subjects = [
+  return [
     earlierRequests(plan, mostNames),
     said('warning'),
     said('impact'),
@@ -24,9 +23,7 @@ export function attentionOf(plan: PlanReport, isVerbose: boolean): string[] {
     skips(plan, mostNames),
     startsStopped.length === 0 ? [] : [`${started}: ${sayNames(startsStopped, mostNames)}`],
     leftOut(plan, mostNames),
-  ]
-  const ranked = subjects.flatMap((lines) => lines.map((line, rank) => ({ line, rank })))
-  return (isVerbose ? ranked : ranked.sort((a, b) => a.rank - b.rank)).map(({ line }) => line)
+  ].flat()
 }
 
 /** Returns the notes that no other part of the plan shows. */

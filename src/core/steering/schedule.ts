@@ -5,7 +5,7 @@ import { bounded, counted } from '../progress.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { type PoolWork, stagesLeft } from './estimate.js'
 import type { SteeringPolicy } from './policy.js'
-import { stagesOf } from './stages.js'
+import { positionIn, stagesOf } from './stages.js'
 import type { SteeringState } from './state.js'
 
 /** When the nodes of a plan may begin. */
@@ -28,6 +28,7 @@ export interface PlannedStage {
   /** The first stage of a change has the number 1. */
   readonly number: number
   readonly nodes: number
+  /** False if an earlier rollout of the change has got the approval. */
   readonly needsApproval: boolean
   readonly soakSeconds: number
   readonly ignoresWindows: boolean
@@ -50,9 +51,11 @@ export function scheduleOf(
 }
 
 function poolStagesOf(policy: SteeringPolicy, state: SteeringState, work: PoolWork): PoolStages {
+  const position = positionIn(state, work.pool)
   const stages = stagesLeft(policy, state, work).map(({ index, nodes, stage }) => {
     const { approval, soakSeconds, ignoresWindows } = stage
-    return { number: index + 1, nodes, needsApproval: approval !== null, soakSeconds, ignoresWindows }
+    const isApproved = index === position.index && position.isApproved
+    return { number: index + 1, nodes, needsApproval: approval !== null && !isApproved, soakSeconds, ignoresWindows }
   })
   return { pool: work.pool, stages }
 }
