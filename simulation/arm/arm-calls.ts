@@ -22,6 +22,8 @@ const ARM_CALLS = [
   'getAvailabilitySet',
   'availabilitySetSizes',
   'getHostGroup',
+  'getGalleryImage',
+  'getMarketplaceImage',
   'listAutoscaleSettings',
   'skus',
   'usages',
@@ -70,6 +72,7 @@ const RESOURCES: readonly (readonly [method: string, path: string, call: ArmCall
   ['GET', 'availabilitysets/*', 'getAvailabilitySet'],
   ['GET', 'availabilitysets/*/vmsizes', 'availabilitySetSizes'],
   ['GET', 'hostgroups/*', 'getHostGroup'],
+  ['GET', 'galleries/*/images/*/versions/*', 'getGalleryImage'],
   ...SCALE_SET_CALLS,
 ]
 
@@ -77,6 +80,9 @@ const SUBSCRIPTION: readonly (readonly [path: string, call: ArmCallName])[] = [
   ['skus', 'skus'],
   ['virtualmachines', 'listVms'],
   ['virtualmachinescalesets', 'listScaleSets'],
+  ['locations/*/publishers/*/artifacttypes/vmimage/offers/*/skus/*/versions/*', 'getMarketplaceImage'],
+  ['locations/*/sharedgalleries/*/images/*/versions/*', 'getGalleryImage'],
+  ['locations/*/communitygalleries/*/images/*/versions/*', 'getGalleryImage'],
   ['locations/*/usages', 'usages'],
   ['locations/*/vmsizes', 'locationSizes'],
   ['locations/*/operations/*', 'operation'],
@@ -98,7 +104,8 @@ export function parseArmCall(method: string, url: URL): ArmCall {
       ? SUBSCRIPTION.find(([path]) => method === 'GET' && fits(path, segments))
       : RESOURCES.find(([verb, path]) => verb === method && fits(path, segments))
   const call = found === undefined ? 'other' : (found[found.length - 1] as ArmCallName)
-  const name = resourceGroup === null ? (segments[3] ?? segments[1]) : segments[1]
+  const version = /\/versions\/([^/]+)$/i.exec(rest)?.[1]
+  const name = version ?? (resourceGroup === null ? (segments[3] ?? segments[1]) : segments[1])
   const instance = /\/virtualmachinescalesets\/[^/]+\/virtualmachines\/([^/]+)/i.exec(rest)?.[1]
   return {
     ...known,

@@ -4,6 +4,7 @@ import { CertificateAuthority } from '../kubernetes/certificate.js'
 import { LocalServer } from '../local-server.js'
 import { ArmBodies } from './arm-bodies.js'
 import { ArmFaults, type ArmMatch } from './arm-faults.js'
+import { IMAGE_VERSIONS } from './arm-images.js'
 import { ArmLog } from './arm-log.js'
 import { ArmMachines } from './arm-machines.js'
 import { ArmOperations } from './arm-operations.js'
@@ -77,6 +78,7 @@ export class ArmCloud {
       skus: options.skus ?? simulatedSkus(location),
       limits: options.limits ?? {},
       clusterSizes: options.clusterSizes ?? null,
+      imageVersions: options.imageVersions ?? IMAGE_VERSIONS,
       delays: { ...NO_DELAYS, ...delays },
       pageSize: options.pageSize ?? PAGE_SIZE,
       retryAfterSeconds: options.retryAfterSeconds ?? 0,

@@ -1,6 +1,7 @@
 import { type ArmAnswer, answer, groupNotFound, notFound, refuse } from './arm-answer.js'
 import { type ArmBodies, keyOfId } from './arm-bodies.js'
 import type { ArmCall } from './arm-calls.js'
+import { readImageVersion } from './arm-images.js'
 import type { ArmSettings } from './arm-settings.js'
 import { coresInUse, isAllocated, limitOf, skuOf, vmSkus } from './arm-size-rules.js'
 import { type ArmSku, capability, coresOf } from './arm-skus.js'
@@ -43,6 +44,9 @@ export function answerRead(settings: ArmSettings, state: ArmState, bodies: ArmBo
       })
       return list(vms.map(statusOf))
     }
+    case 'getGalleryImage':
+    case 'getMarketplaceImage':
+      return readImageVersion(settings, call)
     case 'getVm':
       return one('virtualMachines', ordinaryVms(state), (vm) =>
         answer(200, bodies.vm(vm, expand), { etag: `"${vm.etag}"` }),

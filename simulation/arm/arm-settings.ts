@@ -12,6 +12,8 @@ export interface ArmSettings {
   readonly limits: Readonly<Record<string, number>>
   /** VM sizes that a VM can get without being deallocated first. Null means all sizes. */
   readonly clusterSizes: readonly string[] | null
+  /** The published versions. All images have the same ones. */
+  readonly imageVersions: readonly string[]
   readonly delays: ArmDelays
   /** Maximum number of list items in one response. */
   readonly pageSize: number

@@ -1,4 +1,5 @@
 import type { ArmCall } from '../arm-calls.js'
+import { imageRefusal } from '../arm-images.js'
 import { fieldsOf } from '../arm-rules.js'
 import type { ArmSettings } from '../arm-settings.js'
 import { type ArmRefusal, newVmsRefusal, sizeRefusal } from '../arm-size-rules.js'
@@ -32,6 +33,8 @@ export function updateRefusal(
   // Only the images of a gallery have versions. The message is not recorded.
   if (/Microsoft\.Compute\/images\/[^/]+\/versions\//i.test(String(wanted.id)))
     return invalidImage('The value of parameter imageReference.id is invalid.')
+  const missingImage = imageRefusal(settings, wanted, existing)
+  if (missingImage !== null) return missingImage
   const more = (capacity ?? set.capacity) - membersOf(state, set).length
   return more > 0 || size !== set.size ? newVmsRefusal(settings, state, size, Math.max(0, more)) : null
 }

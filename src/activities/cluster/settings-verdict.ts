@@ -86,11 +86,11 @@ export async function settingsVerdict(
 }
 
 function changeAt(place: number, { member, pool }: Changing): MachineChange {
-  const { offerings, rootDiskGiB, affinityGroups } = pool.settings
+  const { offerings, rootDiskGiB, affinityGroups, imageVersion } = pool.settings
   // A machine keeps its offering (VM size) if the settings of the pool contain this offering.
   const keeps = offerings === null || offerings.includes(member.machine.offering)
   const offering = keeps ? null : (offerings[place] ?? offerings.at(-1) ?? null)
-  return changeOf(member, { offering, rootDiskGiB, affinityGroups })
+  return changeOf(member, { offering, rootDiskGiB, affinityGroups, imageVersion })
 }
 
 function changeOf({ machine, type, need: { strategy, behind } }: Member, wants: MachineWants): MachineChange {

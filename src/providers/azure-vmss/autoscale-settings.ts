@@ -1,12 +1,13 @@
-import { createDefaultHttpClient, createPipelineRequest, type Pipeline, RestError } from '@azure/core-rest-pipeline'
+import type { Pipeline } from '@azure/core-rest-pipeline'
 import { z } from 'zod'
 import type { Autoscaler } from '../../core/strategies/replace/autoscalers.js'
 import { PortError } from '../../ports/errors.js'
 import type { Autoscalers } from '../../ports/machines.js'
 import type { AzureClient } from '../azure/client.js'
 import { errorCodeOf } from '../azure/errors.js'
+import { getJson } from '../azure/get-json.js'
 import { partsOf } from '../azure/ids.js'
-import { errorAnswer, json, text, understood } from '../azure/schema.js'
+import { text, understood } from '../azure/schema.js'
 
 const WHAT = 'list the autoscale settings'
 const PATH = 'providers/Microsoft.Insights/autoscalesettings?api-version=2022-10-01'
@@ -53,17 +54,10 @@ function toAutoscaler({ name, properties }: z.output<typeof settingAnswer>, reso
   return [{ name, group: target.name, maxima: properties.profiles.map(({ capacity }) => capacity.maximum) }]
 }
 
-/** The SDK for compute resources has no call for this list, but its pipeline adds the token and the limits. */
+/** The SDK for compute resources has no call for this list. */
 async function* itemsAt(first: string, pipeline: Pipeline): AsyncGenerator<unknown> {
-  const http = createDefaultHttpClient()
   for (let url: string | null | undefined = first; url; ) {
-    const response = await pipeline.sendRequest(http, createPipelineRequest({ url }))
-    const body = json(response.bodyAsText ?? '')
-    if (response.status !== 200) {
-      const code = errorAnswer.safeParse(body).data?.error?.code ?? ''
-      throw new RestError(code, { code, statusCode: response.status, response })
-    }
-    const page: z.output<typeof pageAnswer> = understood(WHAT, pageAnswer, body)
+    const page: z.output<typeof pageAnswer> = understood(WHAT, pageAnswer, await getJson(url, pipeline))
     yield* page.value
     url = page.nextLink
   }

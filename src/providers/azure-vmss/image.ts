@@ -1,7 +1,7 @@
 import type { Difference } from '../../core/model/difference.js'
 import type { StorageProfile } from './schema.js'
 
-type ImageReference = NonNullable<StorageProfile>['imageReference']
+export type ImageReference = NonNullable<StorageProfile>['imageReference']
 
 interface Image {
   /** The image without its version, in lower case: a resource id, or `publisher:offer:sku`. */

@@ -25,6 +25,7 @@ import { operationOf } from '../azure/state.js'
 import { readAutoscalers } from './autoscale-settings.js'
 import { sizeDifference } from './behind.js'
 import { changeRefusals } from './change-refusals.js'
+import { ImageVersions } from './image-versions.js'
 import { Instances } from './instances.js'
 import { Listings } from './listings.js'
 import { partsOfMachine, toGroup, toMachine } from './machine.js'
@@ -52,6 +53,7 @@ export class AzureVmssMachines implements Machines, Power, Groups, Renew {
   readonly #groupUrl: string
   readonly #scaleSets: ScaleSets
   readonly #region: Region
+  readonly #images: ImageVersions
   readonly #instances: Instances
   readonly #listings: Listings
   readonly #upgrades: RollingUpgrades
@@ -68,6 +70,7 @@ export class AzureVmssMachines implements Machines, Power, Groups, Renew {
     this.#client = new AzureClient(options, environment)
     this.#scaleSets = new ScaleSets(this.#client, options)
     this.#region = new Region(this.#client)
+    this.#images = new ImageVersions(this.#client, environment.endpoint, options.subscriptionId)
     const { pace } = this.#client
     this.#instances = new Instances(this.#client)
     this.#listings = new Listings(pace, this.#scaleSets, this.#instances)
@@ -116,6 +119,7 @@ export class AzureVmssMachines implements Machines, Power, Groups, Renew {
     return [
       ...scaleSetRefusals(scaleSet, this.#options.externallyManaged),
       ...(instance === null ? [] : changeRefusals({ ...this.#options, ...change, instance, scaleSet, sizes })),
+      ...(await this.#images.check(change, scaleSet, signal)).refusals,
     ]
   }
 
@@ -126,15 +130,19 @@ export class AzureVmssMachines implements Machines, Power, Groups, Renew {
 
   async together(changes: readonly MachineChange[], signal: AbortSignal): Promise<Together> {
     const replacements: SizeChange[] = []
+    const unchecked = new Set<string>()
     // A reboot adds no instance and changes no size, so it needs no quota.
     for (const change of changes.filter(({ strategy }) => strategy !== 'powerCycle')) {
-      const { location, sku, virtualMachineProfile } = await this.#seen(change.machine.id, signal)
+      const scaleSet = await this.#seen(change.machine.id, signal)
+      const { location, sku, virtualMachineProfile } = scaleSet
+      for (const why of (await this.#images.check(change, scaleSet, signal)).warnings) unchecked.add(why)
       const has = await this.#region.size(location, change.machine.offering, signal)
       const wants = await this.#region.size(location, change.wants.offering ?? sku.name, signal)
       replacements.push({ change, location, has, wants, spot: virtualMachineProfile?.priority === 'Spot' })
     }
     const together = await checkTogether(replacements, this.#region, signal)
-    return this.#options.inPlace === undefined ? together : { ...together, warnings: inPlaceWarnings(replacements) }
+    const warnings = this.#options.inPlace === undefined ? together.warnings : inPlaceWarnings(replacements)
+    return { ...together, warnings: [...unchecked, ...warnings] }
   }
 
   async clusterOperation(signal: AbortSignal, freshness: Freshness = 'now'): Promise<string | null> {

@@ -66,7 +66,7 @@ describe('the checks of scale sets before a rollout', () => {
     const { offering, imageVersion } = groups[0]?.model ?? {}
 
     expect(await refusalsFor({ offering, imageVersion })).toEqual([[]])
-    expect(await refusalsFor({ offering: 'Standard_D4s_v3', imageVersion: '99.0.0' })).toEqual([
+    expect(await refusalsFor({ offering: 'Standard_D4s_v3', imageVersion: '13.2.0' })).toEqual([
       [
         expect.stringMatching(/restores the size.*remove offering/),
         expect.stringMatching(/restores the image.*remove imageVersion/),

@@ -6,6 +6,8 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 
 /** Permissions for placement groups and network interfaces. Azure requires them for a request that updates a VM. */
 const LINKED = ['microsoft.compute/proximityplacementgroups/write', 'microsoft.network/networkinterfaces/join/action']
+/** Only scale sets need this permission on the subscription. */
+const FOR_IMAGES = 'microsoft.compute/locations/publishers/artifacttypes/offers/skus/versions/read'
 
 describeRollout('the Azure roles in deploy/', {}, (bed) => {
   const azure = new AzureBed(bed)
@@ -34,6 +36,8 @@ describeRollout('the Azure roles in deploy/', {}, (bed) => {
       'completed',
     ])
     expect([...usedPermissions(azure.arm, true), ...LINKED].sort()).toEqual(await permissionsOfRole('azure-role.json'))
-    expect(usedPermissions(azure.arm, false)).toEqual(await permissionsOfRole('azure-role-subscription.json'))
+    expect([...usedPermissions(azure.arm, false), FOR_IMAGES].sort()).toEqual(
+      await permissionsOfRole('azure-role-subscription.json'),
+    )
   })
 })

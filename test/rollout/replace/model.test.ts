@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { D4 } from '../../support/azure/azure-bed.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { planOf } from '../../support/rollout/jobs.js'
 
 describeRollout('the model of a scale set', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)
@@ -28,6 +29,31 @@ describeRollout('the model of a scale set', { keepsWorker: true }, (bed) => {
     expect(latest).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining('the exact version') })
     expect(ignored).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining('did not change') })
     expect(azure.acts(false)).toHaveLength(2)
+  })
+
+  it('VMSS-01 is not written with a version that does not exist', async () => {
+    await azure.startScaleSets({ workers: { capacity: 1 } })
+    await bed.startWorker()
+    const pools = { worker: { imageVersion: '13.0.99' } }
+
+    expect((await planOf(bed, azure.spec({ pools }))).refusals.join()).toContain('has no version 13.0.99')
+    expect(await azure.roll({ pools })).toMatchObject({ type: 'SettingsRefused' })
+    expect(azure.acts(false)).toEqual([])
+  })
+
+  it('VMSS-01 gets a version that the role may not read, and the plan names the missing check', async () => {
+    await azure.startScaleSets({ workers: { capacity: 1 } })
+    const error = { code: 'AuthorizationFailed', message: 'The client does not have authorization.' }
+    azure.arm.faults.add({ call: 'getMarketplaceImage', count: null, effect: { kind: 'answer', status: 403, error } })
+    await bed.startWorker()
+    const pools = { worker: { imageVersion: '13.0.2' } }
+
+    expect((await planOf(bed, azure.spec({ pools }))).importantNotes?.join()).toContain(
+      'allow Microsoft.Compute/locations/publishers/artifacttypes/offers/skus/versions/read on the subscription',
+    )
+    const mistyped = await azure.roll({ pools: { worker: { imageVersion: '13.0.99' } } })
+    expect(mistyped).toMatchObject({ kind: 'failed', message: expect.stringContaining('PlatformImageNotFound') })
+    expect(await azure.roll({ pools })).toMatchObject({ result: { outcome: 'done', done: { count: 1 } } })
   })
 
   it('VMSS-08 is named after a failed deletion, together with the reason and a scale set without instances', async () => {

@@ -11,6 +11,7 @@ const VALIDATED_VERSION = '2024-07-01'
 const UNDESCRIBED = new Set<string>([
   ...['operation', 'other', 'skus', 'listDisks', 'getDisk', 'updateDisk', 'createDisk', 'deleteDisk'],
   ...['getPlacementGroup', 'getAvailabilitySet', 'availabilitySetSizes', 'getHostGroup', 'listAutoscaleSettings'],
+  ...['getGalleryImage', 'getMarketplaceImage'],
   ...SCALE_SET_CALLS.map(([, , call]) => call),
 ])
 
