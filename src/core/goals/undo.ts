@@ -57,6 +57,7 @@ export const undo: Goal = {
     const change = changeToUndo(facts, spec)
     yield* leftOutWarnings(facts, spec, spec.job?.nodes ? 'change' : null)
     if (change) yield* undoWarnings(facts, change)
+    if (change && spec.job?.undo === 'last') yield* stillInSpec(facts, spec, change)
   },
   wanted: (facts, spec, { name }) => {
     const change = changeToUndo(facts, spec)
@@ -141,8 +142,8 @@ function undoRefusals(facts: GoalFacts, spec: JobSpec, holder: string): Finding[
       refusal(
         'noUndoOfHosts',
         'undo',
-        'undo: noderoll stores no earlier release of hosts',
-        'start a rollout with the old folder in machines.release',
+        'undo: noderoll cannot undo a change of hosts',
+        'After a patch or another task, run a task of your own that installs the old versions (docs/tasks.md). After an update of services, start a rollout with the old folder in machines.release',
       ),
     ]
   const fix = 'write the old settings in the spec, and start a rollout'
@@ -180,6 +181,26 @@ function undoRefusals(facts: GoalFacts, spec: JobSpec, holder: string): Finding[
       fix,
     )
   })
+}
+
+/** An undo does not edit the file, so the next rollout of this spec would repeat the change. */
+function stillInSpec({ members }: PooledNodes, { pools = [] }: JobSpec, change: LastChange): Finding[] {
+  return pools.flatMap(({ name, asked }) => {
+    const own = new Set(members.flatMap((member) => (member.pool === name && changeOf(member, change)) || []))
+    const edits = new Set([...own].flatMap((one) => [...editsBack(name, asked, one)]))
+    const reason = `the spec still holds the undone change of pool ${name}, so its next rollout would repeat it`
+    return edits.size === 0 ? [] : warning('specHoldsUndone', name, reason, `set ${[...edits].join(', and ')}`)
+  })
+}
+
+function* editsBack(pool: string, asked: PoolSettings, { from, to }: SettingsChange): Iterable<string> {
+  for (const key of ['offerings', 'imageVersion', 'affinityGroups'] as const) {
+    const [wants = [], old = [], undone = []] = [asked, from, to].map((one) => [one[key] ?? []].flat())
+    const acceptsOld = old.every((one) => wants.includes(one)) && (key === 'offerings' || old.length === wants.length)
+    if (old.length === 0 || acceptsOld || !undone.some((one) => wants.includes(one))) continue
+    const value = old.length > 1 || key === 'affinityGroups' ? `[${old.join(', ')}]` : old[0]
+    yield `pools.${pool}.${key === 'offerings' ? 'offering' : key} to ${value}`
+  }
 }
 
 /** Names the parts of the last change that noderoll cannot undo. */

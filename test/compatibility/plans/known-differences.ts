@@ -32,13 +32,20 @@ const NEW_REMEDY = /(;|, or) set acceptApiDowntime: true [^"]*/g
 const BUDGET_REMEDY = /(?<=never allows an eviction \([^)]*\))\. .*/
 /** If `nodes` names an instance of a trial, the release forgets the whole trial. Now only that instance is due again. */
 const NAMED_AFTER_TRIAL = /^azure-vmss.*, half rebooted: replace some$/
+/** The releases do not warn that a spec would repeat the change that it has undone. */
+const STILL_IN_SPEC = /^the spec still holds the undone change/
+/** The releases know only one way back for hosts. */
+const UNDO_OF_HOSTS = /undo: noderoll (stores no earlier release|cannot undo a change) of hosts.*?machines\.release/g
+/** The releases name no remedy for a preflight that the plan expects to fail. */
+const PREFLIGHT_REMEDY = /(?<=would fail now: .*)\. (Repair|Return another) .*/
 
 export const KNOWN_DIFFERENCES: Partial<Record<Release, Differences>> = {
   d6cf829c: { questions: CHANGED_ON_PURPOSE, comparable, corrected: withoutPreventedOutage },
   '19967ced': { questions: [NAMED_AFTER_TRIAL], comparable: withoutNewAdvice, corrected: withClosedChange },
 }
 
-function comparable(key: string, value: unknown): unknown {
+function comparable(key: string, given: unknown): unknown {
+  const value = withoutNewHints(given)
   if (typeof value === 'string')
     return value.replace(BUDGET_REMEDY, '').replace(NEW_CONDITION, '').replaceAll(NEW_REMEDY, '')
   if (!Array.isArray(value)) return value
@@ -56,7 +63,13 @@ function withoutPreventedOutage(answer: unknown): unknown {
   return { ...(answer as object), impact: impact.filter((one) => !one.includes('default/db will be down')) }
 }
 
-function withoutNewAdvice(key: string, value: unknown): unknown {
+function withoutNewHints(value: unknown): unknown {
+  if (typeof value === 'string') return value.replaceAll(UNDO_OF_HOSTS, 'no undo').replace(PREFLIGHT_REMEDY, '')
+  return Array.isArray(value) ? value.filter((one) => !STILL_IN_SPEC.test(String(one))) : value
+}
+
+function withoutNewAdvice(key: string, given: unknown): unknown {
+  const value = withoutNewHints(given)
   // The release would take the last working node of a pool.
   if (key === 'predictedFailures' && Array.isArray(value))
     return value.filter(({ why }) => !why.includes('is the last working node'))
