@@ -29,17 +29,20 @@ async function init({ file, force, kubeconfig, ...options }: InitOptions): Promi
   if (file !== '-' && !force && existsSync(file)) {
     throw new NoderollError('usage', `${file} already exists; choose another name with --file, or add --force`)
   }
-  const [{ surveyCluster }, { specText }, { createOutput }] = await Promise.all([
+  const [{ surveyCluster }, { specText }, { dueWarnings }, { createOutput }] = await Promise.all([
     import('../local/init/survey.js'),
     import('../local/init/spec-text.js'),
+    import('../local/init/due-machines.js'),
     import('./output/output.js'),
   ])
   const output = createOutput(options.output)
   const survey = await surveyCluster({ ...options, kubeconfig: kubeconfig && resolve(kubeconfig) })
-  const { cluster, machines, warnings } = survey
+  const { cluster, machines } = survey
+  const text = specText(survey)
+  const warnings = [...survey.warnings, ...dueWarnings(survey, text)]
   for (const warning of warnings) output.note(`noderoll: ${warning}`)
-  if (file === '-') return void process.stdout.write(specText(survey))
-  await writeFile(file, specText(survey), { flag: force ? 'w' : 'wx' }).catch((cause: NodeJS.ErrnoException) => {
+  if (file === '-') return void process.stdout.write(text)
+  await writeFile(file, text, { flag: force ? 'w' : 'wx' }).catch((cause: NodeJS.ErrnoException) => {
     throw new NoderollError('usage', `could not write ${file} (${cause.code}); choose another path with --file`, {
       cause,
     })

@@ -3,11 +3,13 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import { parse, stringify } from 'yaml'
 import type { PlanReport } from '../../src/api/activities.js'
 import { nameForCluster } from '../../src/local/init/cluster-name.js'
+import { dueWarnings } from '../../src/local/init/due-machines.js'
 import { specText } from '../../src/local/init/spec-text.js'
 import { surveyCluster } from '../../src/local/init/survey.js'
 import { sshOptions } from '../../src/providers/ssh/options.js'
 import { parseRollout } from '../../src/spec/parse.js'
 import { AzureBed, D2, D4 } from '../support/azure/azure-bed.js'
+import { useNewImage } from '../support/azure/new-image.js'
 import { ScaleSetBed } from '../support/azure/scale-set-bed.js'
 import { CloudStackBed } from '../support/cloudstack/cloudstack-bed.js'
 import { CommandBed } from '../support/rollout/command.js'
@@ -32,6 +34,7 @@ describe('noderoll init', () => {
     await bed.startWorker()
     const plan: PlanReport = await (await bed.startType('planRollout', spec)).result()
     expect([found.warnings, plan.refusals, plan.nodeCount]).toEqual([[], [], 0])
+    expect(dueWarnings(found, specText(found))).toEqual([])
     return spec
   }
 
@@ -60,6 +63,19 @@ describe('noderoll init', () => {
 
     expect(spec.machines).toMatchObject({ provider: 'azure-vmss', scaleSets: ['big', 'web'] })
     expect(spec.pools.worker.offering.toSorted()).toEqual([D2, D4])
+  })
+
+  it('says so if its spec would change machines without an edit', async () => {
+    const azure = new ScaleSetBed(bed)
+    await azure.startScaleSets({ workers: { capacity: 2 } })
+    useNewImage(azure)
+    await bed.startWorker()
+
+    const found = await survey()
+    const plan: PlanReport = await (await bed.startType('planRollout', parse(specText(found)))).result()
+
+    expect(plan.nodeCount).toBe(2)
+    expect(dueWarnings(found, specText(found))).toEqual([expect.stringMatching(/change 2 machines .*13.0.1 → 13.1.0/)])
   })
 
   it('finds the cluster in CloudStack, and keeps the stored name and pools', async () => {

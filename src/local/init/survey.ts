@@ -6,6 +6,7 @@ import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { guessWorkerPools, isWorkerNode } from '../../core/pools/guess-pools.js'
 import { poolsInForce } from '../../core/pools/settings.js'
+import type { ClusterRecord } from '../../core/record.js'
 import { ACCEPT_DOWNTIME } from '../../core/safety/api-downtime.js'
 import type { KubernetesAccess } from '../../core/spec.js'
 import { unclaimedWarnings } from '../../core/unclaimed-machines.js'
@@ -50,6 +51,12 @@ export interface Survey {
   /** True if the API is down while a control node restarts. */
   readonly hasOneControlNode: boolean
   readonly warnings: readonly string[]
+  /** Missing for hosts, because `init` does not log in to them. */
+  readonly found?: {
+    readonly record: ClusterRecord
+    readonly nodes: readonly NodeRecord[]
+    readonly machines: readonly Machine[]
+  }
 }
 
 export interface SurveyOptions {
@@ -95,8 +102,18 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
     const { machines, failure } = await listMachines(cloud, cluster, signal)
     const stored = poolsInForce([], record)
     const needsGuess = workers.length > 0 && !stored.some(({ type }) => type === 'worker')
-    const found = poolsOf([...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : [])], nodes, machines)
-    return { ...named, machines: cloud, pools: found.pools, warnings: failure === null ? found.warnings : [failure] }
+    const { pools, warnings } = poolsOf(
+      [...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : [])],
+      nodes,
+      machines,
+    )
+    return {
+      ...named,
+      machines: cloud,
+      pools,
+      warnings: failure === null ? warnings : [failure],
+      found: { record, nodes, machines },
+    }
   })
 }
 

@@ -1,0 +1,32 @@
+import { parse } from 'yaml'
+import { checkRollout } from '../../client/check-request.js'
+import { knownBehind } from '../../core/groups/bootstrap.js'
+import { membership } from '../../core/membership.js'
+import { sayDifference } from '../../core/model/difference.js'
+import { differences } from '../../core/pools/differences.js'
+import { effectivePools, poolsInForce, settingsOfPool } from '../../core/pools/settings.js'
+import { counted, sayNames } from '../../core/progress.js'
+import type { Survey } from './survey.js'
+
+/** A new spec is not always idle: a scale set can have a newer model, and an earlier rollout can have stored settings. */
+export function dueWarnings({ found }: Survey, specText: string): string[] {
+  if (found === undefined) return []
+  const { record, nodes, machines } = found
+  const asked = checkRollout(parse(specText)).pools
+  const { members } = membership(poolsInForce(asked, record), nodes, machines)
+  const pools = effectivePools(asked, record, members)
+  const due = members.flatMap(({ machine, pool }) => {
+    const all = differences(machine, settingsOfPool(pools, pool), knownBehind(machine, record.bootstrap))
+    const why = [
+      ...all.map(sayDifference),
+      ...(machine.power === 'stopped' && machine.group?.updatesBy !== 'replace' ? ['stopped → running'] : []),
+    ]
+    return why.length === 0 ? [] : { name: machine.name, why }
+  })
+  if (due.length === 0) return []
+  const names = sayNames(due.map(({ name }) => name))
+  const reasons = sayNames([...new Set(due.flatMap(({ why }) => why))], 3)
+  return [
+    `even without an edit, this spec would change ${counted(due.length, 'machine')} (${names}): ${reasons}. Read the plan before you run it`,
+  ]
+}
