@@ -22,23 +22,15 @@ import { addStatus } from './status.js'
 import { addValidate } from './validate.js'
 import { addWorker } from './worker.js'
 
-const COMMANDS = [
-  addInit,
-  addRun,
-  addStart,
-  addPlan,
-  addStatus,
-  addList,
-  addControls,
-  addAccept,
-  addReport,
-  addRelease,
-  addValidate,
-  addSchema,
-  addWorker,
-  addAgent,
-  addCompletion,
-]
+/** The headings of `--help`, with their commands. */
+const COMMANDS: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
+  'Change nodes:': [addInit, addPlan, addRun, addStart],
+  'Follow and steer a running rollout:': [addControls],
+  'See the state and the past:': [addStatus, addList, addReport],
+  'Go on after a failure:': [addAccept, addRelease],
+  'Run as a service:': [addWorker, addAgent],
+  'Other commands:': [addValidate, addSchema, addCompletion],
+}
 
 /** These commands can reach hosts with a worker of their own. */
 const WITH_SUDO = ['run', 'plan', 'undo', 'status', 'accept', 'release']
@@ -49,7 +41,6 @@ export function createProgram(knownSpec: KnownSpec = new KnownSpec()): Command {
     .description('Roll the nodes of Kubernetes clusters with Temporal workflows')
     .version(version, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Show this help')
-    .helpCommand('help [command]', 'Show the help of a command')
     .exitOverride()
     .configureHelp({
       showGlobalOptions: true,
@@ -60,7 +51,11 @@ export function createProgram(knownSpec: KnownSpec = new KnownSpec()): Command {
     })
     .addHelpText('after', LAST_HELP)
   addGlobalOptions(program, knownSpec)
-  for (const add of COMMANDS) add(program)
+  for (const [heading, adds] of Object.entries(COMMANDS)) {
+    program.commandsGroup(heading)
+    for (const add of adds) add(program)
+  }
+  program.helpCommand('help [command]', 'Show the help of a command')
   for (const command of program.commands) if (WITH_SUDO.includes(command.name())) addSudoOptions(command)
   for (const command of program.commands) command.addHelpText('after', examplesOf(command.name()))
   for (const command of [program, ...program.commands]) {

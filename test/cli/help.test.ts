@@ -46,6 +46,14 @@ describe('the help of noderoll', () => {
     },
   )
 
+  it('has each command in a group, and shows how to patch', () => {
+    const help = helpOf(program())
+
+    expect(help).toMatch(/Change nodes:\n {2}init .*\n {2}plan .*\n {2}run /)
+    expect(help).not.toMatch(/^Commands:/m)
+    expect(help).toContain('noderoll run --task patch')
+  })
+
   it('and docs/cli.md list every exit code', async () => {
     const docs = await readFile(new URL('../../docs/cli.md', import.meta.url), 'utf8')
     const codes = Object.values(EXIT).map(String)

@@ -20,6 +20,7 @@ Examples:
   noderoll init                     # writes rollout.yaml, the default spec
   noderoll plan
   noderoll run
+  noderoll run --task patch         # installs the updates of hosts over SSH
   noderoll run --reboot --node w-1
   noderoll start prod-eu.yaml       # with shared workers
   noderoll cancel prod-eu
