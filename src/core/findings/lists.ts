@@ -37,12 +37,15 @@ export function withoutPredictions(findings: readonly Finding[]): Finding[] {
   return findings.filter(({ level }) => level !== 'failure').map(({ fails: _, ...finding }) => finding)
 }
 
-/** Keeps a plan small. Each check of the impact has its own limit. */
+/** Keeps a plan small, with at least one finding of each code. Each check of the impact has its own limit. */
 function firstOfEachLevel(findings: readonly Finding[]): Finding[] {
   const counts = new Map<FindingLevel, number>()
-  return findings.filter(({ level }) => {
+  const codes = new Set<string>()
+  return findings.filter(({ level, code }) => {
+    const isNew = !codes.has(code)
+    codes.add(code)
     const count = (counts.get(level) ?? 0) + 1
     counts.set(level, count)
-    return count <= MOST_NAMES || level === 'impact'
+    return isNew || count <= MOST_NAMES || level === 'impact'
   })
 }

@@ -8,7 +8,8 @@ import { planText } from '../../../src/cli/output/plan-text.js'
 import { ONLY_STORED } from '../../../src/core/choice/plan.js'
 import type { PredictedFailure } from '../../../src/core/description/predicted-failure.js'
 import { sayChange } from '../../../src/core/description/say.js'
-import { sayFinding } from '../../../src/core/findings/finding.js'
+import { impact, sayFinding, warning } from '../../../src/core/findings/finding.js'
+import { listsOf } from '../../../src/core/findings/lists.js'
 import type { HostFacts } from '../../../src/core/model/machine.js'
 import { NO_STEERING, type Stage } from '../../../src/core/steering/policy.js'
 import { scheduleNotes, scheduleOf } from '../../../src/core/steering/schedule.js'
@@ -150,7 +151,8 @@ describe('the plan and the question at 80 columns', () => {
         - Deployment shop/cart will be down until a new pod is Ready: its only Ready
           pod runs on w-2
 
-      1 note (--verbose)
+      Notes
+        - a note
 
       Replace 6 nodes of prod? The old VMs and their disks are deleted. [y/N]"
     `)
@@ -353,6 +355,35 @@ describe('the plan and the question at 80 columns', () => {
     `)
   })
 
+  it('of a retry, with each line of the first plan', () => {
+    const patch = planFor({
+      ...onHosts(),
+      job: { task: PATCH },
+      answer: () => ({ kind: 'outdated', why: '1 update: curl' }),
+    })
+    const first = {
+      ...withStages(patch),
+      warnings: ['left out: kubelet', '6 hosts will reboot', 'the API will be down'],
+    }
+    const retry = screen({ ...first, openChanges: [FAILED_CHANGE] })
+
+    for (const line of [...screen(first).split('\n'), ...first.warnings, '1 update: curl'])
+      expect(retry).toContain(line)
+  })
+
+  it.each([
+    [6, 0, 'all 6 nodes are'],
+    [6, 2, '4 of 6 nodes are'],
+    [1, 0, 'the node is'],
+  ])('of nothing to patch on %s nodes, of which %s are not checked', (total, notChecked, words) => {
+    const plan = planFor({ ...onHosts(), job: { task: PATCH }, answer: () => ({ kind: 'current', why: '' }) })
+    const account = { total, notChecked, current: total - notChecked, changed: 0, outOfDate: 0, reasons: [] }
+
+    expect(dialogue({ ...plan, account })).toMatch(
+      new RegExp(`^prod: nothing to do, ${words} up to date\n.*Record this check of prod`, 's'),
+    )
+  })
+
   it('of a retry after a failure', () => {
     expect(screen({ ...planFor(RESIZE), openChanges: [FAILED_CHANGE] })).toMatch(
       /failure 5f3a9c1e.*still open.*Unless you have fixed its cause.*noderoll undo.*noderoll accept prod 5f3a9c1e/s,
@@ -379,60 +410,29 @@ describe('the plan of 300 nodes in 30 pools', () => {
     openChanges: names.map((pool) => ({ ...FAILED_CHANGE, pool })),
   }
 
-  it('fits on one screen, with the first line of each subject', () => {
-    expect(dialogue(large).split('\n').length).toBeLessThanOrEqual(24)
-    expect(dialogue(large)).toMatchInlineSnapshot(`
-      "prod: resize 300 nodes, about 25 h plus approvals
-
-        resize 300 nodes: offering small → large
-          drains the node, stops its VM, resizes it and starts it
-        stages of pool pool-1: 1 node, soak 1h, approval, 9 nodes
-        first window: 2027-03-27 21:00:00Z to 2027-03-28 03:00:00Z
-        pool pool-1: resize 10 nodes, 1 at a time
-        pool pool-2: resize 10 nodes, 1 at a time
-        pool pool-3: resize 10 nodes, 1 at a time
-        pool pool-4: resize 10 nodes, 1 at a time
-        pool pool-5: resize 10 nodes, 1 at a time
-        and more pools (--verbose)
-
-      Attention (5 of 101 shown; --verbose shows all)
-        - warning 1, which is long enough to need a second line on a terminal with
-          80 columns
-        - Deployment shop/app-1 will be down until a new pod is Ready
-        - noderoll will skip x-1, x-2, x-3 and 97 more: it is in skipNodes
-        - warning 2, which is long enough to need a second line on a terminal with
-          80 columns
-        - Deployment shop/app-2 will be down until a new pod is Ready
-
-      Resize 300 nodes of prod? [y/N]"
-    `)
+  it('caps the pools, and gives their totals', () => {
+    expect(screen(large)).toMatch(/pool pool-5: .*and 25 more pools: pool-6.*resize 300 nodes: offering small → large/s)
+    expect(screen(large)).not.toContain('pool pool-6:')
   })
 
-  it('hides neither the refusals nor the failures entirely', () => {
-    expect(screen(worst).split('\n').length).toBeLessThanOrEqual(24)
-    expect(screen(worst)).toMatchInlineSnapshot(`
-      "prod: cannot resize 300 nodes
+  it('caps each kind of line separately', () => {
+    const findings = [
+      ...many(120, (n) => `w-${n}`).map((node) => warning('cordoned', node, `${node} is cordoned`)),
+      warning('apiDowntime', 'c-1', 'the API will be down'),
+      ...many(60, (n) => `app-${n}`).map((app) => impact('down', app, `${app} will be down`)),
+    ]
+    const text = planText({ ...large, ...listsOf(findings) })
 
-        resize 300 nodes: offering small → large
-          drains the node, stops its VM, resizes it and starts it
-        stages of pool pool-1: 1 node, soak 1h, approval, 9 nodes
-        first window: 2027-03-27 21:00:00Z to 2027-03-28 03:00:00Z
+    expect(text).toMatch(/w-10 is cordoned.*the API will be down.*app-10 will be down.*will skip x-1/s)
+    expect(text).toContain('and 50 more of this kind: app-11, app-12')
+    expect(text).not.toContain('w-11 is cordoned')
+  })
 
-      refused: refusal 1
-      refused: refusal 2
-      refused: refusal 3
-      and 27 more refusals (--verbose)
+  it('shows each failure of the open changes', () => {
+    const failure = { id: '0a0a0a0a', type: 'VerifyFailed', message: 'db-1 is not Ready', at: '2026-01-02T04:00:00Z' }
+    const openChanges = [...(worst.openChanges ?? []), { ...FAILED_CHANGE, pool: 'db', failure }]
 
-      EXPECTED TO FAIL (2 of 30 shown; --verbose shows all)
-        ! noderoll cannot drain w-2: disruption budget shop/db never allows an
-          eviction. Add a replica 1
-        ! noderoll cannot drain w-2: disruption budget shop/db never allows an
-          eviction. Add a replica 2
-
-      An earlier change of pool pool-1, pool-2 and 28 more has FAILED (--verbose)
-
-      Attention (0 of 101 shown; --verbose shows all)"
-    `)
+    expect(planText({ ...large, openChanges })).toMatch(/5f3a9c1e.*db-1 is not Ready.*and 27 more open changes/s)
   })
 
   it('has everything with --verbose', () => {
