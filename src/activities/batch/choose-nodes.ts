@@ -9,6 +9,7 @@ import { isOutOfDate, type Member } from '../../core/model/member.js'
 import { bounded } from '../../core/progress.js'
 import { baselinesInForce } from '../../core/workloads/baselines.js'
 import { type ReadNodes, readFacts } from '../cluster/facts.js'
+import { hostsConfirm } from '../cluster/host-reads.js'
 import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
@@ -51,7 +52,7 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const { connections, attempt, holder } = step
   const { spec, running } = input
   const [facts, operation] = await Promise.all([
-    readFacts(step, spec.pools, readNodes, readNodes),
+    readFacts(step, spec.pools, readNodes, readNodes, 'changed'),
     connections.machines.clusterOperation(attempt.signal, 'seconds'),
   ])
   if (readNodes === 'recent' && facts.members.some((member) => seemsUnchanged(member, running)))
@@ -70,6 +71,7 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const allowed = decide(known, input.position)
   const { next: unblocked, notes } = await withinBudgets(input, step, known, allowed, readBudgets, workloads)
   const next = input.takesTurns ? await withQueue(input, known, unblocked, workloads) : unblocked
+  if (!(await hostsConfirm(step, facts, next))) return { why: ['a host has changed since its last read'], atOnce: true }
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
   const view = {

@@ -1,6 +1,7 @@
 import { outOfDate, type RolloutFacts } from '../../core/choice/work.js'
 import type { SettingsVerdict } from '../../core/pools/check-settings.js'
 import { leaderIn } from '../../core/safety/etcd-view.js'
+import { cannotLoseANode } from '../../core/safety/quorum.js'
 import { ownNodes } from '../../core/safety/self-hosting.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { Step } from '../run/define-step.js'
@@ -27,7 +28,7 @@ export async function rolloutFacts(
 /** Returns the nodes that noderoll rolls last in their pools: the etcd leader, and nodes that run noderoll itself. */
 async function goingLast(step: Step, facts: ClusterFacts): Promise<string[]> {
   // Find the etcd leader only if the rollout may change a control-plane or etcd machine.
-  const mayRollEtcd = outOfDate(facts).some(({ type }) => type !== 'worker')
+  const mayRollEtcd = outOfDate(facts).some(({ type }) => type !== 'worker' && cannotLoseANode(type, facts) === null)
   const [hosting, etcd] = await Promise.all([
     readSelfHosting(step, facts),
     mayRollEtcd ? step.connections.controlPlane?.members(step.attempt.signal) : null,

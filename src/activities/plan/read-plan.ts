@@ -31,7 +31,11 @@ export const readPlan = defineStep<'readPlan'>(
       spec,
       facts,
       warnings: reservedPools,
-    } = await withinOwnPools(step, asked, await readFacts(step, asked.pools, 'recent'))
+    } = await withinOwnPools(
+      step,
+      asked,
+      await readFacts(step, asked.pools, 'recent', 'now', beforeStart ? 'all' : 'changed'),
+    )
     const input = { step, spec, facts }
     const preview = beforeStart
       ? { ...input, lease: await step.connections.records.lease(step.attempt.signal) }

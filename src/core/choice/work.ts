@@ -1,6 +1,7 @@
 import { isSameRollout } from '../holder.js'
 import { inRoleOrder } from '../hosts/role-order.js'
 import { withoutEarlyReturns, withSharedNode } from '../hosts/shared-node.js'
+import { isSilentWorker } from '../hosts/silent-worker.js'
 import { nodesOfHosts } from '../hosts/whole-hosts.js'
 import { sayDifferences } from '../model/difference.js'
 import { isMarked } from '../model/marks.js'
@@ -49,6 +50,7 @@ export function openWork(facts: RolloutFacts, position: Position) {
   const blocked: Skip[] = []
   const skipped: Skip[] = []
   const waiting: string[] = []
+  const silent: string[] = []
   const running = new Set(facts.running?.map(({ machineId }) => machineId))
   const poolOrder = facts.pools.map((pool) => pool.name)
   const goLast = [...facts.goLast, ...yieldingToBroken(facts)]
@@ -67,7 +69,8 @@ export function openWork(facts: RolloutFacts, position: Position) {
       startStopped: facts.startStopped,
       rolled,
     })
-    if (toRecover.kind === 'wait') waiting.push(toRecover.why)
+    if (toRecover.kind === 'wait' && !isSilentWorker(member)) waiting.push(toRecover.why)
+    else if (toRecover.kind === 'wait' && found.length > 0) silent.push(toRecover.why)
     if (toRecover.kind === 'leave') skip(toRecover.why)
     if (toRecover.kind === 'wait' || toRecover.kind === 'leave' || (toRecover.kind === 'none' && found.length === 0))
       continue
@@ -88,6 +91,8 @@ export function openWork(facts: RolloutFacts, position: Position) {
       skip('another client added noderoll annotations to the node again after this rollout had removed them')
     } else recovery.push({ member, how, why: toRecover.why })
   }
+  // The preflight decides whether other nodes may go beside a silent host. If that host is due, it goes last.
+  if (recovery.length + outOfDate.length + running.size === 0) waiting.push(...silent)
   // Nodes that need no drain come first, because they do not reduce the capacity.
   recovery.sort((a, b) => Number(a.how === 'roll') - Number(b.how === 'roll'))
   const nodes = nodesOfHosts(facts)
