@@ -19,7 +19,7 @@ function linesOf(text: string): string[] {
   const rest = text.replaceAll(/^```.*\n[\s\S]*?^```$/gm, '')
   const indented = [...rest.matchAll(/^ {4}.*$/gm)].map(([line]) => line)
   const inBlocks = [...fenced, ...indented].flatMap((block) => [
-    ...block.matchAll(/(?:^|[\s(])(?<!--task-queue )noderoll (?:-- )?([^#|&>)\n]+)/g),
+    ...block.matchAll(/(?:^|[\s(])(?<!(?:--task-queue|-n|-C|name:|user:) )noderoll (?:-- )?([^#|&>)\n]+)/g),
   ])
   const inText = [...rest.matchAll(/`(?:npm run )?noderoll (?:-- )?([^`]+)`/g)]
   const lines = [...inBlocks, ...inText].map(([, line = '']) => line.replaceAll(/\s+/g, ' ').trim())

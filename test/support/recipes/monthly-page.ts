@@ -1,0 +1,10 @@
+import { readPage } from './page.js'
+
+const { blocks } = readPage('patch-every-month')
+
+/** Returns the one code block of "Patch every month" that contains this text. */
+export function blockWith(part: string): string {
+  const [found, ...others] = blocks.filter(({ text }) => text.includes(part))
+  if (found === undefined || others.length > 0) throw new Error(`the recipe must have one block with "${part}"`)
+  return found.text
+}
