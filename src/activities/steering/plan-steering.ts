@@ -1,13 +1,13 @@
 import { inheritanceOf } from '../../core/change/inheritance.js'
-import { withOpened } from '../../core/change/opening.js'
+import { plannedChanges } from '../../core/change/planned.js'
 import { inheritedRules } from '../../core/change/rules.js'
 import { START_POSITION, takesDown } from '../../core/choice/batch.js'
 import { planRollout } from '../../core/choice/plan.js'
 import type { RolloutFacts } from '../../core/choice/work.js'
 import { listsOf, withoutPredictions } from '../../core/findings/lists.js'
-import { goalOf } from '../../core/goals/table.js'
 import { asDonor } from '../../core/steering/donor.js'
 import { estimateEndMs, type PoolWork } from '../../core/steering/estimate.js'
+import { onlySoaking, soakSecondsOf, withOwedSoaks } from '../../core/steering/owed-soaks.js'
 import { NO_STEERING } from '../../core/steering/policy.js'
 import { scheduleOf } from '../../core/steering/schedule.js'
 import { START_STATE } from '../../core/steering/state.js'
@@ -18,24 +18,22 @@ import { runChecks } from '../plan/checks.js'
 import { defineStep } from '../run/define-step.js'
 import { calendarOf } from './calendar.js'
 
-/** Stands for the rollout that the plan describes. */
-const PLANNER = 'plan'
-
 export const planSteering = defineStep<'planSteering'>(
   { does: 'plan the stages of', refusedAs: 'SettingsRefused' },
   async ({ spec: asked, nowMs }, step) => {
     const { spec, facts } = await withinOwnPools(step, asked, await readFacts(step, asked.pools, 'recent'))
-    const opened = withOpened({ holder: PLANNER, spec, goal: goalOf(spec), facts }).filter(
-      ({ rollout }) => rollout !== null,
-    )
+    const opened = plannedChanges(spec, facts)
     const policy = inheritedRules(opened, spec) ?? spec.steering ?? NO_STEERING
-    const { steering: inherited } = inheritanceOf(opened, facts.members)
+    const { steering: inherited, settling } = inheritanceOf(opened, facts.members)
     const works = workOfPools(await rolloutFacts(step, spec, facts))
     const calendar = policy.windows.length === 0 ? null : calendarOf(policy.windows, nowMs)
     const state = { ...START_STATE, ...inherited, calendar, recordedSeconds: facts.record.value.nodeSeconds }
-    const schedule = scheduleOf(policy, state, works, nowMs)
+    const all = [...onlySoaking(policy, state, works), ...works]
+    const ofStages = scheduleOf(policy, state, all, nowMs)
+    const schedule = withOwedSoaks(ofStages, state, settling?.soaks ?? [])
+    const owedMs = (soakSecondsOf(schedule) - soakSecondsOf(ofStages)) * 1000
     const found = await runChecks({ steering: { step, spec, facts, opened, policy, state, works, schedule, nowMs } })
-    const endMs = works.length === 0 ? null : estimateEndMs(policy, state, works, nowMs)
+    const endMs = all.length === 0 && owedMs === 0 ? null : estimateEndMs(policy, state, all, nowMs + owedMs)
     const plan = {
       schedule,
       expectedSeconds: endMs === null ? null : Math.round((endMs - nowMs) / 1000),

@@ -6,7 +6,7 @@ import type { RolloutFacts, Work } from '../choice/work.js'
 import { expectedFailure, type Finding, failingAt, withRemedies } from '../findings/finding.js'
 import { isMarked } from '../model/marks.js'
 import { type Member, nameOf } from '../model/member.js'
-import { remediesForLast } from '../remedies/for-nodes.js'
+import { preflightRemedies, remediesForLast } from '../remedies/for-nodes.js'
 import { rulesOf } from '../strategies/rules.js'
 import { nodeHoldups, type PreflightOptions } from './preflight.js'
 
@@ -21,7 +21,9 @@ export function firstHoldups(plan: Plan, facts: RolloutFacts, options: Preflight
   const [first] = group?.works ?? []
   const batch = group && toBatch(facts, group.works.slice(0, facts.slowStart ? 1 : group.atOnce), false)
   if (first === undefined || !batch || recoversFirst(plan)) return []
-  return [...new Set(nodeHoldups(batch, facts, options))].map((why) => failingPreflight(first.member, why))
+  const findings = [...new Set(nodeHoldups(batch, facts, options))].map((why) => failingPreflight(first.member, why))
+  // The remedies cover all nodes, so the plan gives them once.
+  return findings.map((one, index) => (index === 0 ? withRemedies(one, preflightRemedies(batch, facts.members)) : one))
 }
 
 /** Predicts the stop at the last working node of a pool, unless the rollout returns another node, or adds one. */

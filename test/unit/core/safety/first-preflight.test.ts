@@ -9,7 +9,12 @@ import { aWorker, someFacts } from '../../../support/builders.js'
 const unready = aWorker('w-9', { machine: { offering: 'large' }, node: { ready: 'notReady' } })
 
 it.each<[string, Member, number, unknown[]]>([
-  ['fails if another node is not Ready', unready, 0, [expect.stringMatching(/preflight of w-1 would fail now: .*w-9/)]],
+  [
+    'fails if another node is not Ready',
+    unready,
+    0,
+    [expect.stringMatching(/preflight of w-1 would fail now: .*w-9.*Repair w-9.*--skip-node w-9/)],
+  ],
   ['passes if the spec tolerates that node', unready, 1, []],
   ['passes if the rollout skips that node', { ...unready, whySkipped: 'skipNodes' }, 0, []],
   [
