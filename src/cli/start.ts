@@ -62,6 +62,7 @@ async function start(spec: string | undefined, options: StartOptions): Promise<E
     const by = recordedName(options)
     const rollout = await noderoll.startRollout(request, {
       ...(by === null ? {} : { by }),
+      specFile: output.knownSpec.path,
       ...(options.workflowId === undefined ? {} : { workflowId: options.workflowId }),
     })
     // The rollout has already started, so an error of this check must not end the command. After an error, assume that

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { resolve } from 'node:path'
 import type { Client, WorkflowHandle, WorkflowStartOptions } from '@temporalio/client'
 import type { ClusterStatus, PlanReport, Released } from '../api/activities.js'
 import type { AcceptResult } from '../api/changes.js'
@@ -7,11 +8,11 @@ import type { AcceptRequest } from '../spec/acceptance.js'
 import type { RolloutRequest } from '../spec/schema.js'
 import { checkAcceptance, checkRollout, checkTarget, type TargetRequest } from './check-request.js'
 import { completePlan } from './complete-plan.js'
-import { lastRolloutId } from './last-rollout.js'
-import { type ListedRollout, type ListOptions, listRollouts, runsOf } from './list-rollouts.js'
+import { lastRequest, lastRolloutId } from './last-rollout.js'
+import { type ListedRollout, type ListOptions, listRollouts } from './list-rollouts.js'
 import { NoderollError } from './noderoll-error.js'
 import { RolloutHandle } from './rollout-handle.js'
-import { firstRequest, rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts.js'
+import { rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts.js'
 import { staticDetails, staticSummary } from './static-texts.js'
 import { isPolled, lastPolls } from './task-queue.js'
 import { type Asked, callTemporal } from './temporal-error.js'
@@ -43,6 +44,8 @@ export interface StartOptions {
   readonly workflowId?: string
   /** `change` of the plan. Temporal's summary cannot change after the start, so without this it describes the spec. */
   readonly change?: ChangeDescription | undefined
+  /** The file of the spec. The commands in notifications and in `noderoll list` name it. */
+  readonly specFile?: string | undefined
 }
 
 export interface ReleaseOptions {
@@ -66,7 +69,7 @@ export class NoderollClient {
   async startRollout(request: RolloutRequest, options: StartOptions = {}): Promise<RolloutHandle> {
     const spec = checkRollout(request)
     const { cluster } = spec.target
-    const { by = null, workflowId = rolloutWorkflowId(cluster) } = options
+    const { by = null, specFile, workflowId = rolloutWorkflowId(cluster) } = options
     const started = await this.#ask({ what: `rollout of ${cluster}`, workflowId }, () =>
       this.#client.workflow.start(WORKFLOW.rollout, {
         taskQueue: this.#taskQueue,
@@ -75,7 +78,7 @@ export class NoderollClient {
         args: [request],
         staticSummary: staticSummary(spec, options.change),
         staticDetails: staticDetails(spec, by),
-        memo: { cluster, ...(by === null ? {} : { by }) },
+        memo: { cluster, ...(by === null ? {} : { by }), ...(specFile && { specFile, specPath: resolve(specFile) }) },
       }),
     )
     return this.rollout(cluster, workflowId, started.firstExecutionRunId)
@@ -101,10 +104,8 @@ export class NoderollClient {
   /** Returns how the latest rollout of a cluster has reached this cluster. */
   lastTarget(cluster: string): Promise<TargetRequest> {
     const find = async (): Promise<TargetRequest> => {
-      for await (const { run } of runsOf(this.#client, [WORKFLOW.rollout], cluster)) {
-        const request = await firstRequest(this.#client, run.workflowId, run.runId)
-        if (request !== null) return checkTarget(request as TargetRequest)
-      }
+      const request = await lastRequest(this.#client, cluster)
+      if (request !== null) return checkTarget(request as TargetRequest)
       throw new NoderollError('notFound', `Temporal has no rollout of ${cluster}; name its spec with --file`)
     }
     return this.#ask({ what: `rollout of ${cluster}`, workflowId: rolloutWorkflowId(cluster) }, find, READ_MS)

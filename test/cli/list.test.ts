@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { Client, Connection } from '@temporalio/client'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { NoderollClient } from '../../src/client/noderoll-client.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { realTemporal } from '../support/run/parts.js'
@@ -66,6 +66,24 @@ it('list shows rollouts and notices with their outcomes, and no plans', async ()
   expect(await noderoll.listRollouts({ cluster, limit: 1 })).toHaveLength(1)
   expect(spec).toMatchObject(await noderoll.lastTarget(cluster))
   await expect(noderoll.lastTarget(newCluster())).rejects.toThrow('--file')
+})
+
+it("the last target is that of the latest rollout, also while Temporal's list lacks it", async () => {
+  const cluster = newCluster()
+  const idle = new NoderollClient({ client, taskQueue: unserved })
+  const startAndEnd = async (context: string): Promise<void> => {
+    const { workflowId } = await idle.startRollout({ ...stubSpec(cluster), kubernetes: { context } })
+    await client.workflow.getHandle(workflowId).terminate()
+  }
+  await startAndEnd('old')
+  await untilListed(cluster, 'terminated')
+  const [old] = await idle.listRollouts({ cluster })
+  await startAndEnd('new')
+  const list = client.workflow.list.bind(client.workflow)
+  const lagging = vi.spyOn(client.workflow, 'list').mockImplementation(() => list({ query: `RunId = "${old?.runId}"` }))
+  onTestFinished(() => lagging.mockRestore())
+
+  expect(await idle.lastTarget(cluster)).toMatchObject({ kubernetes: { context: 'new' } })
 })
 
 it('the summary has the change of the plan, if the client knows it at the start', async () => {

@@ -12,9 +12,13 @@ const ACCEPT = /\bnoderoll accept \S+ \S+ --reason TEXT(?! --file)/g
 /** The spec that one call of noderoll has read. The commands in its output name this file. */
 export class KnownSpec {
   #option: string | undefined
+  /** As the user wrote it. */
+  path: string | undefined
 
   use(path: string): void {
-    if (path !== '-') this.#option = path === DEFAULT_SPEC ? '' : ` --file ${inShell(printableLine(path))}`
+    if (path === '-') return
+    this.path = path
+    this.#option = path === DEFAULT_SPEC ? '' : ` --file ${inShell(printableLine(path))}`
   }
 
   /** Leaves the placeholder if no spec is known, because the default file can name another cluster. */

@@ -1,10 +1,11 @@
 import type { ClusterStatus } from '../../api/activities.js'
-import { WORKFLOW } from '../../client/running-rollouts.js'
+import { firstRequest, WORKFLOW } from '../../client/running-rollouts.js'
 import { callTemporal } from '../../client/temporal-error.js'
 import { parseHolder } from '../../core/holder.js'
 import type { Progress } from '../../core/progress.js'
 import { isInterrupted } from '../../local/interrupted.js'
 import { isOwnQueue } from '../../local/own-queue.js'
+import { continueCommand } from '../output/continue-command.js'
 import type { Session } from './connected.js'
 
 const DEADLINE_MS = 10_000
@@ -28,8 +29,14 @@ export function interruptionOf({ client }: Session, workflowId: string): Promise
   const read = async (): Promise<Interruption | null> => {
     const { closeTime, taskQueue, memo } = await client.workflow.getHandle(workflowId).describe()
     if (closeTime !== undefined || !(await isInterrupted(client, taskQueue))) return null
-    const command = isOwnQueue(taskQueue) ? 'noderoll run --file SPEC --continue' : 'noderoll worker'
-    return { command, change: typeof memo?.change === 'string' ? memo.change : null }
+    const change = typeof memo?.change === 'string' ? memo.change : null
+    if (!isOwnQueue(taskQueue)) return { command: 'noderoll worker', change }
+    const { parseRollout } = await import('../../spec/parse.js')
+    const spec = parseRollout(await firstRequest(client, workflowId))
+    return {
+      command: continueCommand(memo?.specPath, spec.ok ? spec.value.job?.task : undefined, process.cwd()),
+      change,
+    }
   }
   const asked = { what: `workflow ${workflowId}`, workflowId }
   return callTemporal(asked, () => client.withDeadline(Date.now() + DEADLINE_MS, read))

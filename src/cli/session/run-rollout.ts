@@ -127,7 +127,8 @@ async function roll(
   })
   if (change) lock.describe(sayChange(change))
   await noderoll.workOn(request, checkRollout(request).job?.task)
-  const rollout = continued ?? (await noderoll.startRollout(request, { ...by, change }))
+  const rollout =
+    continued ?? (await noderoll.startRollout(request, { ...by, specFile: output.knownSpec.path, change }))
   lock.keep(rollout)
   void stopRequested.then(() => cancelNow(rollout, by, view))
 

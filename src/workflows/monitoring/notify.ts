@@ -1,6 +1,7 @@
 import { CancellationScope, log, startChild, uuid4, workflowInfo } from '@temporalio/workflow'
 import { NOTIFICATION_WORKFLOW } from '../../api/monitoring.js'
 import type { Notification, Subscription } from '../../core/monitoring/notification.js'
+import { withSpecFile } from '../../core/monitoring/spec-file.js'
 import { inMarkdown } from '../../core/printable.js'
 import type { sendNotification } from './send-notification.js'
 
@@ -13,9 +14,9 @@ export async function notify(
 ): Promise<void> {
   const wanting = subscriptions?.filter(({ events }) => events.includes(notification.event)) ?? []
   if (wanting.length === 0) return
-  const { workflowId, runId } = workflowInfo()
+  const { workflowId, runId, memo } = workflowInfo()
   const id = uuid4()
-  const lines = notification.lines.map((line) =>
+  const lines = withSpecFile(notification.lines, memo?.specFile).map((line) =>
     line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line,
   )
   const envelope = { ...notification, lines, id, timestamp: new Date().toISOString(), workflowId, runId }

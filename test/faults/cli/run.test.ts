@@ -71,8 +71,8 @@ describe('noderoll run, interrupted while a machine is off', () => {
       expect(stdout).toMatch(/interrupted\s.*resize 2 nodes: offering small → large/)
       expect(stdout).toContain(runId?.slice(-8))
       expect(stdout).not.toContain('running')
+      expect(stdout).toContain('\n  noderoll run --file rollout.json --continue\n')
     }
-    expect(status.stdout).toContain('\n  noderoll run --file rollout.json --continue\n')
 
     await writeSpec('huge')
     const other = await commands.run([...RUN, '--yes'])

@@ -1,0 +1,19 @@
+import { relative } from 'node:path'
+import { inShell } from '../../core/shell-word.js'
+import { accessEntryOf, type Task } from '../../core/tasks/task.js'
+import { DEFAULT_SPEC } from './known-spec.js'
+
+/** Returns the command that continues an interrupted `run` from `folder`. Older versions have stored no path. */
+export function continueCommand(specPath: unknown, task: Task | undefined, folder: string): string {
+  const near = typeof specPath === 'string' ? relative(folder, specPath) : 'SPEC'
+  const file = near.startsWith('..') ? String(specPath) : near
+  return [
+    ...['noderoll', 'run'],
+    ...(file === DEFAULT_SPEC ? [] : ['--file', file]),
+    '--continue',
+    ...(task ? ['--task', accessEntryOf(task)] : []),
+    ...(task?.kubernetesVersion ? ['--kubernetes-version', task.kubernetesVersion] : []),
+  ]
+    .map(inShell)
+    .join(' ')
+}
