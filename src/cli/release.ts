@@ -1,6 +1,7 @@
 import { styleText } from 'node:util'
 import type { Command } from 'commander'
 import type { Released } from '../api/activities.js'
+import { sayState } from '../core/cluster-state.js'
 import type { GlobalOptions } from './input/options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import { readTarget } from './input/spec-file.js'
@@ -38,7 +39,7 @@ function releaseText(cluster: string, released: Released): string {
   const { givenBack, leftCordoned, state, unhealthy, openChanges = [] } = released
   return paragraphs(
     [
-      styleText(state === 'Alert' ? 'yellow' : 'green', `${cluster}: cleanup complete; the cluster is ${state}`),
+      styleText(state === 'Alert' ? 'yellow' : 'green', `${cluster}: cleanup complete; the cluster ${sayState(state)}`),
       ...unhealthy.map((why) => styleText('yellow', `not healthy: ${why}`)),
     ],
     [

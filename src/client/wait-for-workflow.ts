@@ -57,6 +57,14 @@ const NO_WORKER = 'no worker processes the workflow; start a worker with: nodero
 const TASK_UNFINISHED =
   'a worker did not finish the first workflow task; check that the worker is running, and read its log'
 
+/** The steps of a plan or a status that are slow in a large cluster. */
+const DOING: Readonly<Record<string, string>> = {
+  readPlan: 'checking the nodes and their workloads',
+  readTaskPlan: 'asking each host what it needs',
+  planSteering: 'checking the stages, windows and gates',
+  readStatus: 'checking the nodes and their machines',
+}
+
 interface PendingStep {
   readonly name: string
   readonly kind: 'running' | 'noWorker' | 'failing'
@@ -75,5 +83,5 @@ function stepOf({ raw }: WorkflowExecutionDescription, stillMs: number): Pending
   if (failed) return { name, kind: 'failing', why: failed.replace(/\.$/, '') }
   return pending.state === SCHEDULED && stillMs > QUIET_MS
     ? { name, kind: 'noWorker', why: `no worker processes the step ${name}; start a worker with: noderoll worker` }
-    : { name, kind: 'running', why: `the step ${name} is still running` }
+    : { name, kind: 'running', why: DOING[name] ?? `the step ${name} is still running` }
 }

@@ -120,19 +120,28 @@ export function sayReasons(why: readonly string[], most = MOST_REASONS): string 
   return left > 0 ? `${shown}; ${left.toLocaleString('en-US')} more` : shown
 }
 
-/** Summarizes the progress, for example `rolling worker, 10 nodes in progress, 30 done, 260 out of date`. */
-export function headline({ batch, cancelRequested, done, nodes, paused, phase, pools }: Progress): string {
+/** Summarizes the progress, for example `rolling worker, 10 nodes in progress, 30 done, 260 to go`. */
+export function headline(progress: Progress, hasBars = false): string {
+  const { batch, cancelRequested, done, nodes, paused, phase, pools } = progress
   const isEnding = phase === 'releasing' || phase === 'ended'
   const running = isEnding ? 0 : nodes.filter(({ step }) => !isEnded(step)).length
   const where = batch === null || phase !== 'rolling' ? '' : ` ${batch.pool}${batch.recovery ? ' (recovery)' : ''}`
   return [
     `${phase}${where}`,
     ...(running === 0 ? [] : [`${counted(running, 'node')} in progress`]),
-    `${done.count} done`,
-    ...(pools.length === 0 ? [] : [sayOutOfDate(pools)]),
+    // The bars also count the nodes of earlier attempts, so a second number would contradict them.
+    ...(hasBars ? [] : [`${done.count} done`]),
+    ...(pools.length === 0 ? [] : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress)]),
     ...(paused && phase !== 'paused' && !isEnding ? ['pause requested'] : []),
     ...(cancelRequested === 'no' ? [] : ['cancel requested']),
   ].join(', ')
+}
+
+function sayToGo({ pools, skipped }: Progress): string {
+  // The list of skipped nodes can be incomplete, and can contain nodes that are up to date.
+  if (skipped.length > 0) return sayOutOfDate(pools)
+  const others = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0) - leftToRoll(pools)
+  return `${leftToRoll(pools)} to go${others === 0 ? '' : `, ${others} left out`}`
 }
 
 /** Counts all out-of-date machines, and those that this rollout leaves as they are. */

@@ -77,7 +77,7 @@ describe('the noderoll command', () => {
     )
     expect(stdout).toContain(`${cluster}: done, 2 nodes rolled (w-1, w-2); the cluster is Running`)
     const { memo } = await client.workflow.getHandle(`cluster-rollout/${cluster}`).describe()
-    expect(memo).toEqual({ cluster, by: 'ci' })
+    expect(memo).toEqual({ cluster, by: 'ci', specFile: expect.any(String), specPath: expect.stringMatching(/^\//) })
   })
 
   it('watch -o json prints one JSON object per line, and the result in the last one', async () => {
@@ -240,7 +240,7 @@ rollout: true
     expect(status.code).toBe(0)
     expect(JSON.parse(status.stdout)).toMatchObject({ cluster, state: 'Running', nextPage: null })
     expect(release).toMatchObject({ code: 0 })
-    expect(release.stdout).toContain(`${cluster}: cleanup complete; the cluster is Running`)
+    expect(release.stdout).toContain(`${cluster}: cleanup complete; the cluster is healthy`)
     const watch = await noderoll('watch', cluster, '--workflow-id', `cluster-release/${cluster}`)
     expect(watch).toMatchObject({
       code: 6,
@@ -280,7 +280,7 @@ rollout: true
   it('plan reports a slow step on stderr, and ends like a fast plan', async () => {
     await begin({
       readPlan: async () => {
-        await planning.said(`waiting for the plan of ${cluster}: the step readPlan is still running`, 'stderr')
+        await planning.said(`waiting for the plan of ${cluster}: checking the nodes and their workloads`, 'stderr')
         return { ...NOTHING_PLANNED, cluster }
       },
     })

@@ -53,7 +53,7 @@ describe('the live progress screen', () => {
     ]
 
     expect(lines({ nodes })).toEqual([
-      'prod: rolling worker, 3 nodes in progress, 5 done, 4 out of date',
+      'prod: rolling worker, 3 nodes in progress, 4 to go',
       'started 11:40:00Z (20m ago), expected end 12:30:00Z (in 30m)',
       '',
       'NODE  STEP     SINCE            WAITS FOR',
@@ -88,7 +88,7 @@ describe('the live progress screen', () => {
     const shown = lines({ nodes, skipped }, { rows })
 
     expect(shown.length).toBeLessThan(rows)
-    expect(shown[0]).toBe('prod: rolling worker, 20 nodes in progress, 5 done, 4 out of date')
+    expect(shown[0]).toBe('prod: rolling worker, 20 nodes in progress, 4 out of date')
   })
 
   it.each([200, 80, 60, 40])('fits a terminal with %s columns, and omits no text', (columns) => {

@@ -39,7 +39,7 @@ describe('the lines that noderoll watch prints', () => {
   it('contain the complete progress at first', () => {
     expect(progressLines(null, progress({ notes: ['maxUnavailable is clamped to 2'] }), NOW)).toEqual([
       '11:59:30Z w-1 drain',
-      '12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 3 out of date',
+      '12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 3 to go',
       '12:00:00Z note: maxUnavailable is clamped to 2',
     ])
   })
@@ -78,7 +78,7 @@ describe('the lines that noderoll watch prints', () => {
     [
       'the nodes that a limit leaves out of date',
       { pools: [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unselected: 2, unavailable: 0 }] },
-      ['12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 2 out of date (2 not in this rollout)'],
+      ['12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 0 to go, 2 left out'],
     ],
     [
       'a cancel request, and the start of a recovery',
@@ -125,7 +125,7 @@ describe('progress as text', () => {
     )
 
     expect(text.split('\n')).toEqual([
-      'prod: rolling worker, 2 nodes in progress, 0 done, 3 out of date',
+      'prod: rolling worker, 2 nodes in progress, 0 done, 3 to go',
       '',
       'NODE                     POOL    STEP   SINCE      WAITS FOR',
       'w-1                      worker  drain  11:59:30Z',
@@ -146,7 +146,7 @@ describe('progress as text', () => {
     const going = progress({ paused: true, expectedEnd: '2026-11-30T12:30:00.000Z' })
 
     expect(headline(going)).toBe(
-      'rolling worker, 1 node in progress, 0 done, 3 out of date, pause requested, expected end 12:30:00Z',
+      'rolling worker, 1 node in progress, 0 done, 3 to go, pause requested, expected end 12:30:00Z',
     )
   })
 })

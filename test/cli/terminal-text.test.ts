@@ -124,8 +124,8 @@ describe('a terminal with 80 columns', () => {
 
   it('shows the progress', () => {
     expect(shown(progressText(progressOf(resize, 'resize')))).toEqual([
-      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 out of date, expected',
-      '  end 04:00:00Z',
+      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 to go, expected end',
+      '  04:00:00Z',
       'change: resize 6 of 9 nodes: offering Standard_D2s_v5 → Standard_D4s_v5',
       '',
       'NODE  POOL    STEP    SINCE      WAITS FOR',
@@ -182,10 +182,10 @@ describe('a terminal with 80 columns', () => {
       'waits for an approval',
       { progress: held(resize) },
       [
-        'prod-eu: Updating',
+        'prod-eu: a rollout is running',
         'change: resize 6 of 9 nodes: offering Standard_D2s_v5 → Standard_D4s_v5',
         LOCK,
-        'waiting, 1 done, 5 out of date',
+        'waiting, 1 done, 5 to go',
         'stage 2 of pool worker waits for an approval',
         'the soak of stage 1 observed w-1 for 1h, with 4 Ready pods of Deployment',
         '  shop/cart',
@@ -197,7 +197,7 @@ describe('a terminal with 80 columns', () => {
       'is interrupted',
       { interruption },
       [
-        'prod-eu: Updating, but the rollout is interrupted',
+        'prod-eu: the rollout is interrupted',
         'change: reboot 6 of 9 nodes',
         LOCK,
         'Nothing continues until you run:',
@@ -208,7 +208,7 @@ describe('a terminal with 80 columns', () => {
       'was terminated',
       { state: 'Alert', holderState: 'ended' },
       [
-        'prod-eu: Alert',
+        'prod-eu: needs attention',
         LOCK,
         'It has ended without its cleanup. Start the rollout again, or run:',
         '  noderoll release --file prod.yaml',
@@ -217,13 +217,34 @@ describe('a terminal with 80 columns', () => {
     [
       'belongs to another Temporal server',
       { holder: 'other/default/rollout/run', holderState: 'unknown' },
-      ['prod-eu: Updating', 'locked since 2026-01-02 03:00:00Z by other/default/rollout/run'],
+      ['prod-eu: locked by a rollout', 'locked since 2026-01-02 03:00:00Z by other/default/rollout/run'],
     ],
   ])('shows in the status, without the error of an earlier rollout, that the holder %s', (_, now, expected) => {
     const lines = shown(statusText({ ...LOCKED, ...now }))
 
     expect(lines.slice(0, lines.indexOf(''))).toEqual(expected)
     expect(lines.join()).not.toContain('cancelled')
+  })
+
+  const pool = {
+    pool: 'worker',
+    type: 'worker',
+    machines: 3,
+    outOfDate: 0,
+    unavailable: 0,
+    outOfDateNodes: [],
+  } as const
+  const settings = { offerings: ['host'], rootDiskGiB: null, affinityGroups: [] }
+  const failed = { name: 'w-2', pool: 'worker', why: 'failed: the disk is full' }
+  it.each<[string, Partial<Parameters<typeof statusText>[0]>]>([
+    ['healthy, no rollout running', { pools: [{ ...pool, settings }] }],
+    ['1 node unavailable, no rollout running', { pools: [{ ...pool, settings, unavailable: 1 }] }],
+    ['needs attention: w-2', { state: 'Alert', marked: [failed], lastError: 'w-2: the disk is full' }],
+  ])('shows the status "%s", with each error once and without settings of hosts', (words, now) => {
+    const text = shown(statusText({ ...LOCKED, holder: null, state: 'Running', openChanges: [], marked: [], ...now }))
+
+    expect(text[0]).toBe(`prod-eu: ${words}`)
+    expect(text.join()).not.toMatch(/offering host|disk is full.*disk is full/)
   })
 
   it('lists the run id and the change of each rollout, also for an older version', () => {

@@ -108,5 +108,5 @@ function newReasons(was: NodeProgress | undefined, node: NodeProgress): readonly
  * line for each change.
  */
 function standing(progress: Progress): string {
-  return headline({ ...progress, nodes: [], expectedEnd: null })
+  return headline({ ...progress, nodes: [], skipped: [], expectedEnd: null })
 }

@@ -35,7 +35,7 @@ function liveLines(progress: Progress, frame: Frame, most: number): string[] {
   const { lastError, notes, pools, skipped } = progress
   return paragraphs(
     [
-      `${styleText('bold', progress.cluster)}: ${headline(progress)}`,
+      `${styleText('bold', progress.cluster)}: ${headline(progress, pools.length > 0)}`,
       changeLine(progress.change),
       timeLine(progress, frame.now),
       ...waitLines(progress),

@@ -32,7 +32,7 @@ export function progressText(progress: Progress): string {
   ).join('\n')
 }
 
-/** Returns, for example, `rolling worker, 10 nodes in progress, 30 done, 260 out of date, expected end 12:30:00Z`. */
+/** Returns, for example, `rolling worker, 10 nodes in progress, 30 done, 260 to go, expected end 12:30:00Z`. */
 export function headline(progress: Progress): string {
   const { expectedEnd, phase, startedAt } = progress
   const end = expectedEnd === null || phase === 'ended' ? '' : `, expected end ${sayEnd(expectedEnd, startedAt)}`
@@ -41,7 +41,7 @@ export function headline(progress: Progress): string {
 
 /** Older workers do not describe the change. */
 export function changeLine(change: ChangeDescription | undefined): string | false {
-  return change !== undefined && `change: ${sayChange(change)}`
+  return change !== undefined && (change.nodes > 0 || change.isUndo === true) && `change: ${sayChange(change)}`
 }
 
 export function waitLines(progress: Progress): string[] {

@@ -3,9 +3,12 @@ import type { ClusterStatus, PoolStatus } from '../../api/activities.js'
 import { saySettings } from '../../client/static-texts.js'
 import type { AccountReason } from '../../core/account/account.js'
 import { sayMoment } from '../../core/admission/hold.js'
+import { sayState } from '../../core/cluster-state.js'
 import { parseHolder, shortRunId } from '../../core/holder.js'
 import { type Lock, sayLastSign, sayOwner } from '../../core/lock.js'
+import { HOST_OFFERING } from '../../core/model/machine.js'
 import { counted, sayNames } from '../../core/progress.js'
+import { hasFailure } from '../../core/remedies/ways-out.js'
 import type { HolderNow } from '../session/open-rollout.js'
 import { accountLines } from './account-text.js'
 import { changeLines, waysOn } from './change-text.js'
@@ -15,13 +18,13 @@ import { changeLine, headline, lastErrorLine, poolLines, waitLines } from './pro
 import { scopeLines } from './scope-text.js'
 
 export function statusText(status: ClusterStatus & HolderNow): string {
-  const { capacity, holder, nextPage, interruption, openChanges = [] } = status
+  const { capacity, holder, nextPage, openChanges = [] } = status
   // A rollout stores its error when it releases the lock. Until then, the error belongs to an earlier rollout.
   const lastError = holder === null ? status.lastError : null
-  const state = `${status.state ?? 'state unknown until the first rollout'}`
+  const errors = [lastError ?? '', ...openChanges.map(({ failure }) => failure?.message ?? '')]
   return paragraphs(
     [
-      `${styleText('bold', status.cluster)}: ${state}${interruption ? ', but the rollout is interrupted' : ''}`,
+      `${styleText('bold', status.cluster)}: ${sayNow(status)}`,
       lastError !== null && lastErrorLine(lastError),
       ...(holder === null ? [] : holderLines(holder, status)),
     ],
@@ -40,11 +43,41 @@ export function statusText(status: ClusterStatus & HolderNow): string {
         ({ pool, outOfDateNodes: names }) =>
           names.length > 0 && `out of date in ${pool}: ${sayNames(names, names.length)}`,
       ),
-      ...status.marked.map(({ name, why }) => styleText('yellow', `${name}: ${why}`)),
+      ...status.marked.map(({ name, why }) => styleText('yellow', `${name}: ${withoutReason(why, errors)}`)),
       ...status.problems.map((problem) => styleText('red', `problem: ${problem}`)),
       nextPage !== null && `to see more node names, add --page ${nextPage}`,
     ],
   ).join('\n')
+}
+
+/** The stored state is from the end of the last rollout. Nodes can have failed since then. */
+function sayNow({
+  state,
+  holder,
+  holderState,
+  interruption,
+  marked,
+  problems,
+  pools,
+  openChanges = [],
+}: ClusterStatus & HolderNow): string {
+  if (interruption) return 'the rollout is interrupted'
+  if (holder !== null && holderState !== 'ended')
+    return holderState === 'running' ? 'a rollout is running' : 'locked by a rollout'
+  if (holder === null && state === null) return 'no rollout yet'
+  if (holder !== null || state !== 'Running' || marked.length + problems.length > 0 || hasFailure(openChanges))
+    return sayState(
+      'Alert',
+      marked.map(({ name }) => name),
+    )
+  const unavailable = pools.reduce((sum, pool) => sum + pool.unavailable, 0)
+  return `${unavailable === 0 ? 'healthy' : `${counted(unavailable, 'node')} unavailable`}, no rollout running`
+}
+
+/** Leaves out the reason of a failed node if an error above already gives it. */
+function withoutReason(why: string, errors: readonly string[]): string {
+  const [, what, reason] = /^(.*?): (.+)$/s.exec(why) ?? []
+  return reason !== undefined && errors.some((error) => error.includes(reason)) ? `${what} (see above)` : why
 }
 
 /** The last paragraph lists the nodes that differ from the settings of their pools. */
@@ -71,6 +104,6 @@ function holderLines(holder: string, status: ClusterStatus & HolderNow & Lock): 
 }
 
 function settingsLine({ pool, settings }: PoolStatus): string | false {
-  const text = settings === null ? '' : saySettings(settings)
+  const text = settings === null || settings.offerings?.join() === HOST_OFFERING ? '' : saySettings(settings)
   return text !== '' && `settings of ${pool}: ${text}`
 }

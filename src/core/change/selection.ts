@@ -26,7 +26,9 @@ export function withChanges(
   return withLastTurns(members, changes).map((member): Member => {
     const { change, reach } = reaches.find((one) => one.reach(member.machine) !== undefined) ?? {}
     if (change === undefined || reach === undefined)
-      return spec.settles && member.whySkipped === undefined ? { ...member, isUnselected: true } : member
+      return spec.settles && member.whySkipped === undefined && !member.isUnselected
+        ? { ...member, isUnselected: true, isDeferred: true }
+        : member
     const reached = { ...member, reach: reach(member.machine) }
     if (member.isAccepted) return reached
     // Without the wanted settings, a failed node would only fail again, and keep the selected nodes from their repair.

@@ -186,7 +186,7 @@ export function countPools(facts: Pick<RolloutFacts, 'pools' | 'members' | 'only
   return facts.pools.map((pool) => {
     const members = facts.members.filter((member) => member.pool === pool.name)
     const outOfDate = members.filter(isOutOfDate)
-    const unselected = outOfDate.filter(({ isUnselected }) => isUnselected).length
+    const unselected = outOfDate.filter(({ isUnselected, isDeferred }) => isUnselected && !isDeferred).length
     return {
       pool: pool.name,
       type: pool.type,

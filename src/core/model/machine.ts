@@ -148,3 +148,6 @@ export function sayPower(what: string, machine: Pick<Machine, 'power' | 'whyUnkn
 export function isBeingDeleted({ operation }: Machine): boolean {
   return operation === 'deleting'
 }
+
+/** A host has no VM size. This stands in its place. */
+export const HOST_OFFERING = 'host'

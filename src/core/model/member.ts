@@ -21,6 +21,8 @@ export interface PooledMachine {
   readonly lastTurnMs?: number | undefined
   /** True if the rollout is for other nodes. It then only finishes what an earlier rollout began on this node. */
   readonly isUnselected?: true
+  /** True if it is unselected only until the rollout has settled its change. */
+  readonly isDeferred?: true
   /** True if the node is not Ready or was never verified, and has settings that this rollout takes back. */
   readonly isBroken?: true
   /** True if the operator accepts that the API is down while the only control-plane node restarts. */

@@ -1,5 +1,6 @@
 import type { Difference } from '../../core/model/difference.js'
 import type { HostFacts, Machine, MachineType } from '../../core/model/machine.js'
+import { HOST_OFFERING } from '../../core/model/machine.js'
 import type { FoundHost } from './hosts.js'
 import type { SshOptions } from './options.js'
 import { ROLE_NAMES } from './role-groups.js'
@@ -15,7 +16,7 @@ export function machineOf(found: FoundHost, role: MachineType, options: SshOptio
     name,
     providerId: null,
     operation: null,
-    offering: 'host',
+    offering: HOST_OFFERING,
     rootDiskGiB: null,
     rootDiskFixed: null,
     affinityGroups: [],

@@ -7,6 +7,7 @@ import type { NodeAccount } from '../../core/account/account.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import type { Hold } from '../../core/admission/hold.js'
 import type { FleetView } from '../../core/choice/batch.js'
+import { sayState } from '../../core/cluster-state.js'
 import type { ChangeDescription } from '../../core/description/description.js'
 import { sayChange } from '../../core/description/say.js'
 import { blockedAtMs, whyBlocked } from '../../core/monitoring/blocked.js'
@@ -111,7 +112,7 @@ export class Monitor {
       this.send(event, [first, ...nodes, ...rest], this.subscriptions, account)
     if ('outcome' in end) {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
-      const state = `${total}${left}. The cluster state is ${end.state ?? 'unknown'}`
+      const state = `${total}${left}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
       send(end.outcome === 'cancelled' ? 'cancelled' : 'done', state, ...remarks, ...end.warnings.slice(0, 5))
     } else if (isCancellation(end)) send('cancelled', total, ...remarks)
     else send('failed', failedOf(end, 'the rollout').message)

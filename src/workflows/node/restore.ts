@@ -50,7 +50,7 @@ async function withdraw(node: RollingNode, strategy: Strategy, reason: Withdrawn
 }
 
 /** Removes the cordon and the marks, unless the marks show that the change of the machine has begun. */
-export async function undo(node: RollingNode): Promise<Undone['kind']> {
+export async function undo(node: RollingNode, whenRestored: NodeStep = SHOWN_AS.restored): Promise<Undone['kind']> {
   if (node.reached === 'nothing') {
     node.enter('left')
     return 'restored'
@@ -67,6 +67,6 @@ export async function undo(node: RollingNode): Promise<Undone['kind']> {
   })
   const kind = undone?.kind ?? (mayBeOff ? 'acted' : 'left')
   if (kind === 'restored' || kind === 'quarantined') noteUntouched(node)
-  node.enter(SHOWN_AS[kind])
+  node.enter(kind === 'restored' ? whenRestored : SHOWN_AS[kind])
   return kind
 }

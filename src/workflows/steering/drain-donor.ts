@@ -21,7 +21,7 @@ export async function drainDonor(rollout: Rollout, donor: BatchNode): Promise<vo
   fleet.nodes.begin(batch)
 
   const hadItsTurn = await movePods(node)
-  await undo(node)
+  await undo(node, 'left')
   await hookAfter(node, 'unchanged')
 
   rollout.workloads.ended(node.job)

@@ -78,7 +78,7 @@ describe("a rollout in Temporal's Web UI", () => {
       'roll prod-eu: worker',
       'prod-eu on simulated, started by on-call',
       'pool worker: offering large or huge, root disk 80 GiB; at most 2 of its nodes at a time',
-      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 out of date',
+      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 to go',
       'change: resize 6 nodes: offering small → large or huge, root disk 50 → 80 GiB',
       'pool worker: 5 of 6 machines out of date',
       'RUNNING',

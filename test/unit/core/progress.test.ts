@@ -90,7 +90,7 @@ describe('the progress page in Markdown', () => {
           { pool: 'b', type: 'worker', machines: 5, outOfDate: 1, unavailable: 0 },
         ],
       },
-      '**prod**: rolling, 1 done, 3 out of date',
+      '**prod**: rolling, 1 done, 3 to go',
     ],
     [
       'a recovery',
