@@ -1,8 +1,9 @@
 // The project's own checks. Each check gets all project files and returns a list of problems.
 import * as forbidden from './forbidden.mjs'
 import * as links from './links.mjs'
+import * as manualWords from './manual-words.mjs'
 import * as requirementIds from './requirement-ids.mjs'
 import * as shell from './shell.mjs'
 import * as specPage from './spec-page.mjs'
 
-export const ownChecks = [requirementIds, forbidden, links, specPage, shell]
+export const ownChecks = [requirementIds, forbidden, links, manualWords, specPage, shell]

@@ -36,7 +36,7 @@ function parents(path) {
  * numbers stay correct.
  * @param {string} text
  */
-function withoutCode(text) {
+export function withoutCode(text) {
   return text
     .replace(/^( *)(```+|~~~+)[\s\S]*?^\1\2/gm, (block) => block.replace(/[^\n]/g, ''))
     .replace(/`[^`\n]*`/g, '')

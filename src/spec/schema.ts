@@ -194,7 +194,7 @@ export const rolloutSchema = z.strictObject({
         .array(z.string().regex(/^[^\s=]+$/, 'must be a name such as nvidia.com/gpu or kube-system/kube-vip'))
         .default([])
         .describe(
-          'what a node need not offer again after its change: names of extended resources, keys of labels, and static pods or DaemonSets as namespace/name',
+          'what a node may lose in its change: names of extended resources, keys of labels, and static pods or DaemonSets as namespace/name',
         ),
     })
     .prefault({})

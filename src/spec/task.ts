@@ -9,7 +9,7 @@ const A_RECIPE = `must be ${RECIPES.join(' or ')}`
 const A_VERSION = 'must be a full version such as 1.34.3'
 
 const options = z.strictObject({
-  name: z.enum(RECIPES, A_RECIPE).optional().describe('a recipe that ships with noderoll'),
+  name: z.enum(RECIPES, A_RECIPE).optional().describe('a task that ships with noderoll'),
   path: z.string().min(1).optional().describe('folder on the worker with the programs check and apply'),
   reboot: z
     .enum(['ifRequired', 'always', 'never'])

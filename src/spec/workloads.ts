@@ -17,7 +17,7 @@ export const workloads = z
       .refine((limit) => limit.count !== 0, 'must be at least 1, because a drain evicts pods')
       .prefault(`${DEFAULT_POLICY.maxUnavailable.percent}%`)
       .describe(
-        'how many pods of a workload without a disruption budget noderoll may disturb at the same time: a number, or ' +
+        'how many pods of a workload without a disruption budget noderoll may take down at the same time: a number, or ' +
           'a percentage, rounded down to at least one pod. It limits the choice of nodes and the evictions of each drain',
       ),
     skip: z.array(podSelector).default([]).describe('pods whose workloads noderoll does not check'),

@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { problems } from '../../../scripts/checks/manual-words.mjs'
+
+it('reports a word of the code with its page and line', () => {
+  const text = '```\ntouched\n```\nIt checks the [touched](a.md) nodes.\nA node must offer its GPUs.'
+
+  expect(problems([{ path: 'docs/recipes/a.md', text }])).toEqual([
+    expect.stringContaining('docs/recipes/a.md:5: offer:'),
+    expect.stringContaining('docs/recipes/a.md:4: touched:'),
+  ])
+})
+
+it.each([
+  ['README.md', 'It offers to change the offering, and removes a byte order mark from Markdown.'],
+  ['docs/a.md', 'Run `apt-mark hold` ([why](adr/0028-the-offer-of-a-node.md)).'],
+  ['docs/internals.md', 'The marks of touched nodes.'],
+])('allows in %s: %s', (path, text) => {
+  expect(problems([{ path, text }])).toEqual([])
+})
+
+const changelog = readFileSync(new URL('../../../CHANGELOG.md', import.meta.url), 'utf8')
+const versions = changelog.split(/^## /m).slice(1)
+
+it.each(versions.map((text) => [text.split('\n')[0], text]))(
+  'the changelog of %s begins with at most five highlights',
+  (heading, text = '') => {
+    const [, first = ''] = text.split(/^### /m)
+
+    expect(heading).toMatch(/^(Unreleased|\d+\.\d+\.\d+ - \d{4}-\d\d-\d\d)$/)
+    expect(first).toMatch(/^Highlights\n\n- /)
+    expect(first.match(/^- /gm)?.length).toBeLessThanOrEqual(5)
+  },
+)
