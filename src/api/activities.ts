@@ -1,5 +1,5 @@
 import type { RecordKind } from '../core/access/permissions.js'
-import type { NodeAccount } from '../core/account/account.js'
+import type { NamedNodes, NodeAccount } from '../core/account/account.js'
 import type { AccountedJob } from '../core/account/account-of.js'
 import type { ChangeEvent } from '../core/change/events.js'
 import type { Proof, Verdict } from '../core/change/verdict.js'
@@ -122,6 +122,8 @@ export interface Released {
 /** The final cleanup of a rollout also judges it. */
 export interface Concluded extends Released {
   readonly verdict?: Pick<Verdict, 'isDone' | 'lacks'>
+  /** Only the report reads these names, from the history. */
+  readonly namedNodes?: readonly NamedNodes[]
   /** The state of every node. Older noderoll versions do not set this field. */
   readonly account?: NodeAccount
 }
@@ -217,6 +219,8 @@ export interface PlanReport {
   readonly hasUnverified?: true
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
+  /** All nodes of `account` by name. Only if no node is due, because no rollout may then follow to report them. */
+  readonly namedNodes?: readonly NamedNodes[]
   /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */
   readonly missingRecords?: readonly RecordKind[]
   /** Older noderoll versions do not set this field. */

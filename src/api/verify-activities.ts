@@ -26,6 +26,8 @@ export interface Healthy {
   readonly node: VerifiedNode | null
   /** Missing if the node has no extended resources and no static pods. */
   readonly offer?: VerifiedOffer
+  /** For the report. */
+  readonly kernel?: string
 }
 
 export interface UncordonJob extends NodeJob {

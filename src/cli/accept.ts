@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import { byOption, type GlobalOptions, recordedName } from './input/options.js'
+import { readReason } from './input/reason.js'
 import { addClusterArgument, clusterAndValue, readSubject, subjectOf } from './input/spec-argument.js'
 import { acceptText } from './output/change-text.js'
 import { connectedToCluster } from './session/connected-to-cluster.js'
@@ -27,7 +28,7 @@ export function addAccept(program: Command): void {
   command.action(async () => {
     const [argument, id] = clusterAndValue(command)
     const options = command.optsWithGlobals<AcceptOptions>()
-    const { file, reason } = options
+    const { file } = options
     const by = recordedName(options)
     if (by === null)
       throw new NoderollError('usage', 'an acceptance needs a name, and your user has none; add --by NAME')
@@ -37,6 +38,7 @@ export function addAccept(program: Command): void {
       const message = `the spec in --file is for the cluster ${asked.cluster}, not for ${argument}; name a spec of ${argument}`
       throw new NoderollError('usage', message)
     }
+    const reason = await readReason(options.reason)
     await connectedToCluster(asked, options, async ({ noderoll, output }, spec) => {
       output.answer(await noderoll.acceptFailure({ spec, id, by, reason }), acceptText)
     })

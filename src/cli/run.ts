@@ -29,6 +29,7 @@ export function addRun(program: Command): void {
     .addOption(strictOption())
     .addOption(byOption())
     .option('--report <file>', 'Write a .md, .html or .json report; repeat it for several', addPath)
+    .option('--no-task-log', "Do not print the end of a failed task's log")
     .addHelpText('after', ABOUT)
     .action(async (spec: string | undefined) => {
       const options = command.optsWithGlobals<RunOptions & RecordOptions & JobOptions & FileOption>()
@@ -41,9 +42,16 @@ export function addRun(program: Command): void {
 export async function run(request: RolloutRequest, options: RunOptions & RecordOptions): Promise<ExitCode> {
   const { runRollout } = await import('./session/run-rollout.js')
   const { RunRecord } = await import('./session/run-record.js')
+  const { explainingFailure } = await import('./session/explain-failure.js')
   const record = new RunRecord(request, options)
   return record.around(() =>
-    connectedLocally(options, (local) => record.during(local, (session) => runRollout(request, options, session))),
+    connectedLocally(options, (local) =>
+      record.during(local, (session) =>
+        explainingFailure({ request, options, record, output: session.output }, () =>
+          runRollout(request, options, session),
+        ),
+      ),
+    ),
   )
 }
 

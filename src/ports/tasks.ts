@@ -1,3 +1,4 @@
+import type { Effect } from '../core/tasks/effect.js'
 import type { HostAnswer } from '../core/tasks/task.js'
 import type { Deadline } from './deadline.js'
 
@@ -31,6 +32,11 @@ export type RunState =
   /** The program has no result, because the host has restarted or something has killed it. */
   | { readonly kind: 'interrupted'; readonly log: string; readonly hasRebooted: boolean }
 
+/** Says that the task is finished on a host, whose node was cordoned at `outSince`. */
+export interface TaskEnd {
+  readonly outSince?: string | undefined
+}
+
 /** Runs the programs of tasks on hosts. */
 export interface Tasks {
   /** Runs the program `check`, and waits for it. */
@@ -41,4 +47,9 @@ export interface Tasks {
    */
   start(call: TaskCall, run: TaskRun, signal: Deadline): Promise<void>
   stateOf(call: TaskCall, run: TaskRun, signal: Deadline): Promise<RunState>
+  /**
+   * Compares the host with its state before the first `apply` of this change. With `end`, the host keeps this answer
+   * until its next `apply`.
+   */
+  effectOf(call: TaskCall, end: TaskEnd | undefined, signal: Deadline): Promise<Effect>
 }

@@ -32,6 +32,9 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
     expect(status.stdout).toContain(`failure ${id} (WorkloadsUnhealthy)`)
     expect(`${failed.stdout}${failed.stderr}`.split(command)).toHaveLength(2)
 
+    const pasted = await commands.run([...command.split(' ').slice(1), '--local'])
+    expect(pasted).toMatchObject({ code: 2, stderr: expect.stringContaining('TEXT is a placeholder') })
+
     const accepted = await commands.run(['accept', 'prod', id, '--reason', 'not in use', '--local'])
 
     expect(accepted).toMatchObject({ code: 0, stderr: '' })

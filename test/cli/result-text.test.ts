@@ -36,7 +36,7 @@ describe('the printed result of a rollout', () => {
     })
 
     expect(resultText(ended).split('\n')).toEqual([
-      'prod: failed, 1 node rolled (w-1); the cluster is Alert',
+      'prod: failed, 1 node rolled (w-1); the cluster needs attention',
       '',
       'w-3 stays cordoned: another client has cordoned it',
       '',
@@ -70,11 +70,6 @@ describe('the printed result of a rollout', () => {
     const ended = result({ failed, openChanges: [{ ...FAILED_CHANGE, failure }] })
 
     expect(`${resultText(ended)}\n\n${failureText(ended)}`.split('\n').slice(2)).toEqual([
-      'open change of pool worker, since 2026-01-02 03:00:00Z',
-      '  failure 5f3a9c1e (WorkloadsUnhealthy)',
-      '  changed: 1 node (w-1)',
-      '  still open: 2 more nodes: w-2, w-3',
-      '',
       'the rollout of prod failed',
       '  w-2: the host has a broken disk',
       '  State: it stays cordoned',
@@ -121,7 +116,7 @@ describe('the printed result of a rollout', () => {
     const text = resultText(result({ outcome: 'cancelled', state: 'Running', lastError: 'cancelled by ada' }))
 
     expect(text).toBe(
-      'prod: cancelled, 1 node rolled (w-1); the cluster is Running\n\nthe rollout was cancelled by ada',
+      'prod: cancelled, 1 node rolled (w-1); the cluster is healthy\n\nthe rollout was cancelled by ada',
     )
   })
 })

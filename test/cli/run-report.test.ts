@@ -27,7 +27,7 @@ describeRollout('run --report', {}, (bed) => {
       outcome: 'failed',
       error: expect.stringMatching(/not start.*w-9/),
     })
-    expect(await bed.record()).toBeNull()
+    expect([await bed.record(), bed.acts()]).toEqual([{}, []])
   })
 
   it('reports a cancel, a success and nothing to do, and keeps the exit code if a file fails', async () => {

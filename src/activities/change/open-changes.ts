@@ -8,6 +8,7 @@ import { goalOf } from '../../core/goals/table.js'
 import { unknownHosts } from '../../core/hosts/host-problems.js'
 import { nameOf } from '../../core/model/member.js'
 import { isAnothers } from '../../core/record.js'
+import { commandOf } from '../../core/remedies/again.js'
 import { saidOnce } from '../../core/said-once.js'
 import { readFacts } from '../cluster/facts.js'
 import { refuseIfAny } from '../cluster/this-cluster.js'
@@ -37,7 +38,10 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
       .filter((member) => named.has(nameOf(member)))
       .map(({ pool, machine }) => ({ kind: 'touched' as const, pool, machineId: machine.id }))
     const attempt = { holder, spec, goal: goalOf(spec), facts }
-    const opened = [...facts.hiddenChanges, ...withEvents(withOpened(attempt), events, holder)]
+    const again = spec.rollout ? commandOf(step.world.ownLock ? 'run' : 'start', asked)?.slice(1) : undefined
+    const opened = [...facts.hiddenChanges, ...withEvents(withOpened(attempt), events, holder)].map((change) =>
+      isOwn(change, holder) ? { ...change, again } : change,
+    )
     const { changes = [] } = await updateRecord(step, (record) => {
       if (isAnothers(record, holder)) throw leaseLost(record.rollout)
       return afterOpening(withStoredChanges(record, opened, facts.machines), attempt)

@@ -1,6 +1,6 @@
 import { log } from '@temporalio/activity'
 import type { Released, ReleaseInput } from '../../api/activities.js'
-import { accountOf } from '../../core/account/account-of.js'
+import { accountOf, namedNodesOf } from '../../core/account/account-of.js'
 import { isInSight } from '../../core/change/change.js'
 import { changesOf } from '../../core/change/migration.js'
 import { showChanges } from '../../core/change/view.js'
@@ -81,7 +81,8 @@ export const release = defineStep<'release', 'needsLease'>(
     await freeLease(step)
     // After an earlier attempt of this step has closed the change, nothing says which nodes it has reached.
     const isOpen = facts.record.value.rollout !== null
-    const account = input.asked && isOpen && { account: accountOf(facts, { ...input.asked, endedBy: holder }) }
+    const asked = input.asked && isOpen && { ...input.asked, endedBy: holder }
+    const account = asked && { account: accountOf(facts, asked), namedNodes: namedNodesOf(facts, asked) }
     return {
       ...report(record, uncordoned),
       ...account,

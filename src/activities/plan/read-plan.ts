@@ -1,5 +1,5 @@
 import type { PlannedGroup, PlanReport } from '../../api/activities.js'
-import { accountOf } from '../../core/account/account-of.js'
+import { accountOf, namedNodesOf } from '../../core/account/account-of.js'
 import { reachedBy } from '../../core/change/reach.js'
 import { showChanges } from '../../core/change/view.js'
 import { START_POSITION } from '../../core/choice/batch.js'
@@ -59,6 +59,7 @@ export const readPlan = defineStep<'readPlan'>(
       cluster: spec.target.cluster,
       change: describeChange(rollout, plan.groups, spec.job),
       account: accountOf(facts, { ...spec, skipped: plan.skipped }),
+      ...(beforeStart && works.length === 0 && { namedNodes: namedNodesOf(facts, { ...spec, skipped: plan.skipped }) }),
       order: bounded(order),
       ...inBatches(order),
       nodeCount: works.length,

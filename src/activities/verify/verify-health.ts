@@ -57,10 +57,15 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   }).finally(() => pods?.close())
   if (node === null) return { warnings: [...warnings], node: null }
   await checkRootFs(node)
-  const { name, bootId } = node
+  const { name, bootId, kernel } = node
   const verified = `The node is Ready, and its machine has the configured settings (boot id ${bootId ?? 'unknown'})`
   step.tell(node, normal('NoderollVerified', verified))
-  return { warnings: [...warnings, ...excuses], node: { name, bootId }, ...(offer && { offer }) }
+  return {
+    warnings: [...warnings, ...excuses],
+    node: { name, bootId },
+    ...(offer && { offer }),
+    ...(kernel && { kernel }),
+  }
 
   async function look(): Promise<Seen<NodeRecord | null>> {
     // Providers limit the reads of one machine. So read a machine that was right again only for the final verdict.

@@ -5,8 +5,10 @@ import type { Acceptance } from '../../core/change/change.js'
 import type { OpenChange } from '../../core/change/view.js'
 import type { ChangeDescription } from '../../core/description/description.js'
 import { counted, sayNames } from '../../core/progress.js'
+import { sharedCommand, withCommand } from '../../core/remedies/again.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
 import { remediesOfChanges } from '../../core/remedies/ways-out.js'
+import { inShell } from '../../core/shell-word.js'
 import { paragraphs } from './layout.js'
 
 const MOST_LACKS = 6
@@ -15,7 +17,8 @@ const KIND_WORDS = { settings: 'change', reboot: 'reboot', replace: 'replacement
 
 /** Describes each change. `isSaid` is true for a failure whose message the command prints elsewhere. */
 export function changeLines(changes: readonly OpenChange[], isSaid = (_message: string): boolean => false): string[] {
-  return changes.flatMap(({ pool, kind, isUndone, since, failure, changed, lacks, accepted = [] }) => {
+  const hasOwnCommands = sharedCommand(changes) === undefined
+  return changes.flatMap(({ command, pool, kind, isUndone, since, failure, changed, lacks, accepted = [] }) => {
     const what = `open ${isUndone ? 'undo' : KIND_WORDS[kind]} of pool ${pool}`
     const failed = failure && `  failure ${failure.id} (${failure.type})`
     const names = changed.count === 0 ? '' : ` (${sayNames(changed.names, undefined, changed.count)})`
@@ -26,18 +29,19 @@ export function changeLines(changes: readonly OpenChange[], isSaid = (_message: 
       ...accepted.map(({ by, id, reason }) => `  accepted: failure ${id}, by ${by}: ${reason}`),
       ...lacks.slice(0, MOST_LACKS).map((lack) => `  still open: ${lack}`),
       ...(lacks.length > MOST_LACKS ? [`  and ${lacks.length - MOST_LACKS} more; -o json lists them`] : []),
+      ...(command && hasOwnCommands ? ['  its command:', `    ${command.map(inShell).join(' ')}`] : []),
     ]
   })
 }
 
 /** Lists the ways on for a cluster that no rollout holds. */
 export function waysOn(cluster: string, changes: readonly OpenChange[], last?: ChangeDescription): string[] {
-  return remedyLines(remediesOfChanges(cluster, changes, last))
+  return remedyLines(withCommand(remediesOfChanges(cluster, changes, last), sharedCommand(changes, last)))
 }
 
 /** Lists the undo and the acceptances. */
 export function otherWays(cluster: string, changes: readonly OpenChange[]): string[] {
-  return waysOn(cluster, changes).slice(1)
+  return remedyLines(remediesOfChanges(cluster, changes)).slice(1)
 }
 
 export function acceptanceLine({ id, by, at, reason }: Acceptance): string {

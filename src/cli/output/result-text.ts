@@ -1,8 +1,10 @@
 import { styleText } from 'node:util'
 import type { RolloutResult } from '../../api/results.js'
+import type { OpenChange } from '../../core/change/view.js'
 import { counted, sayNames } from '../../core/progress.js'
+import { nextSteps } from '../../core/remedies/again.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
-import { waysOut } from '../../core/remedies/ways-out.js'
+import { isBeside } from '../../core/remedies/ways-out.js'
 import { accountLines } from './account-text.js'
 import { acceptanceLine, changeLines, waysOn } from './change-text.js'
 import { paragraphs } from './layout.js'
@@ -31,9 +33,15 @@ export function resultText(result: RolloutResult): string {
     // Print the last error only for a cancelled rollout. For other outcomes, the lines above or `failureText` already
     // contain it.
     [outcome === 'cancelled' && lastError !== null && lastErrorLine(lastError)],
-    changeLines(open, (message) => failed.some(({ reason }) => isAbout(message, reason))),
+    changeLines(open.filter((one) => !isExplained(one, result))),
     failed.length === 0 ? waysOn(cluster, open, result.change) : [],
   ).join('\n')
+}
+
+/** After a failure, the account and `failureText` say what matters. `noderoll status` has the details. */
+function isExplained(open: OpenChange, { failed, change }: RolloutResult): boolean {
+  const { failure } = open
+  return failed.some(({ reason }) => (failure ? isAbout(failure.message, reason) : !isBeside(change, open)))
 }
 
 /** The stored message can start with the name of the node, and lacks the end of a long reason. */
@@ -44,10 +52,18 @@ function isAbout(message: string, reason: string): boolean {
 const COMPARED_LENGTH = 500
 const MOST_FAILURES = 10
 const MOST_NEW_NODES = 20
+const STATE_WORDS: Readonly<Record<string, string>> = { Running: 'is healthy', Alert: 'needs attention' }
+
+/** What only `noderoll run` knows about its failure. */
+export interface RunDetails {
+  /** Printable lines from the logs of a task. */
+  readonly log?: readonly string[]
+  readonly command?: readonly string[] | undefined
+}
 
 /** Explains why a rollout failed, the state of its nodes, and what to do next. */
-export function failureText(result: RolloutResult): string {
-  const { cluster, failed, done, undone, remedies = waysOut(result) } = result
+export function failureText(result: RolloutResult, { log = [], command }: RunDetails = {}): string {
+  const { cluster, failed, done, undone } = result
   const kept = `${counted(done.count, 'node')} ${done.count === 1 ? 'was' : 'were'} done before, and noderoll has not undone that`
   return [
     `the rollout of ${cluster} failed`,
@@ -58,8 +74,9 @@ export function failureText(result: RolloutResult): string {
         `  State: ${outcome}`,
       ]),
     ...(failed.length > MOST_FAILURES ? [`  and ${counted(failed.length - MOST_FAILURES, 'more node')}`] : []),
+    ...log.map((line) => `  ${line}`),
     ...(done.count > 0 && undone === undefined ? [`  ${kept}`] : []),
-    ...remedyLines(remedies).map((line) => `  ${line}`),
+    ...remedyLines(nextSteps(result, command)).map((line) => `  ${line}`),
   ].join('\n')
 }
 
@@ -76,5 +93,8 @@ function headline(result: RolloutResult): string {
   const back = undone === undefined ? '' : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
   const color = outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' ? 'yellow' : 'green'
-  return styleText(color, `${cluster}: ${what}${state === null ? '' : `; the cluster is ${state}`}`)
+  return styleText(
+    color,
+    `${cluster}: ${what}${state === null ? '' : `; the cluster ${STATE_WORDS[state] ?? `is ${state}`}`}`,
+  )
 }

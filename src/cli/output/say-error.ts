@@ -6,7 +6,14 @@ import { Interrupted } from '../session/interrupts.js'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
 import { KnownSpec } from './known-spec.js'
 import { foldLines, terminalWidth } from './layout.js'
-import { failureText } from './result-text.js'
+import { failureText, type RunDetails } from './result-text.js'
+
+/** Kept beside the errors, so that no log can get into a message or a report. */
+const detailsOfErrors = new WeakMap<NoderollError, RunDetails>()
+
+export function addRunDetails(error: NoderollError, details: RunDetails): void {
+  detailsOfErrors.set(error, printableIn(details))
+}
 
 /** Formats an error as one sentence. Uses several lines for failed nodes, or if a spec has several mistakes. */
 export function sayError(error: unknown, spec: KnownSpec = new KnownSpec()): string {
@@ -21,8 +28,9 @@ function sentences(error: unknown): string {
     return `unexpected error: ${printableLine(message)}; set NODEROLL_DEBUG=1 to print the stack trace`
   }
   const { message, problems, result } = error
-  if (result !== null && result.failed.length > 0) return failureText(printableIn(result))
-  if (problems.length < 2) return printableLine(message)
+  const details = detailsOfErrors.get(error)
+  if (result !== null && result.failed.length > 0) return failureText(printableIn(result), details)
+  if (problems.length < 2) return [printableLine(message), ...(details?.log ?? [])].join('\n  ')
   const [head = ''] = message.split(': ')
   return [`${head}:`, ...problemLines(problems).map((line) => `  ${line}`)].map(printableLine).join('\n')
 }

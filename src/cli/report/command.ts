@@ -31,7 +31,8 @@ export function addReport(program: Command): void {
           : await noderoll.findRollout(cluster, workflowId)
         const report = await rollout.report()
         // `output` would wrap long lines in a terminal, which breaks the tables.
-        if (options.output === 'text') process.stdout.write(options.html ? reportHtml(report) : reportMarkdown(report))
+        if (options.output === 'text')
+          process.stdout.write((options.html ? reportHtml : reportMarkdown)(report, options.knownSpec))
         else output.answer(report, reportMarkdown)
       })
     })

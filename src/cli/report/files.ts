@@ -3,10 +3,13 @@ import { extname, resolve } from 'node:path'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { printableJson } from '../../core/printable.js'
 import type { RolloutReport } from '../../core/report/report.js'
+import type { KnownSpec } from '../output/known-spec.js'
 import { reportHtml } from './html.js'
 import { reportMarkdown } from './markdown.js'
 
-const FORMATS: Readonly<Record<string, (report: RolloutReport) => string>> = {
+type Format = (report: RolloutReport, spec: KnownSpec) => string
+
+const FORMATS: Readonly<Record<string, Format>> = {
   '.md': reportMarkdown,
   '.html': reportHtml,
   '.json': (report) => `${printableJson(report, 2)}\n`,
@@ -27,10 +30,10 @@ export function checkReportPaths(paths: readonly string[], specPath: string): vo
 }
 
 /** Tries each file, and returns a sentence for each one that it could not write. */
-export function writeReports(paths: readonly string[], report: RolloutReport): string[] {
+export function writeReports(paths: readonly string[], report: RolloutReport, spec: KnownSpec): string[] {
   return paths.flatMap((path) => {
     try {
-      writeFileSync(path, formatOf(path)(report))
+      writeFileSync(path, formatOf(path)(report, spec))
       return []
     } catch (error) {
       const { code = '', message } = error as NodeJS.ErrnoException
@@ -39,7 +42,7 @@ export function writeReports(paths: readonly string[], report: RolloutReport): s
   })
 }
 
-function formatOf(path: string): (report: RolloutReport) => string {
+function formatOf(path: string): Format {
   const format = FORMATS[extname(path).toLowerCase()]
   if (format !== undefined) return format
   throw new NoderollError('usage', `--report ${path} has no known format; end the name with .md, .html or .json`)

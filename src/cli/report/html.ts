@@ -1,14 +1,16 @@
 import type { RolloutReport } from '../../core/report/report.js'
+import { KnownSpec } from '../output/known-spec.js'
 import { html, type Markup, tableMarkup } from './markup.js'
+import { nodeTables, packageTables } from './node-tables.js'
 import { STYLE } from './style.js'
-import { alertsOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.js'
+import { alertsOf, changeOf, detailTables, factsOf, nextLines, problemTables, saySource, type Table } from './tables.js'
 import { overview, timeline, toneOf } from './timeline.js'
 
 /** A longer table starts closed, so that the timeline stays near the top. */
 const MOST_OPEN_ROWS = 10
 
 /** Returns one page without scripts, which loads nothing. So it also works as an attachment of a ticket. */
-export function reportHtml(report: RolloutReport): string {
+export function reportHtml(report: RolloutReport, spec: KnownSpec = new KnownSpec()): string {
   const { cluster, outcome } = report
   return html`<!doctype html>
 <html lang="en">
@@ -22,10 +24,11 @@ export function reportHtml(report: RolloutReport): string {
 <body>
 <h1>Rollout of ${cluster} <span class="${toneOf(outcome)}">${outcome}</span></h1>
 ${changeOf(report).map((change) => html`<p><b>${change}</b></p>`)}
-${alertsOf(report).map((alert) => html`<p class="alert">${alert}</p>`)}
+${alertsOf(report, spec).map((alert) => html`<p class="alert">${alert}</p>`)}
+${nextLines(report, spec).map((line) => html`<pre>${line}</pre>`)}
 <dl>${factsOf(report).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
 ${overview(report)}
-${problemTables(report).map((table) => section(table, table.rows.length <= MOST_OPEN_ROWS))}
+${[...problemTables(report), ...nodeTables(report), ...packageTables(report)].map((table) => section(table, table.rows.length <= MOST_OPEN_ROWS))}
 ${detailTables(report).map((table) => section(table, false))}
 ${timeline(report)}
 <footer>${saySource(report)}</footer>
@@ -36,6 +39,6 @@ ${timeline(report)}
 
 function section(table: Table, isOpen: boolean): Markup {
   if (table.rows.length === 0) return html``
-  return html`<details class="table" ${isOpen ? 'open' : ''}><summary>${table.title} <small>${table.rows.length}</small></summary>${tableMarkup(table)}</details>
+  return html`<details class="table" ${isOpen ? 'open' : ''}><summary>${table.title} <small>${table.count ?? table.rows.length}</small></summary>${table.about ? html`<p>${table.about}</p>` : ''}${tableMarkup(table)}</details>
 `
 }

@@ -1,44 +1,26 @@
 import { inMarkdown } from '../../core/printable.js'
 import type { RolloutReport } from '../../core/report/report.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
+import { KnownSpec } from '../output/known-spec.js'
 import { paragraphs } from '../output/layout.js'
-import {
-  alertsOf,
-  changeOf,
-  detailTables,
-  factsOf,
-  problemTables,
-  saySource,
-  sayTime,
-  type Table,
-  workSeconds,
-} from './tables.js'
+import { nodeTables, packageTables } from './node-tables.js'
+import { alertsOf, changeOf, detailTables, factsOf, nextLines, problemTables, saySource, type Table } from './tables.js'
 
-export function reportMarkdown(report: RolloutReport): string {
-  const nodes: Table = {
-    title: 'Nodes',
-    head: ['node', 'pool', 'change', 'result', 'start', 'took'],
-    rows: report.nodes.map((one) => [
-      one.name,
-      one.pool,
-      one.changes.join('; '),
-      one.outcome,
-      sayTime(one.start),
-      sayTimeSpan(workSeconds(one)),
-    ]),
-  }
+export function reportMarkdown(report: RolloutReport, spec: KnownSpec = new KnownSpec()): string {
   const lines = paragraphs(
     [`# Rollout of ${inMarkdown(report.cluster)}: ${report.outcome}`],
     changeOf(report).map(inMarkdown),
-    ...alertsOf(report).map((alert) => [`**Note:** ${inMarkdown(alert)}`]),
+    ...alertsOf(report, spec).map((alert) => [`**Note:** ${inMarkdown(alert)}`]),
+    nextLines(report, spec).map((line) => `    ${line}`),
     factsOf(report).map(([name, value]) => `- ${name}: ${value}`),
-    ...[...problemTables(report), ...detailTables(report), nodes].map(section),
+    ...[...problemTables(report), ...nodeTables(report), ...packageTables(report), ...detailTables(report)].map(
+      section,
+    ),
     [inMarkdown(saySource(report))],
   )
   return `${lines.join('\n')}\n`
 }
 
-function section({ title, head, rows }: Table): string[] {
+function section({ title, about, head, rows }: Table): string[] {
   const lines = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(inMarkdown).join(' | ')} |`)
-  return rows.length === 0 ? [] : [`## ${title}`, '', ...lines]
+  return rows.length === 0 ? [] : paragraphs([`## ${inMarkdown(title)}`], about ? [inMarkdown(about)] : [], lines)
 }

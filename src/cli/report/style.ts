@@ -15,6 +15,8 @@ h3 { margin: 8px 0 2px; font-size: 12px }
 dl { display: flex; flex-wrap: wrap; gap: 8px 48px; margin: 0 }
 dt, th, small, footer, .legend, .head, .ticks { color: var(--faint); font-size: 12px; font-weight: normal }
 dd { margin: 0; font-size: 16px; font-weight: 600 }
+pre { margin: 0; white-space: pre-wrap }
+pre + dl { margin-top: 16px }
 footer { margin-top: 24px }
 summary { cursor: pointer }
 table { margin: 4px 0; border-collapse: collapse; font-size: 13px }
@@ -23,7 +25,7 @@ td:not(:last-child) { overflow-wrap: normal }
 td:first-child:not(:last-child), th { white-space: nowrap }
 .table { padding: 6px 0; border-bottom: 1px solid var(--line) }
 .table summary { font-weight: 600 }
-.table table { margin-left: 16px }
+.table table, .table p { margin-left: 16px }
 .alert { padding: 8px 12px; border-left: 4px solid var(--bad); background: var(--tint) }
 .good { color: var(--good) }
 .bad { color: var(--bad); font-weight: 700 }

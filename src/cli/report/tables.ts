@@ -1,5 +1,7 @@
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
+import { printableLine } from '../../core/printable.js'
+import { remedyLines } from '../../core/remedies/remedy.js'
 import {
   type Period,
   type ReportedNode,
@@ -8,10 +10,15 @@ import {
   secondsOf,
 } from '../../core/report/report.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
+import type { KnownSpec } from '../output/known-spec.js'
 
 /** The content that the Markdown and the HTML page share. Its texts are not escaped. */
 export interface Table {
   readonly title: string
+  /** A sentence above the rows. */
+  readonly about?: string
+  /** Set if a row stands for several things. */
+  readonly count?: number
   readonly head: readonly string[]
   readonly rows: readonly (readonly string[])[]
 }
@@ -46,14 +53,22 @@ export function factsOf(report: RolloutReport): [name: string, value: string][] 
 }
 
 /** What a reader must see first. */
-export function alertsOf({ error, isComplete, account }: RolloutReport): string[] {
+export function alertsOf({ error, failed, isComplete, account }: RolloutReport, spec: KnownSpec): string[] {
   const incomplete =
     'This report is incomplete: Temporal has deleted the first runs. Raise the retention of the namespace'
   return [
     ...(isComplete ? [] : [incomplete]),
-    ...(error === null ? [] : [error]),
+    ...(failed?.map(sayFailed) ?? (error === null ? [] : [error])).map((text) => spec.completeCommands(text)),
     ...(account?.reasons.map(sayAccountReason) ?? []),
   ]
+}
+
+function sayFailed({ node, reason, outcome }: NonNullable<RolloutReport['failed']>[number]): string {
+  return `${reason.includes(node) ? '' : `${node}: `}${reason.replace(/\.$/, '')}. State: ${outcome}`
+}
+
+export function nextLines({ remedies = [] }: RolloutReport, spec: KnownSpec): string[] {
+  return remedyLines(remedies).map((line) => spec.completeCommands(printableLine(line)))
 }
 
 export function saySource({ workflowId, runIds }: RolloutReport): string {
@@ -61,10 +76,19 @@ export function saySource({ workflowId, runIds }: RolloutReport): string {
   return `All times are UTC. Source: workflow ${workflowId}, ${runIds.length === 1 ? 'run' : 'runs'} ${runIds.join(', ')}`
 }
 
-export function problemTables({ nodes, steps, warnings, accepted = [] }: RolloutReport): Table[] {
+/** Leaves out the causes that the alerts give. */
+export function problemTables(report: RolloutReport): Table[] {
+  const { nodes, steps, error, failed: causes = [], accepted = [] } = report
+  const said = [error, ...causes.map(({ reason }) => reason)].join('\n')
+  const warnings = report.warnings.filter(
+    (one) =>
+      !causes.some(
+        ({ node, outcome }) => one.startsWith(`${node} stays cordoned: `) && outcome.includes('stays cordoned'),
+      ),
+  )
   const failed = [...nodes, { name: '(rollout)', steps }].flatMap(({ name, steps: own }) =>
     own
-      .filter(({ outcome }) => outcome === 'failed')
+      .filter(({ outcome, note }) => outcome === 'failed' && !(note && said.includes(note)))
       .map(({ step, end, note }) => [sayTime(end), name, step, note ?? '']),
   )
   const decisions = accepted.map(({ at, id, by, reason, failure }) => [sayTime(at), id, by, reason, failure])

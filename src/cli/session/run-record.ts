@@ -19,6 +19,7 @@ const OUTCOMES: Readonly<Partial<Record<ExitCode, RolloutReport['outcome']>>> = 
 
 export interface RecordOptions extends GlobalOptions {
   readonly report?: readonly string[]
+  readonly taskLog?: boolean
 }
 
 /** The fields of the events `plan`, `started` and `continued`. */
@@ -45,11 +46,11 @@ export class RunRecord {
 
   /** Also writes the files at the start. That proves the paths, and a killed command leaves no report of another day. */
   async around(command: () => Promise<ExitCode>): Promise<ExitCode> {
-    const [problem] = writeReports(this.#paths, this.#withoutHistory('running', NOT_ENDED))
+    const [problem] = writeReports(this.#paths, this.#withoutHistory('running', NOT_ENDED), this.#output.knownSpec)
     if (problem !== undefined) throw new NoderollError('usage', `${problem}; correct --report. Nothing was changed`)
     try {
       const code = await command()
-      this.#write(code, code === EXIT.done ? null : this.#objections())
+      this.#write(code, code === EXIT.done ? null : this.objections())
       return code
     } catch (error) {
       this.#write(exitCodeOf(error), (error instanceof Error && error.message) || 'the command was interrupted')
@@ -67,7 +68,7 @@ export class RunRecord {
   }
 
   /** Why the plan keeps the rollout from starting. */
-  #objections(): string {
+  objections(): string {
     const { refusals = [], predictedFailures = [] } = this.#announced.plan ?? {}
     return [...refusals, ...predictedFailures].join('. ') || 'the plan leaves out nodes (--strict)'
   }
@@ -89,7 +90,7 @@ export class RunRecord {
         ? why && `The rollout did not start: ${why}`
         : `${why === null ? '' : `${why}. `}noderoll could not read the steps of this rollout; ${again}`
     const report = this.#report ?? this.#withoutHistory(OUTCOMES[code] ?? 'failed', error)
-    for (const problem of writeReports(this.#paths, report))
+    for (const problem of writeReports(this.#paths, report, this.#output.knownSpec))
       this.#output.note(`noderoll: ${problem}${this.#report ? `; to print it, ${again}` : ''}`)
   }
 
@@ -107,9 +108,10 @@ export class RunRecord {
       outcome,
       start: this.#start,
       end: new Date().toISOString(),
-      error: error && this.#output.knownSpec.completeCommands(error),
+      error,
       warnings: plan?.warnings ?? [],
       nodes: [],
+      ...(plan?.namedNodes && { otherNodes: plan.namedNodes }),
       steps: [],
       holds: [],
       commands: [],

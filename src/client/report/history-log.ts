@@ -5,9 +5,12 @@ import type { RolloutResult } from '../../api/results.js'
 import { type BatchNode, batchNodeName } from '../../core/choice/batch.js'
 import type { ChangeDescription } from '../../core/description/description.js'
 import { sayReasons } from '../../core/progress.js'
+import { nextSteps } from '../../core/remedies/again.js'
 import { nodeStories, reportedStep } from '../../core/report/node-stories.js'
 import type { RecordedStep, ReportedCommand, ReportedHold, RolloutReport } from '../../core/report/report.js'
+import { type Cleanup, wholeCluster } from '../../core/report/whole-cluster.js'
 import type { RolloutSpec } from '../../core/spec.js'
+import type { SamePackages } from '../../core/tasks/effect.js'
 import { asResult } from '../temporal-error.js'
 
 export type HistoryEvent = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>[number]
@@ -38,6 +41,8 @@ export class HistoryLog {
   readonly #updates = new Map<string, ReportedCommand>()
   readonly #nodesByName = new Map<string | undefined, BatchNode>()
   #change: ChangeDescription | undefined
+  #earlier: readonly SamePackages[] = []
+  #cleanup: Cleanup | undefined
   #isUndo = false
   #start = ''
   /** The time of the newest event. */
@@ -75,6 +80,7 @@ export class HistoryLog {
       start: this.#start,
       end,
       error: this.#error,
+      ...(this.#result?.failed?.length && { failed: this.#result.failed, remedies: nextSteps(this.#result) }),
       warnings: [
         ...leftCordoned.map(({ name, why }) => `${name} stays cordoned: ${why}`),
         ...skipped.map(({ name, why }) => `skipped ${name}: ${why}`),
@@ -83,7 +89,7 @@ export class HistoryLog {
       ...(accepted && { accepted }),
       commands: this.#commands,
       holds: this.#holds.map((hold) => ({ ...hold, end: hold.end || end })),
-      nodes: nodeStories(steps, isRunning),
+      ...wholeCluster(nodeStories(steps, isRunning), this.#earlier, this.#cleanup),
       steps: steps.filter(({ nodes }) => nodes.length === 0).map(reportedStep),
     }
   }
@@ -124,13 +130,19 @@ export class HistoryLog {
     step.outcome = completed ? 'done' : 'cancelled'
     if (completed && PLANS.includes(step.activity) && !step.isUndo)
       this.#change ??= (await this.#first<PlanReport>(completed.result))?.change
+    if (completed && step.activity === 'prepareTask')
+      this.#earlier = (await this.#first<{ earlier?: SamePackages[] }>(completed.result))?.earlier ?? []
+    if (completed && step.activity === 'release')
+      this.#cleanup = { ...(await this.#first<Cleanup>(completed.result)), at: this.#at }
     if (completed && step.nodes.length > 0) {
       const answer = await this.#first<{ why?: string }>(completed.result)
       step.answer = answer
       step.note = answer?.why ?? step.note
     }
     if (failed) {
-      const { message, cause, timeoutFailureInfo } = failed.failure ?? {}
+      const { message, cause, timeoutFailureInfo, applicationFailureInfo } = failed.failure ?? {}
+      if (step.activity === 'awaitTask')
+        step.answer = await this.#decode(applicationFailureInfo?.details?.payloads?.at(-1))
       step.outcome = 'failed'
       step.note = (timeoutFailureInfo && cause?.message) || message || step.note
     }

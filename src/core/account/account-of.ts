@@ -13,7 +13,7 @@ import { asWholeHosts } from '../hosts/whole-hosts.js'
 import { isOutOfDate, type Member, type Reach } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import { isIncluded, isRolled, type JobSpec } from '../spec.js'
-import type { AccountReason, NodeAccount } from './account.js'
+import type { AccountReason, NamedNodes, NodeAccount } from './account.js'
 
 const MOST_REASONS = 5
 const MOST_NAMES = 20
@@ -42,15 +42,7 @@ interface Subject {
 
 /** Puts each node into one group. Without a job, it compares with the stored settings and all open changes. */
 export function accountOf(facts: AccountFacts, asked: AccountedJob | null): NodeAccount {
-  const selection = asked?.endedBy === undefined ? [] : withSelection(facts, asked.job ?? {})
-  const subjects = subjectsOf(facts.members.map((member, index) => ({ ...member, ...selection[index] })))
-  const pooled = new Set(subjects.map(({ node }) => node?.name))
-  const others = facts.nodes.filter(({ name }) => !pooled.has(name))
-  const [standingOf, whyOutside] = [standingIn(facts, asked), whyOutsideOf(facts, others)]
-  const all = [
-    ...subjects.map((subject) => ({ name: subject.name, ...standingOf(subject) })),
-    ...others.map((node) => ({ name: node.name, group: 'notChecked' as const, why: whyOutside(node) })),
-  ].sort((a, b) => compareNames(a.name, b.name))
+  const all = standingsOf(facts, asked)
   const count = (group: Standing['group']): number => all.filter((one) => one.group === group).length
   return {
     total: all.length,
@@ -58,8 +50,31 @@ export function accountOf(facts: AccountFacts, asked: AccountedJob | null): Node
     current: count('current'),
     outOfDate: count('outOfDate'),
     notChecked: count('notChecked'),
-    reasons: [...reasonsOf('notChecked', all), ...reasonsOf('outOfDate', all)],
+    reasons: [...reasonsOf('notChecked', all, MOST_NAMES), ...reasonsOf('outOfDate', all, MOST_NAMES)],
   }
+}
+
+/** Names the nodes that `accountOf` only counts, for the report. */
+export function namedNodesOf(facts: AccountFacts, asked: AccountedJob): NamedNodes[] {
+  const all = standingsOf(facts, asked)
+  const plain = (['changed', 'current'] as const).map((group) => ({
+    group,
+    names: all.filter((one) => one.group === group).map(({ name }) => name),
+  }))
+  const withReasons = (['outOfDate', 'notChecked'] as const).flatMap((group) => reasonsOf(group, all, all.length))
+  return [...withReasons.map(({ count: _, ...named }) => named), ...plain].filter(({ names }) => names.length > 0)
+}
+
+function standingsOf(facts: AccountFacts, asked: AccountedJob | null): (Standing & { name: string })[] {
+  const selection = asked?.endedBy === undefined ? [] : withSelection(facts, asked.job ?? {})
+  const subjects = subjectsOf(facts.members.map((member, index) => ({ ...member, ...selection[index] })))
+  const pooled = new Set(subjects.map(({ node }) => node?.name))
+  const others = facts.nodes.filter(({ name }) => !pooled.has(name))
+  const [standingOf, whyOutside] = [standingIn(facts, asked), whyOutsideOf(facts, others)]
+  return [
+    ...subjects.map((subject) => ({ name: subject.name, ...standingOf(subject) })),
+    ...others.map((node) => ({ name: node.name, group: 'notChecked' as const, why: whyOutside(node) })),
+  ].sort((a, b) => compareNames(a.name, b.name))
 }
 
 function subjectsOf(members: readonly Member[]): Subject[] {
@@ -150,7 +165,11 @@ function whyOutsideOf(facts: AccountFacts, nodes: readonly NodeRecord[]): (node:
   return ({ name }) => (outsiders.has(name) ? 'in no pool' : 'no clear match with a machine and a pool')
 }
 
-function reasonsOf(group: AccountReason['group'], all: readonly (Standing & { name: string })[]): AccountReason[] {
+function reasonsOf(
+  group: AccountReason['group'],
+  all: readonly (Standing & { name: string })[],
+  mostNames: number,
+): AccountReason[] {
   const namesByReason = new Map<string, string[]>()
   for (const one of all) {
     if (one.group !== group || !('why' in one)) continue
@@ -167,6 +186,6 @@ function reasonsOf(group: AccountReason['group'], all: readonly (Standing & { na
     group,
     why: why.slice(0, LONGEST_REASON),
     count: names.length,
-    names: names.slice(0, MOST_NAMES),
+    names: names.slice(0, mostNames),
   }))
 }

@@ -20,3 +20,10 @@ export interface AccountReason {
   /** The first 20 names. */
   readonly names: readonly string[]
 }
+
+/** All nodes of one group with the same reason. */
+export interface NamedNodes {
+  readonly group: 'changed' | 'current' | AccountReason['group']
+  readonly why?: string
+  readonly names: readonly string[]
+}

@@ -10,6 +10,10 @@ export function sayAccount(account: NodeAccount): string {
   return `${counted(account.total, 'node')}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`
 }
 
+export function sayGroup(group: keyof typeof WORDS): string {
+  return WORDS[group]
+}
+
 /** Returns, for example, `not checked: c-1, c-2, c-3 (no host in hosts.ini)`. */
 export function sayAccountReason({ group, names, count, why }: AccountReason): string {
   return `${WORDS[group]}: ${sayNames(names, undefined, count)} (${why})`

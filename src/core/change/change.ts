@@ -27,6 +27,8 @@ export interface Change {
   readonly workedAt?: string | undefined
   /** Only for a reboot or a task of named nodes: the key of their names. */
   readonly named?: string | undefined
+  /** The arguments of `noderoll` that repeat its last rollout. Only for advice. Older versions omit this field. */
+  readonly again?: readonly string[] | undefined
 
   /** The last proven settings of the pool, and the wanted ones. Null if they are the same. */
   readonly settings: SettingsChange | null

@@ -26,6 +26,8 @@ export interface OpenChange {
   /** `noderoll accept` needs the id. */
   readonly failure?: Pick<ChangeFailure, 'id' | 'type' | 'message' | 'at'>
   readonly accepted?: readonly Acceptance[]
+  /** The command that continues it. The operator fills in `SPEC`. Missing if it is unknown. */
+  readonly command?: readonly string[]
 }
 
 /** Returns the field `openChanges` of a plan, a status or a result. `members` must have the needs of their settings. */
@@ -48,7 +50,15 @@ function shown(change: Change, members: readonly Member[]): OpenChange {
     canUndo: hasWayBack(change),
     ...(failure && { failure: { id: failure.id, type: failure.type, message: failure.message, at: failure.at } }),
     ...(accepted.failures.length > 0 && { accepted: accepted.failures }),
+    ...commandToContinue(change),
   }
+}
+
+function commandToContinue({ again, isUndone, failure, named }: Change): Pick<OpenChange, 'command'> {
+  if (again === undefined || isUndone !== again.includes('--undo')) return {}
+  // The named nodes may be done. To go on with all others is a new decision.
+  if (failure === null && named === undefined && again.includes('--node')) return {}
+  return { command: ['noderoll', ...again] }
 }
 
 function* lacksOf(change: Change, members: readonly Member[]): Iterable<string> {

@@ -59,6 +59,10 @@ export interface Baseline extends Partial<Pick<AttemptMark, 'added' | 'before'>>
   readonly expectNewBoot: boolean
   /** The machine's UUID. Null if another node has the same UUID. */
   readonly systemUuid?: string | null
+  /** When noderoll has cordoned the node, in this attempt or in an earlier one. */
+  readonly outSince?: string
+  /** Missing if the node has booted since an earlier attempt. */
+  readonly kernel?: string
 }
 
 /** The empty baseline, for nodes that noderoll has not cordoned yet, and for machines without a Node. */

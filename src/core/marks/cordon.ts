@@ -39,6 +39,7 @@ export function cordon(
     ? additions(node, earlier)
     : { added: earlier ?? NOTHING_ADDED, values: NOTHING_ADDED }
   const before = offerBefore(node, offerOf(node, machine, running))
+  const outSince = unschedulable ? (attempt?.outSince ?? attempt?.at) : undefined
   const baseline: Baseline = {
     uid,
     added,
@@ -48,6 +49,8 @@ export function cordon(
     cordonedByOthers: unschedulable && marks.bootId === null,
     foundMarked: wasMarked && !isOurs,
     expectNewBoot: goesDown || bootedSince(node),
+    outSince: outSince ?? writer.at,
+    ...(node.kernel && !(wasMarked && bootedSince(node)) && { kernel: node.kernel }),
   }
   if (isOurs && attempt.run === writer.run) return { kind: 'cordoned', baseline }
   if (!wasMarked && isUpToDate(machine, job.wants, node)) return { kind: 'upToDate' }
@@ -63,6 +66,7 @@ export function cordon(
     // Keep the boot id that an earlier rollout stored, so that the final cleanup can detect a restart (CKS-21).
     bootId: wasMarked ? (attempt?.bootId ?? null) : bootId,
     foundMarked: isOurs ? (attempt.foundMarked ?? false) : wasMarked,
+    ...(outSince && { outSince }),
   }
   const written = { ...ownCordonMark(node, bootId), [MARK_KEYS.attempt]: attemptAnnotation(mark) }
   const change = { labels: values.labels, annotations: { ...values.annotations, ...written } }

@@ -31,6 +31,8 @@ export interface AttemptMark {
   readonly before?: Offer | undefined
   /** True if the node had noderoll's annotations before this batch. An undo then leaves the node cordoned. */
   readonly foundMarked?: boolean | undefined
+  /** The time of the first cordon, if an earlier attempt has left the node cordoned. */
+  readonly outSince?: string | undefined
 }
 
 export interface Added {

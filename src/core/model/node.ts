@@ -20,6 +20,7 @@ export interface NodeRecord extends Size {
   /** Null if the boot id is not usable: empty, a placeholder such as `masked`, or the same on several nodes. */
   readonly bootId: string | null
   readonly kubeletVersion?: string
+  readonly kernel?: string
   /** The IP addresses and host names that the kubelet reports. */
   readonly addresses?: readonly string[]
   readonly ready: Readiness

@@ -1,5 +1,7 @@
 import { type BatchNode, batchNodeName } from '../choice/batch.js'
+import { DONOR_WHY } from '../steering/donor.js'
 import { rowOf } from '../steps.js'
+import { type Answer, effectOf } from './node-effect.js'
 import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.js'
 
 export function reportedStep({ activity, start, end, outcome, attempts, note }: RecordedStep): ReportedStep {
@@ -23,9 +25,11 @@ export function nodeStories(steps: readonly RecordedStep[], isRunning: boolean):
     name: batchNodeName(node),
     pool: node.pool,
     outcome: outcomeOf(node, own, isRunning),
-    changes: [...changes],
+    // A node can move its pods to a canary first, and get its own turn later.
+    changes: [...changes].filter((why) => changes.size === 1 || why !== DONOR_WHY),
     start,
     end: own.at(-1)?.end ?? start,
+    ...effectOf(own.map((step) => ({ ...step, answer: answerFor(node, step.answer) }))),
     steps: own.map(reportedStep),
   }))
 }
@@ -37,7 +41,7 @@ function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: b
   let before: NodeOutcome = outcome
   let isRestored = false
   for (const step of steps) {
-    const kind = step.outcome === 'done' ? answerFor(node, step.answer) : null
+    const kind = step.outcome === 'done' ? (answerFor(node, step.answer).kind ?? '') : null
     const back = isRestored || step.isUndo ? 'restored' : 'done'
     switch (rowOf(step.activity)?.name) {
       case 'cordon':
@@ -75,7 +79,7 @@ function outcomeOf(node: BatchNode, steps: readonly RecordedStep[], isRunning: b
 }
 
 /** A step for several nodes returns a list with one answer for each machine. */
-function answerFor({ machineId }: BatchNode, answer: unknown): string {
+function answerFor({ machineId }: BatchNode, answer: unknown): Answer {
   const own = Array.isArray(answer) ? answer.find((one) => one?.machineId === machineId) : answer
-  return own?.kind ?? ''
+  return own ?? {}
 }

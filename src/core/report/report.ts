@@ -1,8 +1,10 @@
-import type { NodeAccount } from '../account/account.js'
+import type { NamedNodes, NodeAccount } from '../account/account.js'
 import type { Hold } from '../admission/hold.js'
 import type { Acceptance } from '../change/change.js'
 import type { BatchNode } from '../choice/batch.js'
 import type { ChangeDescription } from '../description/description.js'
+import type { Remedy } from '../remedies/remedy.js'
+import type { Effect, NamedEffect } from '../tasks/effect.js'
 
 /** Both are ISO times. If the period has not ended, `end` is the time of the report. */
 export interface Period {
@@ -40,7 +42,7 @@ export type NodeOutcome =
   | 'in progress'
   | 'unfinished'
 
-export interface ReportedNode extends Period {
+export interface ReportedNode extends Period, Effect {
   readonly name: string
   readonly pool: string
   readonly outcome: NodeOutcome
@@ -71,10 +73,17 @@ export interface RolloutReport extends Period {
   readonly isComplete: boolean
   readonly outcome: 'running' | 'done' | 'stored' | 'cancelled' | 'failed' | 'terminated'
   readonly error: string | null
+  /** The parts of `error`: each cause with the state of its node, and the ways out. Missing if there is no result. */
+  readonly failed?: readonly { readonly node: string; readonly reason: string; readonly outcome: string }[]
+  readonly remedies?: readonly Remedy[]
   readonly warnings: readonly string[]
   /** The failures of this change that a person has accepted. Missing if there are none, or if there is no result. */
   readonly accepted?: readonly Acceptance[]
   readonly nodes: readonly ReportedNode[]
+  /** The hosts on which earlier attempts have finished the same task. Missing if there are none. */
+  readonly earlier?: readonly NamedEffect[]
+  /** The nodes that this rollout has not changed, except those in `earlier`. Missing if they are unknown. */
+  readonly otherNodes?: readonly NamedNodes[]
   /** The steps that belong to no node, such as the checks at the start. */
   readonly steps: readonly ReportedStep[]
   readonly holds: readonly ReportedHold[]

@@ -13,7 +13,7 @@ import { APPS_KINDS, isFinished, isServing, partsOf, workloadOf } from '../workl
 /** The scheduler decides where a pod goes, so one drain may leave the canary empty. */
 export const MOST_DONORS = 3
 
-const WHY = 'moves its pods to the canary, and stays unchanged'
+export const DONOR_WHY = 'moves its pods to the canary, and stays unchanged'
 
 /** What the drain of a node would do for the changed nodes. */
 export type Donation = 'none' | 'movesPods' | 'alsoEndsWork'
@@ -23,7 +23,7 @@ export function asDonor(work: Work, facts: RolloutFacts, position: Position): Ba
   const { member } = work
   if (member.type !== 'worker' || !member.need.drains || member.reach !== undefined || isUnavailable(member))
     return null
-  const batch = toBatch(facts, [{ ...work, why: WHY }], false)
+  const batch = toBatch(facts, [{ ...work, why: DONOR_WHY }], false)
   const { limitOf, tooMany } = rulesOf(member.need)
   const limit = limitOf(facts, position, member.pool).count
   return batch === null || tooMany(batch, facts, position, new Set(), limit) !== null ? null : (batch.nodes[0] ?? null)

@@ -52,6 +52,60 @@ it('both formats begin with the change, and give each node the same duration', a
   expect(html.match(/[\d.]+s(?=<\/(span|b)><span class="(good|bad|other))/g)).toEqual(inMarkdown)
 })
 
+it('a node that has only moved its pods to the canary is not changed, and later has only its own change', async () => {
+  const events = eventsOf('19967ced-canary-with-donor')
+  const named = (name: string) => (event: HistoryEvent) =>
+    event.activityTaskScheduledEventAttributes?.activityType?.name === name
+  const returned = events.findIndex(named('undoNodes'))
+  const next = returned + events.slice(returned).findIndex(named('checkSoak'))
+
+  const [during, after] = [await reportOf(events.slice(0, next)), await reportOf(events)]
+
+  expect(during.nodes[1]).toMatchObject({ outcome: 'not changed', outOfService: [{ end: expect.any(String) }] })
+  expect(after.nodes[1]).toMatchObject({ outcome: 'done', changes: after.nodes[0]?.changes, outOfService: [{}, {}] })
+  expect(reportMarkdown(during) + reportMarkdown(after)).not.toContain('restored')
+})
+
+it.each(['task-fails', 'verify-fails', 'soak-fails', 'services-restored', 'inherited-failure-stays'])(
+  'the report of %s gives the cause once, and a way on',
+  async (name) => {
+    const report = await reportOf(eventsOf(`19967ced-${name}`))
+
+    const markdown = reportMarkdown(report).replaceAll('\\', '')
+
+    expect(markdown.split(report.failed?.[0]?.reason.slice(0, 100) ?? '')).toHaveLength(2)
+    expect(markdown).toMatch(/^ {4}Next: /m)
+  },
+)
+
+it.each([
+  ['restart', true],
+  ['reboot-over-ssh', true],
+  ['services', false],
+])('the report of %s has the reboot and the time out of service', async (name, rebooted) => {
+  const node = (await reportOf(eventsOf(`19967ced-${name}`))).nodes.at(-1)
+  const stepOf = (wanted: string) => node?.steps.find(({ step }) => step === wanted)
+
+  expect(node).toMatchObject({
+    rebooted,
+    outOfService: [{ start: stepOf('cordon')?.start, end: stepOf('uncordon')?.end }],
+  })
+})
+
+it('both formats list equal packages once, say what is unknown, and name all other nodes', async () => {
+  const packages = [{ name: 'openssl', from: '3.0.1', to: '<3.0.2>' }]
+  const earlier = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => ({ name, pool: 'worker', packages }))
+  const otherNodes = [{ group: 'current', names: Array.from({ length: 500 }, (_, index) => `old-${index}`) }] as const
+  const report = { ...(await reportOf(eventsOf('19967ced-task'))), earlier, otherNodes }
+
+  expect(reportMarkdown(report)).toContain('| done | unknown | unknown |')
+  for (const text of [reportMarkdown(report), reportHtml(report)]) {
+    expect(text.split('openssl')).toHaveLength(2)
+    expect(text).toMatch(/old-499.*Hosts: a, b, c, d, e, f.*3\.0\.1.*3\.0\.2/s)
+    expect(text).not.toContain('<3.0.2>')
+  }
+})
+
 it('the report shows a pause from its signal to the resume', async () => {
   const { holds, commands } = await reportOf(
     ...[1, 2].map((run) => eventsOf(`28dbdbb5-restart-paused-and-continued-as-new-run-${run}`)),

@@ -1,9 +1,11 @@
+import { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../../api/failures.js'
 import { taskOf } from '../../../core/tasks/task.js'
 import { isRebootUnsure } from '../../../core/tasks/unsure-reboot.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { defineStep } from '../../run/define-step.js'
 import { taskCalls } from '../../tasks/task-call.js'
+import { readEffect } from './read-effect.js'
 import { untilEnded } from './until-ended.js'
 
 /** Waits for the program `apply`. Does not need Kubernetes, because the task may restart the API server. */
@@ -16,8 +18,9 @@ export const awaitTask = defineStep<'awaitTask'>(
   },
   async ({ spec, node, token }, step) => {
     const task = taskOf(spec)
+    const call = taskCalls(step, task, '')(node)
     const bootId = await untilEnded(step, {
-      call: taskCalls(step, task, '')(node),
+      call,
       run: { program: 'apply', id: token },
       host: node.machineName,
       timeoutSeconds: task.timeoutSeconds,
@@ -26,10 +29,19 @@ export const awaitTask = defineStep<'awaitTask'>(
       start: async () => {
         throw failure('MachineFailed', 'the host has no record of the start of apply; check its disk and its journal')
       },
+    }).catch(async (error: unknown) => {
+      // A program that fails can have installed some packages.
+      if (!(error instanceof ApplicationFailure) || error.type !== 'MachineFailed') throw error
+      throw failure(error.type, error.message, ...(error.details ?? []), { effect: await readEffect(step, call) })
     })
-    if (task.reboot !== 'ifRequired') return { rebootFrom: task.reboot === 'always' ? bootId : null }
+    const effect = readEffect(step, call)
+    if (task.reboot !== 'ifRequired')
+      return { rebootFrom: task.reboot === 'always' ? bootId : null, effect: await effect }
     const signal = await capabilityOf(step.connections.machines, 'os').rebootSignal(node.machineId, step.attempt.signal)
     // The node is drained now. A needless reboot costs less than a kernel that stays old.
-    return { rebootFrom: signal.kind === 'yes' || isRebootUnsure(task.name, signal) ? bootId : null }
+    return {
+      rebootFrom: signal.kind === 'yes' || isRebootUnsure(task.name, signal) ? bootId : null,
+      effect: await effect,
+    }
   },
 )

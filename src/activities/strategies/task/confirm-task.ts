@@ -1,11 +1,14 @@
 import { failure } from '../../../api/failures.js'
 import type { TaskJob } from '../../../api/tasks.js'
 import { sayRebootInVain } from '../../../core/hosts/reboot-in-vain.js'
+import type { Effect } from '../../../core/tasks/effect.js'
 import { DONE, kubeletBefore } from '../../../core/tasks/progress.js'
 import { taskOf } from '../../../core/tasks/task.js'
 import { capabilityOf } from '../../../ports/machines.js'
+import type { TaskCall } from '../../../ports/tasks.js'
 import { defineStep, type Step } from '../../run/define-step.js'
 import { readCall, writeProgress } from '../../tasks/task-call.js'
+import { readEffect } from './read-effect.js'
 
 export const confirmTask = defineStep<'confirmTask'>(
   { does: 'confirm the task on', refusedAs: 'VerifyFailed', events: { failedAs: 'NoderollTaskFailed' } },
@@ -14,7 +17,7 @@ export const confirmTask = defineStep<'confirmTask'>(
     const { signal } = step.attempt
     const { name, reboot } = taskOf(input.spec)
     const { call, progress } = await readCall(step, input)
-    if (progress === DONE) return { lacks: null }
+    if (progress === DONE) return { lacks: null, effect: await finalEffect(step, input, call) }
     await mustKeepKubelet(step, input, kubeletBefore(progress))
     const { kind, why } = await capabilityOf(machines, 'tasks').check(call, signal)
     if (kind === 'unknown') throw failure('VerifyFailed', why)
@@ -23,9 +26,15 @@ export const confirmTask = defineStep<'confirmTask'>(
     const asked = reboot === 'never' ? null : await capabilityOf(machines, 'os').rebootSignal(call.machineId, signal)
     if (asked?.kind === 'yes') return { lacks: sayRebootInVain(asked.why) }
     await writeProgress(step, input, DONE)
-    return { lacks: null }
+    return { lacks: null, effect: await finalEffect(step, input, call) }
   },
 )
+
+/** Leaves out the packages, because the history has them already. */
+async function finalEffect(step: Step, { baseline }: TaskJob, call: TaskCall): Promise<Effect> {
+  const { kernel, rebooted = false } = await readEffect(step, call, baseline)
+  return kernel === undefined ? {} : { kernel, rebooted }
+}
 
 async function mustKeepKubelet({ connections, attempt }: Step, job: TaskJob, before: string | null): Promise<void> {
   const { name, kubernetesVersion } = taskOf(job.spec)

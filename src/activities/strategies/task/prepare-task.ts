@@ -11,6 +11,7 @@ import { readFacts } from '../../cluster/facts.js'
 import { defineStep } from '../../run/define-step.js'
 import { asTaskHosts, taskCalls } from '../../tasks/task-call.js'
 import { runningChanges } from '../../workloads/changed-facts.js'
+import { readEarlierEffects } from './read-effect.js'
 import { untilEnded } from './until-ended.js'
 
 /** Each host downloads packages or images, often from the same server. */
@@ -52,6 +53,7 @@ export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
       })
     })
     if (failures.length > 0) throw failure('SettingsRefused', `${sayReasons(failures)}. No node was drained`)
-    return { warnings: bounded(warnings) }
+    const earlier = await readEarlierEffects(step, facts, callOf)
+    return { warnings: bounded(warnings), ...(earlier.length > 0 && { earlier }) }
   },
 )

@@ -21,9 +21,10 @@ const ATTEMPT = json(
     bootId: TEXT.nullable(),
     uid: TEXT,
     added: z.object({ labels: VALUES, annotations: VALUES }),
-    // Older noderoll versions do not write the last two fields. Ignore invalid values.
+    // Older noderoll versions do not write the next fields. Ignore invalid values.
     before: OFFER.optional().catch(undefined),
     returning: z.record(TEXT, z.array(TEXT)).optional(),
+    outSince: TEXT.optional().catch(undefined),
     foundMarked: z.boolean().optional().catch(undefined),
   }),
 )

@@ -33,6 +33,7 @@ export const NODE = z.object({
         .object({
           bootID: TEXT,
           kubeletVersion: TEXT,
+          kernelVersion: TEXT,
           systemUUID: TEXT,
           machineID: TEXT,
           containerRuntimeVersion: TEXT,
@@ -79,6 +80,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => KEPT_ANNOTATIONS.includes(key))),
     bootId: status?.nodeInfo?.bootID ?? null,
     ...(status?.nodeInfo?.kubeletVersion ? { kubeletVersion: status.nodeInfo.kubeletVersion } : {}),
+    ...(status?.nodeInfo?.kernelVersion ? { kernel: status.nodeInfo.kernelVersion } : {}),
     ...(status?.addresses ? { addresses: status.addresses.flatMap(({ address }) => address || []) } : {}),
     ready,
     ...(ready === 'unknown' && said?.lastTransitionTime ? { unknownSince: said.lastTransitionTime } : {}),

@@ -119,6 +119,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   specPools: TEXTS,
   workedAt: z.string().optional(),
   named: z.string().optional(),
+  again: TEXTS.optional(),
   settings: SETTINGS_CHANGE.nullable(),
   models: z.record(z.string(), SETTINGS_CHANGE),
   isUndone: z.boolean(),

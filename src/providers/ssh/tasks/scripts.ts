@@ -1,17 +1,20 @@
 import { BUSY } from '../host-scripts.js'
+import { NOTE_BEFORE, READ_EFFECT } from './effect.js'
 
 /**
  * Each task has a folder here, which only root can read:
  * - `files/HASH`: the copied files.
  * - `state`: belongs to the programs.
- * - `check.log`: the output of the last `check`.
+ * - `check.log`: the output of the last `check`, with its errors at the end.
  * - `unfinished`: exists from the start of `apply` until its success.
+ * - `effect`: the kernel and the packages `before` and `after` the last change, for the report.
  * - `runs/ID`: one run of `prepare` or `apply`. `boot` has the boot id of its start, and `exit` its exit code.
  */
 export const TASKS = '/var/lib/noderoll/tasks'
 
 const CHECK_SECONDS = 300
 const MOST_DETAILS = 5_000
+const LOG_END_BYTES = 16_384
 const KEPT_RUNS = 20
 const BOOT_ID = '/proc/sys/kernel/random/boot_id'
 
@@ -61,21 +64,21 @@ out=$(mktemp "$task/out.XXXXXX") log=$(mktemp "$task/log.XXXXXX")
 trap 'rm -f "$out" "$log"' EXIT
 code=0
 (cd "$files" && umask 022 && exec timeout -k 5 ${CHECK_SECONDS} sh -c "exec $with ./check") >"$out" 2>"$log" </dev/null || code=$?
-cat "$out" >> "$log"
-mv -f "$log" "$task/check.log"
+cat "$out" "$log" > "$task/check.log"
 echo "exit $code"
 printf 'said %s\\n' "$(tail -c 65536 "$out" | sed '/^[[:space:]]*$/d' | tail -n 1 | cut -c 1-2000)"
 grep -aE '^noderoll-(update|warning): ' "$out" | head -n ${MOST_DETAILS} | cut -c 1-1000
 `
 
-/** The main process of the unit. Arguments: the folder of the run, the files, and the program. */
+/** The main process of the unit. Arguments: the folder of the run, the files, the program, and the id of the change. */
 const UNIT = `
-run=$1 unfinished=$1/../../unfinished
+run=$1 change=$4 task=$1/../.. unfinished=$1/../../unfinished
 umask 077
 [ ! -e "$run/boot" ] || exit 0
 [ "$3" != apply ] || { : > "$unfinished"; sync "$unfinished"; }
 cat ${BOOT_ID} > "$run/boot"
 sync "$run/boot" "$run" "$run/.." "$run/../.."
+if [ "$3" = apply ]; then ${NOTE_BEFORE}fi
 code=0
 [ ! -e "$2/$3" ] || (cd "$2" && umask 022 && exec sh "$run/command") >"$run/log" 2>&1 </dev/null || code=$?
 if [ "$3" = apply ] && [ $code = 0 ]; then sync -f "$run"; rm -f "$unfinished"; fi
@@ -93,9 +96,9 @@ is_active() {
 }
 `
 
-/** Arguments: the id of the run, its unit, the program, and the command that sets the environment. */
+/** Arguments: the id of the run, its unit, the program, the command that sets the environment, and the id of the change. */
 export const START = `${BEGIN}${IS_ACTIVE}
-run=$task/runs/$1 unit=$2 program=$3 with=$4
+run=$task/runs/$1 unit=$2 program=$3 with=$4 change=$5
 mkdir -p ${TASKS}
 exec 9>${TASKS}/.lock
 flock -w 30 9 || exit ${BUSY}
@@ -108,7 +111,7 @@ printf 'exec %s ./%s\\n' "$with" "$program" > "$run/command"
 cat > "$run/unit" <<'UNIT'${UNIT}UNIT
 systemctl reset-failed 'noderoll-task-*' 2>/dev/null || :
 systemd-run --quiet --unit="$unit" --description="noderoll task \${task##*/}: $program" -p IgnoreSIGPIPE=no \\
-  /bin/sh -eu "$run/unit" "$run" "$files" "$program" || exit ${BUSY}
+  /bin/sh -eu "$run/unit" "$run" "$files" "$program" "$change" || exit ${BUSY}
 `
 
 /** Arguments: the id of the run, and its unit. Reads the unit first, because the run can end between the two reads. */
@@ -120,4 +123,12 @@ elif [ ! -e "$run/boot" ]; then echo notStarted
 elif [ "$(cat "$run/boot")" = "$(cat ${BOOT_ID})" ]; then echo killed
 else echo rebooted
 fi
+`
+
+export const EFFECT = `${BEGIN}${READ_EFFECT}`
+
+/** Argument: the path of a log. Drops a line that is cut, because nothing would show that it begins with a password. */
+export const LOG_END = `${BEGIN}
+[ -f "$1" ] || exit 0
+{ echo; tail -c ${LOG_END_BYTES} "$1"; } | tail -c ${LOG_END_BYTES} | sed 1d
 `

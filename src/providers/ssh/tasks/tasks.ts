@@ -2,14 +2,17 @@ import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { printableLine } from '../../../core/printable.js'
 import { answerIn, detailsIn, STILL_RUNNING } from '../../../core/tasks/answer.js'
+import type { Effect } from '../../../core/tasks/effect.js'
 import type { HostAnswer } from '../../../core/tasks/task.js'
 import type { Deadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
-import type { RunState, TaskCall, TaskRun, Tasks } from '../../../ports/tasks.js'
+import type { RunState, TaskCall, TaskEnd, TaskRun, Tasks } from '../../../ports/tasks.js'
 import type { Host } from '../inventory.js'
 import { quoted } from '../shell.js'
 import type { SshClient } from '../ssh-client.js'
-import { CHECK, INSTALL, START, STATE, TASKS } from './scripts.js'
+import { effectIn } from './effect.js'
+import { noteLog } from './own-logs.js'
+import { CHECK, EFFECT, INSTALL, LOG_END, START, STATE, TASKS } from './scripts.js'
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin'
 /** apt must ask no questions. needrestart would restart containerd, the kubelet or the unit of the task. */
@@ -31,12 +34,14 @@ export class SshTasks implements Tasks {
     if (busy !== null) return { kind: 'unknown', why: busy }
     const [, unfinished, code, said = '', details = ''] =
       /^(unfinished\n)?exit (\d+)\nsaid ([^\n]*)(.*)$/s.exec(output) ?? []
-    const answer = answerIn(Number(code), said, `${TASKS}/${call.name}/check.log`)
+    const log = `${TASKS}/${call.name}/check.log`
+    const answer = answerIn(Number(code), said, log)
+    this.#noteLog(call, log, answer.kind === 'current' || answer.kind === 'outdated')
     return { ...answer, ...detailsIn(details), isUnfinished: unfinished !== undefined }
   }
 
   async start(call: TaskCall, run: TaskRun, signal: Deadline): Promise<void> {
-    const args = [idOf(run), unitOf(run), run.program, environmentOf(call)]
+    const args = [idOf(run), unitOf(run), run.program, environmentOf(call), call.variables.NODEROLL_CHANGE ?? '']
     const busy = whyBusy(await this.#withFiles(call, START, args, signal))
     if (busy !== null) throw new PortError('refused', busy)
   }
@@ -46,10 +51,21 @@ export class SshTasks implements Tasks {
     const [word, code, bootId = ''] = output.trim().split(' ')
     const log = `${TASKS}/${call.name}/runs/${idOf(run)}/log`
     if (word === 'notStarted') return { kind: word }
+    this.#noteLog(call, log, code === '0')
     if (word === 'running') return { kind: word, log, unit: unitOf(run) }
     if (word === 'ended') return { kind: word, log, exitCode: Number(code), bootId }
     if (word === 'killed' || word === 'rebooted') return { kind: 'interrupted', log, hasRebooted: word === 'rebooted' }
     throw new PortError('unreachable', `the host did not report the state of ${run.program}`)
+  }
+
+  async effectOf(call: TaskCall, end: TaskEnd | undefined, signal: Deadline): Promise<Effect> {
+    const last = end === undefined ? '' : `time ${end.outSince ?? '-'} ${new Date().toISOString()}`
+    return effectIn(await this.#run(call, EFFECT, [call.variables.NODEROLL_CHANGE ?? '', last], signal))
+  }
+
+  #noteLog(call: TaskCall, path: string, hasSucceeded: boolean): void {
+    const host = call.variables.NODEROLL_NODE ?? call.machineId
+    noteLog({ host, path, readEnd: (signal) => this.#run(call, LOG_END, [path], signal) }, hasSucceeded)
   }
 
   async #withFiles(call: TaskCall, script: string, args: readonly string[], signal: Deadline): Promise<string> {

@@ -1,0 +1,55 @@
+import type { OpenChange } from '../change/view.js'
+import type { ChangeDescription } from '../description/description.js'
+import type { JobSpec } from '../spec.js'
+import { accessEntryOf } from '../tasks/task.js'
+import type { Remedy } from './remedy.js'
+import { isBeside, type Stopped, waysOut } from './ways-out.js'
+
+const LONGEST_COMMAND = 1_000
+const REBOOTS = { always: '--reboot', ifRequired: '--reboot-if-required', replace: '--replace' } as const
+
+/** Returns the command that starts this job. Undefined if it names too many nodes to print. */
+export function commandOf(verb: 'run' | 'start', { job = {}, only, workerLimit }: JobSpec): string[] | undefined {
+  const { task, reboot, undo, nodes, skipNodes, limit } = job
+  const option = (name: string, values: readonly string[] | string | number | null | undefined): string[] =>
+    [values ?? []].flat().flatMap((value) => [name, String(value)])
+  const command = [
+    ...['noderoll', verb, '--file', 'SPEC'],
+    ...option('--task', task && accessEntryOf(task)),
+    ...option('--kubernetes-version', task?.kubernetesVersion),
+    ...(reboot ? [REBOOTS[reboot]] : []),
+    ...(undo === 'last' ? ['--undo'] : []),
+    ...option('--pool', only),
+    ...option('--node', nodes),
+    ...option('--skip-node', skipNodes),
+    ...option('--limit', limit),
+    ...option(
+      '--max-unavailable',
+      workerLimit && ('count' in workerLimit ? workerLimit.count : `${workerLimit.percent}%`),
+    ),
+  ]
+  return command.join(' ').length > LONGEST_COMMAND ? undefined : command
+}
+
+/** Returns the command of these changes, if they all have the same. */
+export function sharedCommand(changes: readonly OpenChange[], last?: ChangeDescription): readonly string[] | undefined {
+  const own = changes.filter((one) => !isBeside(last, one))
+  const commands = (own.length > 0 ? own : changes).map(({ command }) => command)
+  return commands.every((one) => one?.join() === commands[0]?.join()) ? commands[0] : undefined
+}
+
+/** Gives the command to the first remedy that asks to start the rollout again. */
+export function withCommand(remedies: readonly Remedy[], command: readonly string[] | undefined): Remedy[] {
+  const again = remedies.find((one) => one.command === undefined && /\bstart the [\w ]+ again\b/.test(one.text))
+  return remedies.map((one) => (one === again && command ? { ...one, command } : one))
+}
+
+/** Returns the ways out of a failed rollout, for people. Without `command`, it takes that of the open change. */
+export function nextSteps(
+  stopped: Stopped & { readonly remedies?: readonly Remedy[] },
+  command?: readonly string[],
+): Remedy[] {
+  const { change, undone, openChanges = [], remedies = waysOut(stopped) } = stopped
+  const own = openChanges.filter((one) => !isBeside(change, one) && change?.pools.some(({ pool }) => pool === one.pool))
+  return withCommand(remedies, command ?? (undone === undefined ? sharedCommand(own) : undefined))
+}

@@ -1,0 +1,60 @@
+import { stripVTControlCharacters } from 'node:util'
+import { printableLine } from '../core/printable.js'
+import { answerWithin } from '../ports/deadline.js'
+import { type HostLog, keepOwnLogs } from '../providers/ssh/tasks/own-logs.js'
+
+const MOST_HOSTS = 3
+const MOST_LINES = 15
+const LONGEST_LINE = 300
+const READ_MS = 15_000
+
+/** Reads the end of the logs of failed programs, with the login of this command. Create it before the first check. */
+export class TaskLogs {
+  readonly #logs = keepOwnLogs()
+
+  /** Returns printable lines for the logs to which `failure` refers. Never throws. */
+  async linesFor(failure: string): Promise<string[]> {
+    const named = [...this.#logs.values()].filter(({ path }) => failure.includes(path))
+    named.sort((a, b) => a.host.localeCompare(b.host, 'en', { numeric: true }))
+    const ends = await Promise.all(named.slice(0, MOST_HOSTS).map(endOf))
+    return [...new Set(ends)].flatMap((end) => {
+      const hosts = named.filter((_, index) => ends[index] === end).map(({ host }) => printableLine(host))
+      return `The log on ${hosts.join(', ')} ${end}`.split('\n')
+    })
+  }
+}
+
+async function endOf(log: HostLog): Promise<string> {
+  try {
+    const lines = inertEnd(await answerWithin(READ_MS, new AbortController().signal, log.readEnd))
+    return lines.length === 0 ? 'has no line to show' : ['ends with:', ...lines.map((line) => `  | ${line}`)].join('\n')
+  } catch (error) {
+    return `could not be read: ${inertEnd((error as Error).message).join(' ')}`
+  }
+}
+
+/** Returns the last lines of a log, so that neither a terminal nor a CI runner acts on them. */
+export function inertEnd(log: string): string[] {
+  return log
+    .split('\n')
+    .map((line) => lastState(stripVTControlCharacters(line)))
+    .filter((line) => line !== '')
+    .slice(-MOST_LINES)
+    .map((line) => withoutCiCommands(printableLine(withoutCredentials(line))))
+    .map((line) => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line))
+}
+
+/** A progress bar writes its line again after each carriage return. */
+function lastState(line: string): string {
+  return line.trimEnd().split('\r').at(-1) ?? ''
+}
+
+/** A password can contain `@` and `/` unescaped, and a signed URL has its secret in the query. */
+function withoutCredentials(line: string): string {
+  return line.replace(/:\/\/\S+/g, (url) => url.replace(/^:\/\/.*@/, '://***@').replace(/\?[^'"]+/, '?***'))
+}
+
+/** GitHub reads `::name` at the start of a line. `##[`, Azure's `##vso[` and `##teamcity[` count anywhere. */
+function withoutCiCommands(line: string): string {
+  return line.replace(/(?<!\S)::(?=[a-z])/gi, ': :').replace(/##(\w*)\[/g, '##$1 [')
+}

@@ -1,0 +1,47 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Command } from 'commander'
+import { afterAll, expect, it } from 'vitest'
+import { addJobOptions, readJob } from '../../../src/cli/input/job-options.js'
+import { changeLines, waysOn } from '../../../src/cli/output/change-text.js'
+import { KnownSpec } from '../../../src/cli/output/known-spec.js'
+import { checkRollout } from '../../../src/client/check-request.js'
+import { commandOf } from '../../../src/core/remedies/again.js'
+import { FAILED_CHANGE } from '../../cli/open-changes.js'
+
+const folder = mkdtempSync(join(tmpdir(), 'noderoll-spec-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+it.each([
+  '--task patch --node w-1 --node w-2',
+  '--task kubeadm --kubernetes-version 1.34.3 --pool worker --max-unavailable 25%',
+  '--task /srv/own --skip-node w-1 --limit 3',
+  '--reboot --node w-1',
+  '--reboot-if-required --max-unavailable 2',
+  '--undo',
+])('the advice repeats the job of %s', async (line) => {
+  const path = join(folder, 'spec.json')
+  writeFileSync(
+    path,
+    JSON.stringify({
+      cluster: 'prod',
+      kubernetes: { context: 'prod' },
+      machines: { provider: 'ssh', nodes: ['w-1', 'w-2'] },
+    }),
+  )
+  const options = addJobOptions(new Command()).parse(line.split(' '), { from: 'user' }).opts()
+
+  const spec = checkRollout(await readJob(path, { ...options, knownSpec: new KnownSpec() }))
+
+  expect(commandOf('run', spec)?.join(' ')).toBe(`noderoll run --file SPEC ${line}`)
+})
+
+it('open changes of different jobs each show their own command', () => {
+  const patch = { ...FAILED_CHANGE, command: ['noderoll', 'start', '--task', '/my task'] }
+  const reboot = { ...FAILED_CHANGE, command: ['noderoll', 'run', '--reboot'] }
+
+  expect(waysOn('prod', [patch, patch])[1]).toBe("  noderoll start --task '/my task'")
+  expect(waysOn('prod', [patch, reboot]).join()).not.toMatch(/--task|--reboot/)
+  expect(changeLines([patch, reboot]).join()).toMatch(/--task.*--reboot/)
+})

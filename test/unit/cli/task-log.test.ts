@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest'
+import { inertEnd } from '../../../src/local/task-logs.js'
+
+it.each([
+  ['colours', '\u001b[1;31mE:\u001b[0m no space', 'E: no space'],
+  ['other control characters', 'a\u0008b\u202e', String.raw`a\u0008b\u202e`],
+  ['a progress bar', '5%\r50%\rdone\r\n\r\n', 'done'],
+  ['a command of GitHub', '::stop-commands::x', ': :stop-commands::x'],
+  ['the same after another line break', 'a\u2028::error::x', 'a : :error::x'],
+  ['commands inside a line', 'a ###[error]b ##vso[task.complete]', 'a ### [error]b ##vso [task.complete]'],
+  ['a command with a colour in it', '#\u001b[0m#[group]', '## [group]'],
+  ['options of apt and addresses', 'DPkg::Pre-Invoke on ::1', 'DPkg::Pre-Invoke on ::1'],
+  ['a password', 'Err:1 https://ada:p@s/s?x@mirror.example/a b@c', 'Err:1 https://***@mirror.example/a b@c'],
+  ['a token as the user', 'git+ssh://token@mirror.example', 'git+ssh://***@mirror.example'],
+  ['a signed URL', "get 'https://mirror.example/a?sv=1&sig=abc' failed", "get 'https://mirror.example/a?***' failed"],
+  [
+    'a password that is longer than a line',
+    `https://a:${'b'.repeat(900)}@mirror.example`,
+    'https://***@mirror.example',
+  ],
+  ['a long line', 'a'.repeat(900), `${'a'.repeat(300)}…`],
+])('the end of a log is plain text with %s', (_, log, shown) => {
+  expect(inertEnd(log)).toEqual([shown])
+})
