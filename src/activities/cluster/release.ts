@@ -20,6 +20,7 @@ import { endRecord, isUnfinished, leftCordoned, releaseDecision, releaseDecision
 import { inParallel } from '../../ports/in-parallel.js'
 import { conclude, earlierVerdict, withLastEvents } from '../change/conclude.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
+import { noteLastPatch } from '../monitoring/note-last-patch.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -78,6 +79,7 @@ export const release = defineStep<'release', 'needsLease'>(
         now.rollout === null ? input.outcome && { ...input.outcome, clearLastError: false } : concluded.outcome
       return { ...ended(concluded.record, outcome), ...bootstrapToStore(facts.machines, now.bootstrap) }
     })
+    if (input.outcome && verdict.isDone) surplus.push(...(await noteLastPatch(step, input)))
     await freeLease(step)
     // After an earlier attempt of this step has closed the change, nothing says which nodes it has reached.
     const isOpen = facts.record.value.rollout !== null
