@@ -53,8 +53,8 @@ export class RunLock implements OwnLock {
     return takeoverFrom(holder, this.#known)
   }
 
-  async beforeWrite(holder: string, signal: Deadline): Promise<void> {
-    await this.#read(signal)
+  async afterLoss(holder: string, lease: Lock): Promise<void> {
+    this.#known = lease
     await this.#refuseAfterTakeover(holder)
   }
 

@@ -1,20 +1,21 @@
 import type { ClusterRecord } from '../../core/record.js'
 import { portErrorKind } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
+import { mayStillWrite, type Step } from '../run/define-step.js'
 
 const MOST_CONFLICTS = 5
 
 /** Changes the data in the ConfigMap `noderoll`. Repeats the change if another client writes at the same time. */
 export async function updateRecord(
-  { world, connections: { records }, attempt, holder }: Step,
+  step: Step,
   decide: (record: ClusterRecord) => ClusterRecord,
 ): Promise<ClusterRecord> {
+  const { attempt } = step
+  const { records } = step.connections
   for (let conflicts = 0; ; conflicts++) {
     const found = await records.read(attempt.signal)
     const wanted = decide(found.value)
     if (JSON.stringify(wanted) === JSON.stringify(found.value)) return found.value
-    await world.ownLock?.beforeWrite(holder, attempt.signal)
-    attempt.mayStillAct()
+    await mayStillWrite(step)
     try {
       return (await records.write(wanted, found.version, attempt.signal)).value
     } catch (error) {

@@ -2,7 +2,7 @@ import { failure } from '../../api/failures.js'
 import type { Refused, Writer } from '../../core/marks/transition.js'
 import type { NodeChange, NodeRecord } from '../../core/model/node.js'
 import { portErrorKind } from '../../ports/errors.js'
-import type { Step } from '../run/define-step.js'
+import { mayStillWrite, type Step } from '../run/define-step.js'
 
 /** Maximum number of retries if other clients keep changing the node. */
 const MOST_CONFLICTS = 8
@@ -19,11 +19,13 @@ interface Decision {
  * read the node.
  */
 export async function changeNode<D extends Decision>(
-  { world, connections: { cluster }, attempt, holder }: Step,
+  step: Step,
   name: string,
   decide: (node: NodeRecord) => D,
   found: NodeRecord | null = null,
 ): Promise<{ readonly node: NodeRecord; readonly decision: D } | null> {
+  const { attempt } = step
+  const { cluster } = step.connections
   for (let tries = 0; tries <= MOST_CONFLICTS; tries++) {
     const isFresh = tries > 0 || found === null
     const node = isFresh ? await cluster.node(name, attempt.signal) : found
@@ -33,8 +35,7 @@ export async function changeNode<D extends Decision>(
       if (isFresh) return { node, decision }
       continue
     }
-    await world.ownLock?.beforeWrite(holder, attempt.signal)
-    attempt.mayStillAct()
+    await mayStillWrite(step)
     try {
       const changed = await cluster.patchNode(name, node.resourceVersion, decision.change, attempt.signal)
       return { node: changed, decision }

@@ -93,12 +93,7 @@ export function defineStep<
       await world.ownLock?.beforeStep(holder)
       tell = (about, event) => tellNode(connections.cluster, holder, about, event)
       if (attempt.isFirst) report(events?.began?.(input))
-      const mustHoldLease = async () => {
-        const { value } = await connections.records.lease(attempt.signal)
-        if (isSameRollout(value.holder, holder)) return
-        await world.ownLock?.beforeWrite(holder, attempt.signal)
-        throw leaseLost(value.signOfLife ? sayOwner(value.signOfLife) : value.holder)
-      }
+      const mustHoldLease = (): Promise<void> => checkLease(step)
       const step: LeaseStep = { world, connections, attempt, holder, spec, tell, mustHoldLease }
       const output = await run(input, step)
       return limit?.reportsWork ? { ...output, workedSeconds: attempt.sinceScheduledMs() / 1000 } : output
@@ -126,6 +121,19 @@ export function defineStep<
       throw failed
     }
   }
+}
+
+async function checkLease({ world, connections, attempt, holder }: Step): Promise<void> {
+  const { value } = await connections.records.lease(attempt.signal)
+  if (isSameRollout(value.holder, holder)) return
+  await world.ownLock?.afterLoss(holder, value)
+  throw leaseLost(value.signOfLife ? sayOwner(value.signOfLife) : value.holder)
+}
+
+/** Throws if the step must not write. `noderoll run` can sleep through a takeover, and none of its clocks may show it. */
+export async function mayStillWrite(step: Step): Promise<void> {
+  if (step.world.ownLock) await checkLease(step)
+  step.attempt.mayStillAct()
 }
 
 export function leaseLost(holder: string | null): ApplicationFailure {

@@ -150,4 +150,19 @@ describeRollout('the lock of noderoll run, seen from another computer', {}, (bed
     expect((await other.run(['accept', 'prod', '0a1b2c3d', '--reason', 'known'])).stderr).toContain('no open failure')
     expect((await other.run(['undo'])).stderr).toContain('to agree, add --yes')
   })
+
+  it('lets a holder start its machine after a release by hand, but write nothing', { timeout: LIMIT_MS }, async () => {
+    const { computer, job } = await silencedWithMachineOff('SIGSTOP')
+    const other = await runner('job-2')
+    const printed = /^ +noderoll (release .*)$/m.exec((await other.run(['status'])).stdout)?.[1] ?? ''
+    expect(await other.run(printed.split(' '))).toMatchObject({ code: 0 })
+    const world = async () => [await bed.record(), (await bed.nodes()).map(isCordoned)]
+    const before = await world()
+
+    await signalJob(computer, job, 'SIGCONT')
+
+    expect(await job.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('no longer holds the Lease') })
+    expect(machines()).toEqual(['running large', 'running small'])
+    expect(await world()).toEqual(before)
+  })
 })
