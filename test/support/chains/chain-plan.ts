@@ -50,7 +50,7 @@ const CHAIN = fc.record({
 
 type ValueOf<A> = A extends fc.Arbitrary<infer T> ? T : never
 export type Attempt = ValueOf<typeof ATTEMPT>
-export type ChainPlan = ValueOf<typeof CHAIN> & { readonly way: ChainWay }
+export type ChainPlan = ValueOf<typeof CHAIN> & { readonly way: ChainWay; readonly slowStart?: boolean }
 export type Fault = ChainPlan['fault']
 
 /** A gate is read after the last node only in a soak. Without one, a rollout can be done before the gate fails. */
@@ -66,10 +66,11 @@ export function planChain(seed: number, number: number, ways: readonly ChainWay[
   const way = ways[number % ways.length]
   if (plan === undefined || way === undefined) throw new Error(`there is no chain ${number}`)
   const size = plan.life.includes('dead node') ? 4 : plan.size
-  return { way, ...plan, size, rules: [...new Set([...plan.rules, ...(NEEDED_RULES[plan.fault] ?? [])])] }
+  const slowStart = Math.floor(number / ways.length) % 2 === 1
+  return { way, ...plan, size, slowStart, rules: [...new Set([...plan.rules, ...(NEEDED_RULES[plan.fault] ?? [])])] }
 }
 
-export function sayPlan({ way, size, atOnce, fault, rules, life, bootMs }: ChainPlan): string {
+export function sayPlan({ way, size, atOnce, fault, rules, life, bootMs, slowStart }: ChainPlan): string {
   const boots = bootMs > 0 ? ', slow boots' : ''
-  return `${way}, ${size} nodes, ${atOnce} at once${boots}; fault: ${fault}; rules: ${rules.join(', ') || 'none'}; life: ${life.join(', ') || 'tidy'}`
+  return `${way}, ${size} nodes, ${atOnce} at once${slowStart ? ' after a slow start' : ''}${boots}; fault: ${fault}; rules: ${rules.join(', ') || 'none'}; life: ${life.join(', ') || 'tidy'}`
 }

@@ -191,6 +191,7 @@ export class Chain {
     const stages = [...canary, ...(approval || has('last soak') ? [{ ...approval, ...soak('last soak') }] : [])]
     return {
       ...(await this.#pool.spec(version)),
+      ...(this.#plan.slowStart && { slowStart: true }),
       checkInterval: '1s',
       workloads: { timeout: '30s', maxUnavailable: this.#plan.atOnce },
       ...(stages.length > 0 && { stages }),
