@@ -64,8 +64,8 @@ function readKeys(env: Variables, rights: Rights): SshKeys {
   const privateKey = env[KEY_FILE] ? contentOf(KEY_FILE, env[KEY_FILE], problems) : null
   if (problems.length > 0)
     throw new PortError('refused', problems.map(({ where, what, fix }) => `${where}: ${what}; ${fix}`).join('. '))
-  // `ssh` runs its commands with $SHELL, and the account of a worker may have no shell.
-  const variables = isUsersSetup ? env : { ...env, SHELL: '/bin/sh' }
+  // `ssh` runs its commands with $SHELL, and a system account has none. A user's ProxyCommand may need the user's shell.
+  const variables = isUsersSetup && env.SHELL?.endsWith('sh') ? env : { ...env, SHELL: '/bin/sh' }
   return { knownHosts, privateKey, agent: env[AGENT] || null, variables }
 }
 

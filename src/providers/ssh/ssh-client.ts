@@ -5,6 +5,7 @@ import { isTemporary, PortError } from '../../ports/errors.js'
 import { type Address, mustBePlain } from './address.js'
 import type { SshEnvironment, SshKeys } from './environment.js'
 import { BUSY, UNSUPPORTED } from './host-scripts.js'
+import { LoginPace } from './login-pace.js'
 import { type Executed, execute } from './openssh/command.js'
 import { Connection } from './openssh/connection.js'
 import { ownSudoPassword } from './sudo/own-password.js'
@@ -13,11 +14,10 @@ import type { SudoPassword } from './sudo/password.js'
 export type { Address }
 
 const IDLE_MS = 30_000
-/**
- * Minimum time between a failed connection and the next attempt. Until then, all requests to the host fail immediately.
- * A host that reboots is out of service, so noderoll tries it again sooner than a host that has refused the login.
- */
-const REST_MS = { refused: 2_000, unreachable: 500 }
+/** After a failed login, all requests to the host fail immediately for some time. This is its minimum after a refusal. */
+const REFUSED_MS = 2_000
+/** A firewall counts the logins of all clients together. */
+const PACE = new LoginPace()
 
 /** The output of a script follows this line. Text before it comes from the login, for example from `.bashrc`. */
 const OUTPUT_BEGINS = '--- noderoll ---'
@@ -97,7 +97,11 @@ export class SshClient {
     }
     const opening = this.#connect(host, forget)
     this.#connections.set(key, opening)
-    opening.catch((error) => setTimeout(forget, isTemporary(error) ? REST_MS.unreachable : REST_MS.refused).unref())
+    PACE.count(host, performance.now())
+    opening.catch((error: unknown) => {
+      const pauseMs = PACE.pauseMsAfterFailure(host, performance.now())
+      setTimeout(forget, isTemporary(error) ? pauseMs : Math.max(pauseMs, REFUSED_MS)).unref()
+    })
     return opening
   }
 

@@ -1,4 +1,5 @@
 import { type FailureType, failure } from '../../../api/failures.js'
+import { PortError } from '../../../ports/errors.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import type { TaskCall, TaskRun } from '../../../ports/tasks.js'
 import type { Step } from '../../run/define-step.js'
@@ -22,6 +23,8 @@ export function untilEnded({ connections, attempt }: Step, awaited: Awaited): Pr
   const tasks = capabilityOf(connections.machines, 'tasks')
   const what = `${run.program} of task ${call.name}`
   let output = ''
+  // An earlier step starts `apply`.
+  let hasStarted = run.program === 'apply'
   return waitFor<string>(attempt, {
     slowestSeconds: 1,
     limit: {
@@ -33,7 +36,12 @@ export function untilEnded({ connections, attempt }: Step, awaited: Awaited): Pr
         ),
     },
     look: async () => {
-      const state = await tasks.stateOf(call, run, attempt.signal)
+      const state = await tasks.stateOf(call, run, attempt.signal).catch((error: unknown) => {
+        if (!hasStarted || !(error instanceof PortError) || error.onlyHere) throw error
+        // The program itself can break sudo or the login for a moment, for example when it restarts SSSD.
+        throw new PortError('unreachable', `could not read the state of ${what}: ${error.message}`, { cause: error })
+      })
+      hasStarted = true
       if (state.kind === 'notStarted') {
         await awaited.start()
         return { why: [`${what} is starting on ${host}`] }

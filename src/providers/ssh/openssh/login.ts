@@ -97,13 +97,16 @@ async function usersLogin(host: Address, { variables }: SshKeys): Promise<Omit<L
   const setting = (key: string): string => new RegExp(`^${key} (.*)`, 'm').exec(settings)?.[1] ?? ''
   const port = Number(setting('port'))
   const byName = name !== destination && isHostName(name) ? [{ HostKeyAlias: asKnown(name, port) }] : []
+  const hasProxy = /^proxy(jump|command) /m.test(settings)
+  // This limit would include the start of a proxy, which may first sign in to a cloud.
+  const ConnectTimeout = Number(setting('connecttimeout')) || (hasProxy ? undefined : CONNECT_SECONDS)
   return {
     where: `${name} (${setting('hostname')}:${port})`,
     user: setting('user'),
     destination,
-    args: [...given, ...asArguments({ ConnectTimeout: Number(setting('connecttimeout')) || CONNECT_SECONDS })],
+    args: [...given, ...asArguments({ ConnectTimeout })],
     hostKeys: [{}, ...byName],
-    hasProxy: /^proxy(jump|command) /m.test(settings),
+    hasProxy,
     knownHosts: null,
   }
 }

@@ -48,7 +48,7 @@ async function filesIn(folder: string): Promise<TaskFile[]> {
       bytes += found.isFile() ? found.size : 0
       if (bytes > MOST_MIB * 1024 * 1024 || ++entries > MOST_ENTRIES)
         throw refused(
-          `${folder} has more than ${MOST_MIB} MiB or ${MOST_ENTRIES} files; let the program prepare download large files`,
+          `${folder} has more than ${MOST_MIB} MiB or ${MOST_ENTRIES} files and folders; pack small files into an archive, or let the program prepare download large files`,
         )
       if (found.isDirectory()) waiting.push(`${path}/`)
       else if (found.isFile()) files.push({ path, content: asLinuxText(await readFile(real)) })
