@@ -22,7 +22,7 @@ const ZONES = 3
 const NODE_SECONDS = 210
 const SETTLE_SECONDS = 5
 
-const bed = await BenchBed.open('embedded')
+const bed = await BenchBed.open('real')
 const { api } = bed.kube
 const cluster = await startCluster()
 try {
