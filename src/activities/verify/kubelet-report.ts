@@ -1,11 +1,34 @@
 import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
 import { PortError } from '../../ports/errors.js'
+import type { Watching } from '../../ports/watching.js'
 import type { Step } from '../run/define-step.js'
-import type { Seen } from '../run/wait.js'
+import { pause, type Seen } from '../run/wait.js'
 
 const NOT_ALLOWED =
   'noderoll may not read the Leases of nodes, so it waited for the node monitor after each restart of services. ' +
   'Apply deploy/rbac.yaml again: its Role noderoll-node-leases allows "get" on leases in kube-node-lease'
+
+const RENEWAL_POLL_MS = 250
+
+/** Calls `wake` at the next renewal of a Lease. It polls, because noderoll's Role allows no watch of Leases. */
+export function watchRenewal({ connections, attempt: { signal } }: Step, node: string, wake: () => void): Watching {
+  let isOpen = true
+  const read = (): Promise<string | null> => connections.cluster.leaseRenewal(node, signal)
+  const untilRenewed = async (): Promise<void> => {
+    const first = await read()
+    if (first === null) return
+    do await pause(RENEWAL_POLL_MS, signal)
+    while (isOpen && (await read()) === first)
+    if (isOpen) wake()
+  }
+  // `kubeletReport` reads the same Lease, and handles the errors.
+  untilRenewed().catch(() => undefined)
+  return {
+    close: () => {
+      isOpen = false
+    },
+  }
+}
 
 /**
  * Returns a check that passes when the kubelet has renewed its Lease since the first call. A Node stays Ready for

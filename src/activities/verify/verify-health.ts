@@ -16,7 +16,7 @@ import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
 import { checkOffer } from './check-offer.js'
-import { kubeletReport } from './kubelet-report.js'
+import { kubeletReport, watchRenewal } from './kubelet-report.js'
 import { checkEarlierFailure, checkNode, needsNode } from './node-checks.js'
 
 /**
@@ -49,7 +49,11 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     watch: (now) => {
       wake = now
       if (!needsNode(input)) return []
-      return [job.node === null ? cluster.watchRecentNodes(now) : cluster.watchNode(job.node, now)]
+      if (job.node === null) return [cluster.watchRecentNodes(now)]
+      return [
+        cluster.watchNode(job.node, now),
+        ...(input.needsKubeletReport ? [watchRenewal(step, job.node, now)] : []),
+      ]
     },
     partlyWatched: job.type !== 'worker',
     limit: timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed', 'the node did not pass all checks'),

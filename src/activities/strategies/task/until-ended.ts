@@ -27,6 +27,8 @@ export function untilEnded({ connections, attempt }: Step, awaited: Awaited): Pr
   let hasStarted = run.program === 'apply'
   return waitFor<string>(attempt, {
     slowestSeconds: 1,
+    // Each poll starts processes on the host, which slow the program down. So rest at least as long as a poll takes.
+    leastSeconds: 0,
     limit: {
       seconds: awaited.sinceSeconds + timeoutSeconds,
       fail: (why) =>
