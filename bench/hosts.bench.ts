@@ -14,7 +14,10 @@ async function count(workers: number): Promise<void> {
   const cluster = await bed.startCluster({ workers, kubelets: { leaseRenewMs: 20_000 } })
   try {
     await cluster.kubelets.runOn(hosts)
-    await bed.roll(await bed.specOf({ machines, task: 'patch', overrideMaxUnavailable: '10%' }), 'hosts')
+    await bed.roll(
+      await bed.specOf({ machines, task: 'patch', slowStart: true, overrideMaxUnavailable: '10%' }),
+      'hosts',
+    )
   } finally {
     await cluster.close()
     await bed.close()

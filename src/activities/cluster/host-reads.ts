@@ -51,10 +51,18 @@ async function anyDiffers(
   { members }: ClusterNodes,
   isAsked: (machine: Machine) => boolean,
 ): Promise<boolean> {
-  const asked = members.filter(({ machine, whySkipped }) => machine.host && !whySkipped && isAsked(machine))
-  const found = await inParallel(asked, HOSTS_AT_ONCE, async ({ machine }) => {
-    const now = await connections.machines.get(machine.id, attempt.signal)
-    return now?.power !== machine.power || (now.power !== 'unknown' && !isDeepStrictEqual(now, machine))
+  const hosts = new Map<string, Machine[]>()
+  for (const { machine, whySkipped } of members)
+    if (machine.host && !whySkipped && isAsked(machine))
+      hosts.set(machine.name, [...(hosts.get(machine.name) ?? []), machine])
+  const found = await inParallel([...hosts.values()], HOSTS_AT_ONCE, async (roles) => {
+    // The roles of a host take turns, because sshd can limit the sessions of a connection.
+    for (const listed of roles) {
+      const now = await connections.machines.get(listed.id, attempt.signal)
+      if (now?.power === 'unknown' && listed.power === 'unknown') return false
+      if (!isDeepStrictEqual(now, listed)) return true
+    }
+    return false
   })
   return found.includes(true)
 }

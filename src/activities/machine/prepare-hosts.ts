@@ -34,7 +34,7 @@ export const prepareHosts = defineStep<'prepareHosts', 'needsLease'>(
 )
 
 /** The hosts get their files in turns, so a shared limit would depend on their number. */
-function withOwnLimit(attempt: Attempt, seconds: number): HostCopy {
+export function withOwnLimit(attempt: Attempt, seconds: number): HostCopy {
   return async (host, copy) => {
     const { fail } = timeLimit(seconds, 'machineTimeout', 'Unreachable', `${host} did not get its files`)
     const limit = { seconds: attempt.sinceScheduledMs() / 1000 + seconds, fail }

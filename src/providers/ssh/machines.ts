@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { KeptReads } from '../../core/hosts/kept-reads.js'
 import type { Machine, MachineType, RebootSignal } from '../../core/model/machine.js'
 import { printableLine } from '../../core/printable.js'
-import type { Deadline } from '../../ports/deadline.js'
+import { type Deadline, unlessAborted } from '../../ports/deadline.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import {
@@ -38,8 +38,8 @@ import { SshTasks } from './tasks/tasks.js'
 import { ACCEPT, CONFIRM, FINISH_REVERT, REVERT, UPDATE } from './update-scripts.js'
 import type { WantedService } from './wanted-service.js'
 
-/** Longer than the time for which the client remembers a failed login. */
-const SECOND_TRY_MS = 1_000
+/** Lets the client notice that a connection has ended. */
+const SECOND_TRY_MS = 100
 /** Lower than `HOSTS_AT_ONCE`, because copying files needs much more bandwidth than reading the state of a host. */
 const COPIES_AT_ONCE = 10
 
@@ -252,7 +252,7 @@ export class SshMachines implements Machines, Services, OperatingSystem {
     const hasAnswered = this.#reads.of(host.name)?.found.identity !== undefined
     const found = await this.#readOrWhy(host, release, signal)
     if (!hasAnswered || !isTemporary(found.error)) return found
-    await sleep(SECOND_TRY_MS)
+    await unlessAborted(sleep(this.#ssh.pauseMs(host) + SECOND_TRY_MS), signal)
     return this.#readOrWhy(host, release, signal)
   }
 

@@ -6,6 +6,7 @@ import { type Address, mustBePlain } from './address.js'
 import type { SshEnvironment, SshKeys } from './environment.js'
 import { BUSY, UNSUPPORTED } from './host-scripts.js'
 import { LoginPace } from './login-pace.js'
+import { type Hold, OpenConnections } from './open-connections.js'
 import { type Executed, execute } from './openssh/command.js'
 import { Connection } from './openssh/connection.js'
 import { ownSudoPassword } from './sudo/own-password.js'
@@ -13,7 +14,6 @@ import type { SudoPassword } from './sudo/password.js'
 
 export type { Address }
 
-const IDLE_MS = 30_000
 /** After a failed login, all requests to the host fail immediately for some time. This is its minimum after a refusal. */
 const REFUSED_MS = 2_000
 /** A firewall counts the logins of all clients together. */
@@ -35,14 +35,15 @@ const NO_LOGIN = 254
 
 interface Shared {
   readonly connection: Connection
-  /** Keeps the connection open until the returned function is called. */
-  hold(): () => void
+  readonly hold: Hold
 }
 
 /** Runs scripts on hosts over SSH. Keeps one connection to each host. */
 export class SshClient {
   readonly #environment: SshEnvironment
   readonly #connections = new Map<string, Promise<Shared>>()
+  readonly #pauses = new Map<string, number>()
+  readonly #opened = new OpenConnections()
   readonly #sudo: Pick<SudoPassword, 'execute'>
   #keys: SshKeys
 
@@ -84,6 +85,11 @@ export class SshClient {
     return this.run(host, script, args, signal, undefined, 'unreachable')
   }
 
+  /** Returns the length of the pause after a failed login, or 0 if noderoll may log in now. */
+  pauseMs(host: Address): number {
+    return this.#pauses.get(keyOf(host)) ?? 0
+  }
+
   #connection(host: Address): Promise<Shared> {
     const keys = this.#environment()
     // The key of a connected host may be revoked now. Running commands keep their old connections.
@@ -100,7 +106,12 @@ export class SshClient {
     PACE.count(host, performance.now())
     opening.catch((error: unknown) => {
       const pauseMs = PACE.pauseMsAfterFailure(host, performance.now())
-      setTimeout(forget, isTemporary(error) ? pauseMs : Math.max(pauseMs, REFUSED_MS)).unref()
+      const restMs = isTemporary(error) ? pauseMs : Math.max(pauseMs, REFUSED_MS)
+      this.#pauses.set(key, restMs)
+      setTimeout(() => {
+        this.#pauses.delete(key)
+        forget()
+      }, restMs).unref()
     })
     return opening
   }
@@ -133,9 +144,9 @@ export class SshClient {
   async #open(host: Address, jump: Shared | undefined, forget: () => void): Promise<Shared> {
     const releaseJump = jump?.hold()
     try {
-      const connection = await Connection.open(host, this.#keys, jump?.connection ?? null)
-      void connection.ended.then(forget).then(releaseJump)
-      return closedWhenIdle(connection, forget)
+      const shared = await this.#opened.add(() => Connection.open(host, this.#keys, jump?.connection ?? null), forget)
+      void shared.connection.ended.then(releaseJump)
+      return shared
     } catch (error) {
       releaseJump?.()
       throw error
@@ -145,23 +156,6 @@ export class SshClient {
 
 function keyOf({ name, address, port, user, jump }: Address): string {
   return JSON.stringify([name, address, port, user, jump && keyOf(jump)])
-}
-
-function closedWhenIdle(connection: Connection, forget: () => void): Shared {
-  let holders = 0
-  const idle = setTimeout(() => {
-    if (holders > 0) return
-    forget()
-    connection.close()
-  }, IDLE_MS).unref()
-  const hold = (): (() => void) => {
-    holders++
-    return () => {
-      holders--
-      idle.refresh()
-    }
-  }
-  return { connection, hold }
 }
 
 function outputOf(ended: Executed, name: string, user: string, failed: 'refused' | 'unreachable'): string {

@@ -84,6 +84,18 @@ describeRollout('a rollout among other hosts', {}, (bed) => {
     expect(reboots()).toEqual(expected)
   })
 
+  it('is done although a read for the verdict loses its connection', async () => {
+    await start(1)
+    let breaks = 0
+    fleet.breaksAt = () => breaks > 0 && breaks-- > 0
+    bed.beforeStep = async (step) => {
+      if (step === 'release') breaks = 1
+    }
+
+    expect(await roll({ task: 'patch' })).toMatchObject({ kind: 'completed', result: { account: { changed: 1 } } })
+    expect(breaks).toBe(0)
+  })
+
   it('changes each host once with two workers, although a check loses its connection', async () => {
     await start(3)
     const second = await startLocalWorker({ address: bed.address, namespace: bed.namespace, taskQueue: bed.taskQueue })

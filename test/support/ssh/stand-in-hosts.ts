@@ -9,12 +9,14 @@ import { Connection } from '../../../src/providers/ssh/openssh/connection.js'
 import { REBOOT, REBOOT_SIGNAL } from '../../../src/providers/ssh/reboot-scripts.js'
 import { SshClient } from '../../../src/providers/ssh/ssh-client.js'
 import { SudoPassword } from '../../../src/providers/ssh/sudo/password.js'
-import { CHECK, INSTALL, START, STATE } from '../../../src/providers/ssh/tasks/scripts.js'
+import { CHECK, EFFECT, INSTALL, START, STATE } from '../../../src/providers/ssh/tasks/scripts.js'
 
-const SCRIPTS = { READ, VERSIONS, REBOOT, REBOOT_SIGNAL, CHECK, INSTALL, START, STATE }
+const SCRIPTS = { READ, VERSIONS, REBOOT, REBOOT_SIGNAL, CHECK, INSTALL, START, STATE, EFFECT }
 type Script = keyof typeof SCRIPTS
 
 const NO_KEYS = { NODEROLL_SSH_KNOWN_HOSTS: '/dev/null', NODEROLL_SSH_KEY_FILE: '/dev/null' }
+
+let created = 0
 
 /** A worker host with pending updates that need a reboot. Its programs and reboots end at once, so nothing polls. */
 export class StandInHost implements KubeletHost {
@@ -33,7 +35,8 @@ export class StandInHost implements KubeletHost {
 
   constructor(number: number) {
     this.name = `w-${number}`
-    const address = `198.18.${number >> 8}.${number & 255}`
+    // The client remembers the logins to each address, also those of an earlier test.
+    const address = `198.18.${++created >> 8}.${created & 255}`
     this.ids = { bootId: randomUUID(), machineId: randomUUID().replaceAll('-', ''), systemUuid: randomUUID(), address }
   }
 
@@ -51,6 +54,8 @@ export class StandInHost implements KubeletHost {
         return this.#wantsReboot ? 'yes\n' : 'no\n'
       case 'REBOOT':
         if (args[0] === bootId) this.#reboot()
+        return ''
+      case 'EFFECT':
         return ''
       case 'INSTALL':
         this.#hasFiles = true
