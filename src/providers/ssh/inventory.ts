@@ -6,6 +6,7 @@ import { PortError } from '../../ports/errors.js'
 import { type Address, parseAddress } from './address.js'
 import { groupsIn, type InventoryFiles, readInventoryFiles, varsFoldersIn } from './ansible/files.js'
 import type { Groups, Values, VarsFolders } from './ansible/groups.js'
+import { Reading } from './ansible/reading.js'
 import { filledIn, type TemplateHost } from './ansible/template.js'
 import { jumpInArguments, NO_JUMP } from './jump-hosts.js'
 import type { SshOptions } from './options.js'
@@ -22,8 +23,11 @@ interface Parsed {
   readonly inventory: Inventory
 }
 
-/** Each call of the provider reads the inventory. Parse it again only if a file has changed. */
-const parsed = new WeakMap<SshOptions, Parsed>()
+const MOST_NAMED_GROUPS = 10
+
+/** Each call of the provider needs the inventory. Read it again only if a file has changed. */
+const lastReads = new WeakMap<SshOptions, { readonly reading: Reading; readonly parsed: Parsed }>()
+const runningReads = new WeakMap<SshOptions, Promise<Parsed>>()
 
 /** Returns the hosts of the cluster. */
 export async function readHosts(options: SshOptions): Promise<readonly Host[]> {
@@ -31,25 +35,31 @@ export async function readHosts(options: SshOptions): Promise<readonly Host[]> {
 }
 
 export async function readInventory(options: SshOptions): Promise<Parsed> {
+  const running = runningReads.get(options)
+  if (running !== undefined) return running
+  const last = lastReads.get(options)
+  if (last?.reading.isCurrent()) return last.parsed
+  const read = readAgain(options, last?.parsed).finally(() => runningReads.delete(options))
+  runningReads.set(options, read)
+  return read
+}
+
+async function readAgain(options: SshOptions, last: Parsed | undefined): Promise<Parsed> {
+  const reading = new Reading()
   const files =
     options.inventory === undefined
       ? { folder: '', sources: [{ path: 'the spec', text: inventoryOf(options) }], variables: [] }
-      : await readInventoryFiles(options.inventory)
-  const last = parsed.get(options)
-  const found = last !== undefined && isDeepStrictEqual(last.files, files) ? last : parse(files, options)
-  parsed.set(options, found)
-  return found
+      : await readInventoryFiles(options.inventory, reading)
+  const parsed = last !== undefined && isDeepStrictEqual(last.files, files) ? last : parse(files, options)
+  lastReads.set(options, { reading, parsed })
+  return parsed
 }
 
 function parse(files: InventoryFiles, options: SshOptions): Parsed {
   const groups = groupsIn(files)
   const { roles, isKubespray } = roleGroups(groups)
   const names = [...new Set(roles.flatMap((role) => [...role.hosts.keys()]))]
-  if (names.length === 0)
-    throw new PortError(
-      'refused',
-      `${options.inventory ?? 'the spec'} has no hosts in ${Object.values(ROLE_NAMES).join(', ')}; add at least one host, or make your groups children of these groups`,
-    )
+  if (names.length === 0) throw withoutRoles(options.inventory ?? 'the spec', groups)
   const bastions = isKubespray && options.jump === undefined ? [...groups.hostsIn('bastion')].slice(0, 1) : []
   const [bastion] = [...groups.valuesOf(bastions, varsFoldersIn(files))].map(([name, variables]) => ({
     name,
@@ -74,6 +84,16 @@ function parse(files: InventoryFiles, options: SshOptions): Parsed {
   })
   const name = options.inventory === undefined ? 'the spec' : basename(options.inventory)
   return { files, hosts, inventory: { name, hosts: [...listed, ...hostsWithoutRole(groups, new Set(names), files)] } }
+}
+
+function withoutRoles(name: string, groups: Groups): PortError {
+  const what = `${name} has no hosts in ${Object.values(ROLE_NAMES).join(', ')}`
+  const own = groups.names.filter((one) => !['all', 'ungrouped'].includes(one) && groups.hostsIn(one).size > 0)
+  if (own.length === 0) return new PortError('refused', `${what}; add at least one host to these groups`)
+  const more = own.length > MOST_NAMED_GROUPS ? ` and ${own.length - MOST_NAMED_GROUPS} more` : ''
+  const fix =
+    'list the groups of your workers as children of nodes ([nodes:children]), and those of the control plane as children of masters'
+  return new PortError('refused', `${what}, only in ${own.slice(0, MOST_NAMED_GROUPS).join(', ')}${more}; ${fix}`)
 }
 
 /** These hosts may belong to others. So their encrypted or invalid variables must not refuse the inventory. */

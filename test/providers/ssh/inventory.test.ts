@@ -22,7 +22,7 @@ it.each([
   ['a range with the step 0', '[nodes]\nw-[1:3:0]', /range of hosts is not valid/],
   ['a port that is no number', '[nodes]\nw-1 ansible_port=ssh', /ansible_port of host w-1 is not a valid port/],
   ['a list of hosts in YAML', 'nodes:\n  hosts: [w-1]', /nodes.hosts: .*not a list/],
-  ['other group names', '[rack1]\nw-1', /make your groups children of these groups/],
+  ['other group names', '[rack1]\nw-1\n[empty]\n[rack2]\nw-2', /only in rack1, rack2; .*\[nodes:children\]/],
   ['a plugin', 'plugin: amazon.aws.aws_ec2', /inventory plugin.*ansible-inventory --list/],
   ['a script', '#!/bin/sh\necho {}', /inventory script.*ansible-inventory --list/],
   ['an encrypted file', VAULT, /Ansible Vault.*ansible-inventory --list/],

@@ -1,12 +1,12 @@
-import { readdir, realpath, stat } from 'node:fs/promises'
-import { dirname, extname, join, sep } from 'node:path'
+import { readdir, realpath } from 'node:fs/promises'
+import { dirname, extname, join, relative, sep } from 'node:path'
 import { PortError } from '../../../ports/errors.js'
-import { readText, understand, unreadable } from '../configuration.js'
+import { understand, unreadable } from '../configuration.js'
 import { Groups, type VarsFolders } from './groups.js'
 import { addIni } from './ini.js'
+import { FIELD, type Reading } from './reading.js'
 import { addYaml, valuesIn } from './yaml.js'
 
-const FIELD = 'machines.inventory'
 const VARS_FOLDERS = ['group_vars', 'host_vars']
 /** In the order in which Ansible looks for the variables of a group or a host. */
 const YAML_ENDINGS = ['', '.yml', '.yaml', '.json']
@@ -26,23 +26,26 @@ export interface InventoryFiles {
 }
 
 /** Reads an inventory file or folder, and the files in its folders `group_vars` and `host_vars`. */
-export async function readInventoryFiles(path: string): Promise<InventoryFiles> {
-  const isFolder = (await stat(path).catch(unreadable(path, FIELD))).isDirectory()
+export async function readInventoryFiles(path: string, reading: Reading): Promise<InventoryFiles> {
+  const found = await reading.visit(path)
+  const isFolder = found.isDirectory()
   const folder = isFolder ? path : dirname(path)
   const root = await realpath(folder)
   const sources = isFolder
-    ? await filesIn(path, root, (name) => !IGNORED.test(name))
-    : [{ path, text: await readText(path, FIELD) }]
+    ? await filesIn(path, root, reading, (name) => !IGNORED.test(name))
+    : [{ path, text: await reading.textOf(path, found) }]
   // The output of `ansible-inventory --list` already contains all variables.
-  if (sources.every(({ text }) => /^\s*\{.*"_meta"\s*:/s.test(text))) return { folder, sources, variables: [] }
+  if (sources.every(({ text }) => /^\s*\{.*?"_meta"\s*:/s.test(text))) return { folder, sources, variables: [] }
   const isVariables = (name: string, depth: number): boolean =>
     depth === 0 ? VARS_FOLDERS.includes(name) : depth === 1 || YAML_ENDINGS.includes(extname(name))
-  return { folder, sources, variables: await filesIn(folder, root, isVariables) }
+  if (!isFolder) await reading.visit(folder)
+  return { folder, sources, variables: await filesIn(folder, root, reading, isVariables) }
 }
 
 async function filesIn(
   folder: string,
   root: string,
+  reading: Reading,
   isWanted: (name: string, depth: number) => boolean,
   depth = 0,
 ): Promise<TextFile[]> {
@@ -53,8 +56,9 @@ async function filesIn(
     // Files outside of the folder could contain secrets of the worker.
     if (!(await realpath(path).catch(unreadable(path, FIELD))).startsWith(join(root, sep)))
       throw new PortError('refused', `${path} is a link that leaves ${root}; replace it with a copy, or ${USE_LIST}`)
-    if ((await stat(path)).isDirectory()) files.push(...(await filesIn(path, root, isWanted, depth + 1)))
-    else files.push({ path, text: await readText(path, FIELD) })
+    const found = await reading.visit(path)
+    if (found.isDirectory()) files.push(...(await filesIn(path, root, reading, isWanted, depth + 1)))
+    else files.push({ path, text: await reading.textOf(path, found) })
   }
   return files
 }
@@ -73,9 +77,14 @@ export function groupsIn({ sources }: InventoryFiles): Groups {
 }
 
 export function varsFoldersIn({ folder, variables }: InventoryFiles): VarsFolders {
+  const byPlace = new Map<string, TextFile[]>()
+  for (const file of variables)
+    for (let place = relative(folder, file.path); place.includes(sep); place = dirname(place)) {
+      if (!byPlace.has(place)) byPlace.set(place, [])
+      byPlace.get(place)?.push(file)
+    }
   return (kind, name) => {
-    const places = YAML_ENDINGS.map((ending) => join(folder, kind, name + ending))
-    const found = places.map((place) => variables.filter(({ path }) => path === place || path.startsWith(place + sep)))
+    const found = YAML_ENDINGS.map((ending) => byPlace.get(join(kind, name + ending)) ?? [])
     const files = (found.find(({ length }) => length > 0) ?? []).map(mustBeDecrypted)
     return Object.assign({}, ...files.map(({ path, text }) => understand(path, () => valuesIn(text))))
   }

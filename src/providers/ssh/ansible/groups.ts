@@ -1,4 +1,5 @@
 import { hostsOfPattern } from './host-pattern.js'
+import { MOST } from './limits.js'
 
 /** Variables as the inventory contains them. An integer is a `bigint`, so that 1 and 1.0 stay different. */
 export type Values = Readonly<Record<string, unknown>>
@@ -52,12 +53,15 @@ export class Groups {
 
   addHosts(group: string, pattern: string, values: Values): void {
     const { names, port } = hostsOfPattern(pattern)
+    const { hosts } = this.#groups.get(group) ?? this.add(group)
     for (const name of names) {
-      this.add(group).hosts.add(name)
+      hosts.add(name)
       // If several lines contain the same host, use the port in the first line, as Ansible does.
-      const earlier = this.#hosts.get(name) ?? (port === null ? {} : { ansible_port: port })
-      this.#hosts.set(name, { ...earlier, ...values })
+      const earlier = this.#hosts.get(name) ?? (port === null ? values : { ansible_port: port })
+      this.#hosts.set(name, earlier === values ? values : { ...earlier, ...values })
     }
+    if (this.#hosts.size > MOST.hosts)
+      throw new Error(`the inventory has more than ${MOST.hosts} hosts; list only the hosts of this cluster`)
   }
 
   /** Returns the hosts of a group and of its child groups. */
@@ -68,6 +72,7 @@ export class Groups {
 
   /** Returns the variables of these hosts, in the order of Ansible's VARIABLE_PRECEDENCE and `sort_groups`. */
   valuesOf(hosts: readonly string[], folders: VarsFolders): Map<string, Values> {
+    const depths = new Map([['all', 0]])
     const groups = [...this.#groups]
       .map(
         ([
@@ -79,7 +84,7 @@ export class Groups {
           name,
           values,
           priority: Number(priority),
-          depth: this.#depthOf(name),
+          depth: this.#depthOf(name, depths),
           members: this.hostsIn(name),
         }),
       )
@@ -101,9 +106,12 @@ export class Groups {
     return found
   }
 
-  #depthOf(name: string): number {
-    if (name === 'all') return 0
+  #depthOf(name: string, known: Map<string, number>): number {
+    const found = known.get(name)
+    if (found !== undefined) return found
     const parents = [...this.#groups].filter(([, { children }]) => children.has(name))
-    return 1 + Math.max(0, ...parents.map(([parent]) => this.#depthOf(parent)))
+    const depth = 1 + Math.max(0, ...parents.map(([parent]) => this.#depthOf(parent, known)))
+    known.set(name, depth)
+    return depth
   }
 }

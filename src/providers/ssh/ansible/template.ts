@@ -1,6 +1,7 @@
 import { isIP } from 'node:net'
 import { PortError } from '../../../ports/errors.js'
 import type { Values } from './groups.js'
+import { MIB, MOST } from './limits.js'
 
 export interface TemplateHost {
   readonly name: string
@@ -27,6 +28,8 @@ interface Scope {
   readonly where: string
   /** The variables whose values noderoll is filling in, from the outermost to the innermost. */
   readonly through: readonly string[]
+  /** What the outermost variable has needed so far. */
+  readonly used?: { variables: number; characters: number }
 }
 
 function fill(text: string, scope: Scope, insert: Insert = (value) => value): string {
@@ -48,8 +51,9 @@ function constructOf(jinja: string): string {
 }
 
 function variable(name: string, outer: Scope): string {
-  const { host } = outer
-  const scope = { ...outer, through: [...outer.through, name] }
+  const { host, used = { variables: 0, characters: 0 } } = outer
+  const scope = { ...outer, used, through: [...outer.through, name] }
+  if (++used.variables > MOST.usesInValue) throw tooLarge(scope, `uses variables more than ${MOST.usesInValue} times`)
   if (outer.through.includes(name)) throw refusal(scope, 'this variable refers to itself; correct the inventory')
   if (name === 'inventory_hostname') return host.name
   if (name === 'inventory_hostname_short') return isIP(host.name) ? host.name : host.name.replace(/\..*/, '')
@@ -59,6 +63,10 @@ function variable(name: string, outer: Scope): string {
 }
 
 function resolved(value: unknown, scope: Scope): unknown {
+  if (scope.used && typeof value === 'string') {
+    scope.used.characters += value.length
+    if (scope.used.characters > MOST.valueMiB * MIB) throw tooLarge(scope, `has more than ${MOST.valueMiB} MiB`)
+  }
   if (typeof value === 'string') return fill(value, scope)
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map((one) => resolved(one, scope))
@@ -75,6 +83,10 @@ function asJson(value: unknown): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
   if (Array.isArray(value)) return `[${value.map(asJson)}]`
   return `{${Object.entries(value).map(([key, one]) => `${JSON.stringify(key)}:${asJson(one)}`)}}`
+}
+
+function tooLarge(scope: Scope, why: string): PortError {
+  return refusal({ ...scope, through: scope.through.slice(0, 1) }, `its value ${why}; shorten it in the inventory`)
 }
 
 function refusal({ where, through }: Scope, why: string): PortError {

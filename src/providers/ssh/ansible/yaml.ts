@@ -2,6 +2,8 @@ import type { ScalarTag } from 'yaml'
 import { z } from 'zod'
 import { parseYaml } from '../configuration.js'
 import type { Groups, Values } from './groups.js'
+import { parseJson } from './json.js'
+import { MIB, MOST } from './limits.js'
 
 function plain(type: string, test: RegExp, resolve: (text: string) => unknown): ScalarTag {
   return { tag: `tag:yaml.org,2002:${type}`, default: true, test, resolve }
@@ -12,13 +14,20 @@ function integerIn(text: string): bigint {
   return digits.split(':').reduce((sum, part) => sum * 60n + BigInt(part), 0n) * (text.startsWith('-') ? -1n : 1n)
 }
 
+const FLOAT = /^(?:[-+]?\d[\d_]*\.|\.\d)[\d_]*(?:[eE][-+]\d+)?$/
+
+function numberInJson(text: string): unknown {
+  if (/^-?\d+$/.test(text)) return BigInt(text)
+  return FLOAT.test(text) ? Number(text) : text
+}
+
 /** The types of PyYAML. It differs from both YAML 1.1 and 1.2: `yes` is a boolean, but `y` and `1e3` are texts. */
 const TAGS: ScalarTag[] = [
   plain('null', /^(?:~|null|Null|NULL|)$/, () => null),
   plain('bool', /^(?:[Yy]es|YES|[Tt]rue|TRUE|[Oo]n|ON)$/, () => true),
   plain('bool', /^(?:[Nn]o|NO|[Ff]alse|FALSE|[Oo]ff|OFF)$/, () => false),
   plain('int', /^[-+]?(?:0b[01_]+|0x[\da-fA-F_]+|0[0-7_]*|[1-9][\d_]*(?::[0-5]?\d)*)$/, integerIn),
-  plain('float', /^(?:[-+]?\d[\d_]*\.|\.\d)[\d_]*(?:[eE][-+]\d+)?$/, (text) => Number(text.replaceAll('_', ''))),
+  plain('float', FLOAT, (text) => Number(text.replaceAll('_', ''))),
   // `ansible-inventory --list` prints these two tags in the same way.
   { tag: '!vault', resolve: () => ({ __ansible_vault: '' }) },
   { tag: '!unsafe', resolve: (text) => ({ __ansible_unsafe: text }) },
@@ -28,6 +37,10 @@ const values = z.record(z.string(), z.unknown(), 'must contain lines such as NAM
 
 /** Reads a mapping in YAML or JSON. */
 export function valuesIn(text: string): Values {
+  const json = parseJson(text, numberInJson)
+  if (json !== null) return values.parse(json)
+  if (text.length > MOST.yamlFileMiB * MIB)
+    throw new Error(`it has more than ${MOST.yamlFileMiB} MiB, and is not valid JSON; split it, or save it as JSON`)
   const options = { schema: 'failsafe', customTags: TAGS, merge: true, uniqueKeys: false, maxAliasCount: 100_000 }
   return values.parse(parseYaml(text, options) ?? {})
 }
@@ -44,7 +57,12 @@ const yamlGroups = named(
 
 const names = z.array(z.string()).default([])
 const listedGroups = z.record(z.string(), z.object({ hosts: names, children: names, vars: values.default({}) }))
-const listedHosts = z.object({ hostvars: z.record(z.string(), values).default({}) })
+/** A copy of the variables of each host would double the memory. */
+const uncopiedValues = z.custom<Values>(
+  (given) => typeof given === 'object' && given !== null && !Array.isArray(given),
+  'must be an object with the variables of the host',
+)
+const listedHosts = z.object({ hostvars: z.record(z.string(), uncopiedValues).default({}) })
 
 /** Reads an inventory like Ansible's plugin `yaml`, or the output of `ansible-inventory --list`. */
 export function addYaml(groups: Groups, { _meta: meta, ...given }: Values): void {
@@ -66,7 +84,7 @@ function addGroups(groups: Groups, given: unknown, parent?: string): void {
     if (parent !== undefined) groups.addChild(parent, name)
     if (group === null) continue
     // Keep the order of the file, because a later value of a host overrides an earlier one.
-    for (const key of Object.keys(values.parse(values.parse(given)[name]))) {
+    for (const key of Object.keys(values.parse((given as Values)[name]))) {
       if (key === 'vars') groups.add(name, group.vars ?? {})
       else if (key === 'children') addGroups(groups, group.children, name)
       else for (const [pattern, own] of Object.entries(group.hosts ?? {})) groups.addHosts(name, pattern, own ?? {})
