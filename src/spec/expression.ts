@@ -1,9 +1,19 @@
-import { type ASTNode, Environment, ParseError, type ParseResult } from '@marcbachmann/cel-js'
+import { type ASTNode, Environment, EvaluationError, ParseError, type ParseResult } from '@marcbachmann/cel-js'
 import { RE2JS, RE2JSException } from 're2js'
 
 const LONGEST_EXPRESSION = 1_000
 /** The length of a pattern, multiplied by each count such as `{3}`. */
 const LARGEST_PATTERN = 1_000
+
+/** The functions that convert a text, and what each accepts. */
+const CONVERSIONS: ReadonlyMap<string, string> = new Map([
+  ['duration', 'a number with h, m, s or ms, such as "24h" for a day'],
+  ['timestamp', 'a time such as "2027-03-01T12:00:00Z"'],
+  ['int', 'a whole number'],
+  ['uint', 'a whole number without a sign'],
+  ['double', 'a number'],
+  ['bool', 'true or false'],
+])
 
 const LANGUAGE = new Environment({
   enableOptionalTypes: true,
@@ -25,7 +35,7 @@ export function whyNotExpression(text: string): string | null {
   try {
     const { ast, check } = parseExpression(text)
     for (const part of partsOf(ast)) {
-      const why = whyUnbounded(part) ?? whyNotPattern(part)
+      const why = whyUnbounded(part) ?? whyNotPattern(part) ?? whyNotConstant(part)
       if (why !== null) return why
     }
     const { type = '', error } = check()
@@ -61,6 +71,20 @@ function whyNotPattern(node: ASTNode): string | null {
   if (size > LARGEST_PATTERN) return 'has a pattern with too many counted repetitions; use + or *'
   RE2JS.compile(pattern)
   return null
+}
+
+/** Such a call would fail for every object, so the gate would never open. */
+function whyNotConstant(node: ASTNode): string | null {
+  if (node.op !== 'call') return null
+  const [name, [argument]] = node.args
+  if (!CONVERSIONS.has(name) || argument?.op !== 'value' || typeof argument.args !== 'string') return null
+  try {
+    LANGUAGE.evaluate(`${name}(status)`, { status: argument.args })
+    return null
+  } catch (error) {
+    if (!(error instanceof EvaluationError)) throw error
+    return `has ${name}(${JSON.stringify(argument.args)}), which is not valid in CEL; write ${CONVERSIONS.get(name)}`
+  }
 }
 
 /** These two can use all memory in a single step, before the limit of the cost stops them. */
