@@ -61,8 +61,16 @@ export function strandedPods(
     const hasPlace = (pod: PodRecord): boolean =>
       model.some((place) => mayRun(pod, inPlaceOf(member, node, place))) ||
       staying.some((place) => place.name !== node.name && mayRun(pod, place))
-    return pods.filter((pod) => isChoosy(pod, spec) && !hasPlace(pod)).flatMap((pod) => strandedOn(node, pod))
+    return pods
+      .map((pod) => withListedResources(pod, node))
+      .filter((pod) => isChoosy(pod, spec) && !hasPlace(pod))
+      .flatMap((pod) => strandedOn(node, pod))
   }
+}
+
+/** A driver can supply an extended resource through DRA (KEP-5004). No Node lists such a resource. */
+function withListedResources(pod: PodRecord, node: NodeRecord): PodRecord {
+  return pod.extendedResources ? { ...pod, extendedResources: pod.extendedResources.filter(placeOf(node).offers) } : pod
 }
 
 function isOutdated({ need }: Member): boolean {
