@@ -6,6 +6,7 @@ import { addJobOptions, firstJobOption, type JobOptions, readJob } from './input
 import { type RolloutOptions, workflowIdOption } from './input/options.js'
 import { exitCodeOfPlan, type PlanViewOptions, strictOption, verboseOption } from './input/plan-options.js'
 import { addClusterArgument, subjectOf } from './input/spec-argument.js'
+import { sayFirstLine } from './output/first-line.js'
 import { planText } from './output/plan-text.js'
 import { connected, connectedToRead } from './session/connected.js'
 
@@ -31,6 +32,7 @@ export function addPlan(program: Command): void {
         throw new NoderollError('usage', `${flag} needs a spec: ${why}; remove ${argument}, or name a file`)
       }
       const asked = subject.kind === 'cluster' ? subject.cluster : await readJob(subject.file, options)
+      if (typeof asked !== 'string') sayFirstLine(asked.cluster, options.output)
       const connect = subject.kind === 'cluster' ? connected : connectedToRead
       await connect(options, async ({ noderoll, output }) => {
         const plan =

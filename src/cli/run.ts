@@ -5,6 +5,7 @@ import { byOption } from './input/options.js'
 import { strictOption, verboseOption } from './input/plan-options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import type { ExitCode } from './output/exit-codes.js'
+import { sayFirstLine } from './output/first-line.js'
 import { connectedLocally } from './session/connected.js'
 import type { RecordOptions } from './session/run-record.js'
 import type { RunOptions } from './session/run-rollout.js'
@@ -40,6 +41,7 @@ export function addRun(program: Command): void {
 }
 
 export async function run(request: RolloutRequest, options: RunOptions & RecordOptions): Promise<ExitCode> {
+  sayFirstLine(request.cluster, options.output)
   const { runRollout } = await import('./session/run-rollout.js')
   const { RunRecord } = await import('./session/run-record.js')
   const { explainingFailure } = await import('./session/explain-failure.js')

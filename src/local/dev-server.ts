@@ -57,7 +57,7 @@ export async function runningDevServer(folder: string): Promise<DevServer | null
 }
 
 /** Starts Temporal's dev server, at the same addresses as last time if they are free. */
-export async function startDevServer(folder: string, program: string): Promise<DevServer> {
+export async function startDevServer(folder: string, program: string, meanwhile?: () => void): Promise<DevServer> {
   const last = readState(recordIn(folder), devServer)
   const uiHost = await hostOfWebUi(last?.uiHost)
   const [port, uiPort] = await Promise.all([freePort(LOOPBACK, last?.port), freePort(uiHost, last?.uiPort)])
@@ -65,6 +65,7 @@ export async function startDevServer(folder: string, program: string): Promise<D
   const server = { pid: await spawnServer(folder, program, addresses), ...addresses, clusterId: null }
   try {
     writeState(recordIn(folder), server)
+    meanwhile?.()
     if (!(await listens(server, START_MS))) {
       throw new NoderollError('unreachable', `the local Temporal server did not start; read ${logIn(folder)}`)
     }

@@ -44,6 +44,8 @@ export interface ServerUse {
   /** Returns the path of the Temporal CLI. Called only if the server must be started. */
   program(): Promise<string>
   note(text: string): void
+  /** Begins other work while the server starts. */
+  meanwhile?(): void
 }
 
 /** All commands of a user share one server, because it has one database. The first starts it, and the last stops it. */
@@ -59,7 +61,7 @@ export async function withSharedServer<T>(use: ServerUse, act: (server: DevServe
   const enter = (): Promise<DevServer> =>
     withFileLock(lock, async () => {
       writeFileSync(me, '')
-      return (await runningDevServer(folder)) ?? startDevServer(folder, await use.program())
+      return (await runningDevServer(folder)) ?? startDevServer(folder, await use.program(), use.meanwhile)
     })
   let server = await enter()
   const over = new AbortController()

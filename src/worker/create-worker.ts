@@ -54,7 +54,7 @@ export interface WorkerSettings {
 /** Creates a worker with all activities. Throws if the Temporal server does not respond. */
 export async function createWorker(settings: WorkerSettings): Promise<Worker> {
   const { connection, namespace, taskQueue, address, uiAddress, activitiesPerSecond = null } = settings
-  await loadProviders()
+  await loadProviders(settings.onlyTarget)
   const names = Object.values(SEARCH_ATTRIBUTES).map((key) => key.name)
   const executions = await temporalExecutions(connection, { namespace, taskQueue, address }, names)
   const { access, onlyTarget } = settings

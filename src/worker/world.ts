@@ -59,8 +59,12 @@ export function createWorld(executions: Executions, access: Access, rights: Righ
 }
 
 /** Loading an SDK blocks the process for seconds. Inside a step, this would delay the heartbeats of all steps. */
-export async function loadProviders(): Promise<void> {
-  await Promise.all([...Object.values(MACHINES), ...Object.values(CONTROL_PLANES)].map((provider) => provider.load()))
+export async function loadProviders(only?: Target): Promise<void> {
+  const etcd = only && etcdAccessOf(only)
+  const providers = only
+    ? [providerIn(MACHINES, only.machines), etcd && providerIn(CONTROL_PLANES, etcd)]
+    : [...Object.values(MACHINES), ...Object.values(CONTROL_PLANES)]
+  await Promise.all(providers.map((provider) => provider?.load()))
 }
 
 function problemsOf(target: Target, access: Access, providers: Providers<Machines>): Problem[] {

@@ -234,7 +234,7 @@ rollout: true
     const status = await bed.run(['status', '-f', '-', '-o', 'json', '--page', '1'], env, yaml)
     const release = await bed.run(['release', '-f', '-', '--take-over', 'server/ns/id/run'], env, yaml)
 
-    expect(plan).toMatchObject({ code: 0, stderr: '' })
+    expect(plan).toMatchObject({ code: 0, stderr: `noderoll: reading cluster ${cluster}\n` })
     expect(plan.stdout).toContain(`${cluster}: roll 2 nodes`)
     expect(plan.stdout).toContain('w-1: offering small, not large')
     expect(status.code).toBe(0)
@@ -306,7 +306,7 @@ rollout: true
     const plan = await noderoll('plan', '--file', file, '--pool', 'worker', '--pool', 'control')
     const start = await noderoll('start', '--file', file, '--pool', 'worker', '--watch')
 
-    expect(plan).toMatchObject({ code: 0, stderr: '' })
+    expect(plan).toMatchObject({ code: 0, stderr: `noderoll: reading cluster ${cluster}\n` })
     expect(plan.stdout).toContain('pool worker: the spec asks for offering small → large on 2 machines')
     expect(start).toMatchObject({ code: 0, stderr: '' })
     expect(asked).toEqual([['worker', 'control'], ['worker']])

@@ -6,7 +6,7 @@ import type { Problem } from '../../core/model/problem.js'
 import { sayProblems } from '../../spec/say-problems.js'
 import type { GlobalOptions } from '../input/options.js'
 import type { Output } from '../output/output.js'
-import type { LocalSession } from './local-session.js'
+import type { Configured, LocalSession } from './local-session.js'
 
 export interface Session {
   readonly noderoll: NoderollClient
@@ -19,7 +19,7 @@ type Act<T> = (session: Session) => Promise<T>
 
 /** Runs a command on the configured Temporal, or on the local server of `noderoll run`. */
 export async function connected<T>(options: GlobalOptions, act: Act<T>): Promise<T> {
-  return (await isLocal(options)) ? connectedLocally(options, act) : connectedToWorkers(options, act)
+  return (await isLocal(options)) ? connectedLocally(options, act, 'perhaps') : connectedToWorkers(options, act)
 }
 
 /** Like `connected`, for a command that needs only the cluster of a spec. It also works before the first `run`. */
@@ -28,7 +28,7 @@ export async function connectedToRead<T>(options: GlobalOptions, act: Act<T>): P
   if (!(await lacksServer(options))) return connectedToWorkers(options, act)
   const { withLocalSession } = await import('./local-session.js')
   return withLocalSession(
-    { ...(await configure(options, 'own')), sources: sourcesOf(options), options, onlyReads: true },
+    { ...(await configure(options, 'own')), sources: sourcesOf(options), options, onlyReads: true, needsWorker: 'yes' },
     act,
   )
 }
@@ -50,9 +50,13 @@ export async function isLocal(options: GlobalOptions): Promise<boolean> {
 export async function connectedLocally<T>(
   options: GlobalOptions,
   act: (session: LocalSession) => Promise<T>,
+  needsWorker: Configured['needsWorker'] = 'yes',
 ): Promise<T> {
   const { withLocalSession } = await import('./local-session.js')
-  return withLocalSession({ ...(await configure(options, 'own')), sources: sourcesOf(options), options }, act)
+  return withLocalSession(
+    { ...(await configure(options, 'own')), sources: sourcesOf(options), options, needsWorker },
+    act,
+  )
 }
 
 /** Connects to the Temporal of the standing workers, runs the command and closes the connection. */

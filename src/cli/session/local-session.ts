@@ -27,6 +27,7 @@ export interface Configured {
   readonly output: Output
   /** True for a command that only reads, before the first `run`. */
   readonly onlyReads?: true
+  readonly needsWorker: 'yes' | 'perhaps'
 }
 
 /** Runs a command with its own workers. If no Temporal is configured, uses the local server. */
@@ -47,7 +48,11 @@ export async function withLocalSession<T>(
   // The database of `run` makes later commands prefer the local server. A plan must not have this effect: a team's
   // server may be away only for a moment, and `cancel` must then report this.
   const serverFolder = configured.onlyReads ? join(folder, 'before-first-run') : folder
-  return withSharedServer({ folder: serverFolder, program, note }, (server) =>
+  const meanwhile = (): void => {
+    // The first use of the worker imports it again, and reports an error.
+    if (configured.needsWorker === 'yes') import('../../local/own-workers.js').catch(() => undefined)
+  }
+  return withSharedServer({ folder: serverFolder, program, note, meanwhile }, (server) =>
     connectTo(settingsFor(server, configured.settings)),
   )
 
