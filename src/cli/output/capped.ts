@@ -11,7 +11,9 @@ export interface KindedLine {
 
 /** Replaces the end of a long list by one line. A single line is never replaced, because that saves nothing. */
 export function capped(lines: readonly string[], most: number, sayRest: (count: number) => string): string[] {
-  return lines.length <= most + 1 ? [...lines] : [...lines.slice(0, most), `${sayRest(lines.length - most)} (--verbose)`]
+  return lines.length <= most + 1
+    ? [...lines]
+    : [...lines.slice(0, most), `${sayRest(lines.length - most)} (--verbose)`]
 }
 
 /** Caps each kind separately, so that a long list of one kind hides no other. */
@@ -21,6 +23,10 @@ export function cappedByKind(lines: readonly KindedLine[], isVerbose: boolean): 
     const alike = lines.filter((line) => line.kind === kind)
     const subjects = [...new Set(alike.slice(MOST_OF_A_KIND).flatMap(({ subject }) => subject ?? []))]
     const named = subjects.length > 1 ? `: ${sayNames(subjects)}` : ''
-    return capped(alike.map(({ text }) => text), MOST_OF_A_KIND, (count) => `and ${count} more of this kind${named}`)
+    return capped(
+      alike.map(({ text }) => text),
+      MOST_OF_A_KIND,
+      (count) => `and ${count} more of this kind${named}`,
+    )
   })
 }

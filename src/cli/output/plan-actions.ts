@@ -57,7 +57,8 @@ function sayStages(stages: readonly PlannedStage[], schedule: Schedule | undefin
       ...(needsApproval && nodes > 0 ? ['approval'] : []),
       ...(nodes > 0 ? [`${counted(nodes, 'node')}${ignoresWindows && schedule?.window ? ' at any time' : ''}`] : []),
       ...(soakSeconds > 0 ? [`soak ${sayTimeSpan(soakSeconds)}`] : []),
-    ]).join(', ')
+    ])
+    .join(', ')
 }
 
 function ruleLines(schedule: Schedule | undefined): string[] {

@@ -9,21 +9,25 @@ export function planHeadline(plan: PlanReport): string {
   if (refusals.length > 0) return nodeCount === 0 ? 'the rollout cannot begin' : `cannot ${actionOf(plan, 'ofAll')}`
   if (onlyStores) return 'only stores the settings, and changes no node'
   if (nodeCount > 0) return sayWork(plan)
-  if (hasOpenChecks(plan)) return `no node to change, but the open change needs its checks${plan.expectedSeconds ? `, about ${roughly(plan.expectedSeconds)}` : ''}`
+  if (hasOpenChecks(plan))
+    return `no node to change, but the open change needs its checks${plan.expectedSeconds ? `, about ${roughly(plan.expectedSeconds)}` : ''}`
   return change?.isUndo ? 'undo the last change: only the stored settings, no node' : sayNoWork(plan)
 }
 
 function sayNoWork({ account }: PlanReport): string {
   const upToDate = account === undefined ? 0 : account.changed + account.current
   if (account === undefined || upToDate === 0) return 'nothing to do'
-  const count = upToDate === account.total ? (upToDate === 1 ? 'the' : `all ${upToDate}`) : `${upToDate} of ${account.total}`
+  const count =
+    upToDate === account.total ? (upToDate === 1 ? 'the' : `all ${upToDate}`) : `${upToDate} of ${account.total}`
   return `nothing to do, ${count} ${account.total === 1 ? 'node' : 'nodes'} ${upToDate === 1 ? 'is' : 'are'} up to date`
 }
 
 /** Returns, for example, `replace 6 of 9 nodes, about 1 h 40 min`. */
 export function sayWork(plan: PlanReport): string {
   const { expectedSeconds, notMeasured = [], schedule } = plan
-  const approves = schedule?.pools.some(({ stages }) => stages.some(({ needsApproval, nodes }) => needsApproval && nodes > 0))
+  const approves = schedule?.pools.some(({ stages }) =>
+    stages.some(({ needsApproval, nodes }) => needsApproval && nodes > 0),
+  )
   const doubts = `${notMeasured.length > 0 ? ' (a guess)' : ''}${approves ? ' plus approvals' : ''}`
   return `${actionOf(plan, 'ofAll')}${expectedSeconds ? `, about ${roughly(expectedSeconds)}${doubts}` : ''}`
 }

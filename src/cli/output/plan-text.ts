@@ -1,14 +1,14 @@
-import type { OpenChange } from '../../core/change/view.js'
 import { styleText } from 'node:util'
 import type { PlanReport } from '../../api/activities.js'
+import type { OpenChange } from '../../core/change/view.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
 import { counted, sayNames } from '../../core/progress.js'
 import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
 import { accountLines } from './account-text.js'
+import { capped, cappedByKind, type KindedLine } from './capped.js'
 import { changeLines, otherWays } from './change-text.js'
 import { paragraphs } from './layout.js'
-import { capped, cappedByKind, type KindedLine } from './capped.js'
 import { actionLines, irreversibleLines, orderLines } from './plan-actions.js'
 import { attentionOf, notesOf } from './plan-attention.js'
 import { planHeadline, sayWork } from './plan-summary.js'
@@ -25,11 +25,19 @@ export function planText(plan: PlanReport, { verbose = false }: { readonly verbo
   const alarm = (title: string): string => styleText('bold', styleText('red', title))
   const byText = new Map(findings.map((one) => [sayFinding(one), one]))
   // A line without a finding comes from an older worker. Its kind is unknown, so it is always shown.
-  const kinded = (text: string): KindedLine => ({ text, kind: byText.get(text)?.code ?? text, subject: byText.get(text)?.subject })
+  const kinded = (text: string): KindedLine => ({
+    text,
+    kind: byText.get(text)?.code ?? text,
+    subject: byText.get(text)?.subject,
+  })
   const listed = (texts: readonly string[]): string[] => cappedByKind(texts.map(kinded), verbose)
   const notes = notesOf(plan, verbose)
   return paragraphs(
-    itemLines(alarm('UNKNOWN INVENTORY GROUP'), '!', findings.filter(({ code }) => code === UNKNOWN_GROUP).map(sayFinding)),
+    itemLines(
+      alarm('UNKNOWN INVENTORY GROUP'),
+      '!',
+      findings.filter(({ code }) => code === UNKNOWN_GROUP).map(sayFinding),
+    ),
     // If all nodes are checked, the headline already accounts for them.
     [...headLines(plan), ...(account?.notChecked ? accountLines(account, ({ group }) => group === 'notChecked') : [])],
     actionLines(plan, verbose),
