@@ -1,0 +1,67 @@
+// `node scripts/terminal-picture.mjs` runs the demo in a terminal emulator, and renews docs/images/terminal.png.
+import { join } from 'node:path'
+import { spawn } from '@lydell/node-pty'
+import headless from '@xterm/headless'
+import { chromium } from 'playwright-core'
+import { ROOT } from './install.mjs'
+import { ensureChromium } from './programs/chromium.mjs'
+
+/** This demo changes one setting, so its change fits in one line. */
+const DEMO = ['scripts/demo.mjs', '--provider', 'azure-vmss']
+const SIZE = { cols: 100, rows: 40 }
+const PICTURE = 'docs/images/terminal.png'
+/** The first four colours of a terminal: black, red, green and yellow. */
+const COLORS = ['#1c2128', '#f47067', '#57ab5a', '#daaa3f']
+const STYLE = `display: inline-block; margin: 0; padding: 18px; background: ${COLORS[0]}; color: #e6edf3; font: 15px/21px monospace`
+
+/** The picture shows the first screen that has the most of these. */
+const WANTED = [/ [234] of 6/, /expected end/, /2 nodes in progress/, / drain /]
+
+/** @param {import('@xterm/headless').IBufferLine} line */
+function htmlOf(line) {
+  return [...line.translateToString(true)]
+    .map((letter, column) => {
+      const cell = line.getCell(column)
+      const color = COLORS[cell?.getFgColor() ?? -1] ?? 'inherit'
+      return `<span style="color: ${color}; font-weight: ${cell?.isBold() ? 700 : 400}">&#${letter.codePointAt(0)};</span>`
+    })
+    .join('')
+}
+
+async function screenOfDemo() {
+  const terminal = new headless.Terminal({ ...SIZE, allowProposedApi: true })
+  const { CI: _, NO_COLOR: __, ...env } = process.env
+  const demo = spawn(process.execPath, DEMO, {
+    ...SIZE,
+    name: 'xterm-256color',
+    cwd: ROOT,
+    env: { ...env, LC_ALL: 'C.UTF-8' },
+  })
+  let best = { score: 0, html: '' }
+  const look = () => {
+    const { active } = terminal.buffer
+    const lines = Array.from({ length: active.baseY + active.cursorY }, (_, row) => active.getLine(row) ?? []).flat()
+    const first = lines.findLastIndex((line) => line.translateToString().startsWith('demo: rolling'))
+    const shown = first < 0 ? [] : lines.slice(first)
+    const score = WANTED.filter((one) => shown.some((line) => one.test(line.translateToString()))).length
+    if (score > best.score) best = { score, html: shown.map(htmlOf).join('\n') }
+  }
+  demo.onData((text) => terminal.write(text, look))
+  const { exitCode } = await new Promise((resolve) => demo.onExit(resolve))
+  if (exitCode === 0 && best.score > 0) return best.html
+  throw new Error(
+    `The demo failed or showed no progress (exit code ${exitCode}). To see why, run: node ${DEMO.join(' ')}`,
+  )
+}
+
+const executablePath = await ensureChromium()
+const html = await screenOfDemo()
+const browser = await chromium.launch({ executablePath, args: ['--disable-dev-shm-usage'] })
+try {
+  const page = await browser.newPage({ offline: true })
+  await page.setContent(`<pre style="${STYLE}">${html}</pre>`)
+  await page.locator('pre').screenshot({ path: join(ROOT, PICTURE) })
+  console.log(`wrote ${PICTURE}`)
+} finally {
+  await browser.close()
+}
