@@ -1,9 +1,10 @@
 import type { NodeJob } from '../../api/activities.js'
 import { batchNodeName } from '../../core/choice/batch.js'
 import { type Undo, undo, undoMachine } from '../../core/marks/undo.js'
+import { DONOR_WHY } from '../../core/steering/donor.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { allEnded, changeNode } from './change-node.js'
-import { warning } from './node-events.js'
+import { normal, warning } from './node-events.js'
 
 /** Restores the nodes of a batch, except those whose machines noderoll has begun to change (K1). */
 export const undoNodes = defineStep<'undoNodes'>(
@@ -12,7 +13,13 @@ export const undoNodes = defineStep<'undoNodes'>(
     allEnded(
       jobs.map(async (job) => {
         const { kind, why } = await undoOne(step, job)
-        const event = warning('NoderollPutBack', `The machine was not changed; ${why}`)
+        const event =
+          job.node.why === DONOR_WHY
+            ? normal(
+                'NoderollPutBack',
+                'Back in service and not changed; noderoll drained it only to give the canary pods',
+              )
+            : warning('NoderollPutBack', `The machine was not changed; ${why}`)
         if (kind === 'restored') step.tell({ name: job.node.node, uid: job.baseline.uid }, event)
         return { name: batchNodeName(job.node), machineId: job.node.machineId, kind, why }
       }),

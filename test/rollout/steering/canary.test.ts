@@ -70,6 +70,11 @@ describeRollout('a canary', { keepsWorker: true }, (bed) => {
     const asked =
       /^stage 2 of pool worker waits for an approval; it changes 2 nodes, first w-2: offering small → large; the soak of stage 1 observed w-1 for 1s, with [12] Ready pods? of Deployment default\/web; approve it with: /
     expect(await waitOf(first)).toMatch(asked)
+    const { log } = await first.query<Progress, [object]>('progress', { stepsAfter: 0 })
+    expect(log?.steps.findLast(({ node }) => node === 'w-2')?.step).toBe('left')
+    await expect
+      .poll(async () => JSON.stringify(await bed.kube.api.ok('GET', '/api/v1/namespaces/default/events')))
+      .toContain('only to give the canary pods')
     expect(JSON.stringify(await first.query('plan'))).toContain('noderoll drains the next node onto them')
     await expect.poll(() => JSON.stringify(receiver.calls)).toMatch(/Change: resize 3 nodes.*observed w-1.*To approve/)
 
