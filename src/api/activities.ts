@@ -217,6 +217,8 @@ export interface PlanReport {
   readonly untried?: readonly { readonly pool: string; readonly name: string }[]
   /** @deprecated Use `openChanges`. True if an open change has new machines that are not verified. */
   readonly hasUnverified?: true
+  /** Set if stages, windows, gates or hooks of an open change apply, although the spec lacks them. */
+  readonly inheritsRules?: true
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
   /** All nodes of `account` by name. Only if no node is due, because no rollout may then follow to report them. */

@@ -11,7 +11,7 @@ export const planRollout = withActivityErrors(async (request: unknown): Promise<
     spec,
     beforeStart: true,
   })
-  return spec.steering ? withSteering(plan, (await planSteering(spec)).plan) : plan
+  return spec.steering || plan.inheritsRules ? withSteering(plan, (await planSteering(spec)).plan) : plan
 })
 
 /** Returns the state and settings of a cluster, and its out-of-date nodes (CKS-06). Takes no Lease, writes nothing. */

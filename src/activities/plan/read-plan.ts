@@ -1,6 +1,8 @@
 import type { PlannedGroup, PlanReport } from '../../api/activities.js'
 import { accountOf, namedNodesOf } from '../../core/account/account-of.js'
+import { plannedChanges } from '../../core/change/planned.js'
 import { reachedBy } from '../../core/change/reach.js'
+import { inheritedRules } from '../../core/change/rules.js'
 import { showChanges } from '../../core/change/view.js'
 import { START_POSITION } from '../../core/choice/batch.js'
 import { countPools } from '../../core/choice/next-batch.js'
@@ -75,6 +77,7 @@ export const readPlan = defineStep<'readPlan'>(
       ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
         hasUnverified: true as const,
       }),
+      ...(beforeStart && inheritedRules(plannedChanges(spec, facts), spec) && { inheritsRules: true as const }),
       ...(missingRecords.length > 0 && { missingRecords }),
       scope: poolScope(facts, goalOf(spec).askedPools(spec.pools, facts.record.value)),
       pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { NoderollClient } from '../../../src/client/noderoll-client.js'
 import { untilNotificationsAreSent } from '../../../src/client/pending-notifications.js'
 import { exposition } from '../../../src/worker/metrics/exposition.js'
 import { WorkflowReader } from '../../../src/worker/metrics/workflow-reader.js'
@@ -46,6 +47,16 @@ describeRollout('notifications', {}, (bed) => {
     const history = await bed.client.workflow.getHandle(`noderoll-notification/prod/${id}`).fetchHistory()
     expect(JSON.stringify(history)).toContain('endpoint tickets returned status 503')
     expect(JSON.stringify(history)).not.toContain(receiver.url)
+  })
+
+  it('name the file of the spec in their commands', async () => {
+    bed.cluster.cloud.faults.add({ call: 'start', offering: 'large', count: null, effect: { kind: 'capacity' } })
+    const noderoll = new NoderollClient({ client: bed.client, taskQueue: bed.taskQueue })
+
+    const rollout = await noderoll.startRollout(bed.spec({ pools, notify: ['tickets'] }), { specFile: 'prod.yaml' })
+
+    await expect(rollout.result()).rejects.toThrow()
+    expect((await untilCall('failed')).body.data.lines.join()).toContain('noderoll undo --file prod.yaml')
   })
 
   it('report a blocked rollout once, and its cancellation', async () => {

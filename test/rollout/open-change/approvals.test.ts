@@ -1,9 +1,11 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
+import { planText } from '../../../src/cli/output/plan-text.js'
+import { headline, type Progress } from '../../../src/core/progress.js'
 import { offerings } from '../../support/open-change/bad-change.js'
 import { outcomeOf, rollRepeatedly, sayEnd } from '../../support/open-change/ends.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
+import { planOf, stopped } from '../../support/rollout/jobs.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 
 const pools = { worker: { offering: 'large' } }
@@ -49,6 +51,10 @@ describeRollout('the stages of an unfinished change', { keepsWorker: true }, (be
     await (how === 'cancel' ? first.signal('cancel') : first.terminate())
     await bed.endOf(first)
 
+    const plan = planText(await planOf(bed, closed))
+    expect(plan).toContain('stages: 2 nodes\n')
+    expect(plan).not.toContain('approval')
+
     const retry = await bed.startType('clusterRollout', closed, undefined, bed.skipping)
     const end = await bed.endOf(retry)
 
@@ -64,8 +70,27 @@ describeRollout('the stages of an unfinished change', { keepsWorker: true }, (be
     await bed.startWorker()
     await bed.roll({ pools, stages: [{ nodes: 1 }, { approval: true, approvalTimeout: '1s' }] })
 
+    expect(planText(await planOf(bed, bed.spec({})))).toMatch(/plus approvals.*stages: approval, 2 nodes/s)
     expect(outcomeOf(await bed.roll({}))).toBe('ApprovalTimedOut')
     expect(stopped(bed)).toEqual(['w-1'])
+  })
+
+  it('do not show the later nodes as left out while a retry checks the earlier ones', async () => {
+    await bed.startCluster({ workers: 4 })
+    await bed.startWorker()
+    const rules = { pools, stages: [{ nodes: 1, soak: '1h' }], checkInterval: '20m' }
+    const untilSoak = async (more: object): Promise<string> => {
+      const handle = await bed.start(bed.spec({ ...rules, ...more }))
+      await untilHold(handle, 'soak')
+      const progress = await handle.query<Progress>('progress')
+      await handle.signal('cancel')
+      await bed.endOf(handle)
+      return headline(progress)
+    }
+    await untilSoak({})
+
+    expect(await untilSoak({})).toBe('waiting, 0 done, 3 to go')
+    expect(await untilSoak({ limit: 1 })).toBe('waiting, 0 done, 1 to go, 2 left out')
   })
 
   it('need a new approval for other settings', async () => {

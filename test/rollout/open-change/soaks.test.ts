@@ -7,7 +7,7 @@ import { outcomeOf, rollRepeatedly, rollSkipping, sayEnd } from '../../support/o
 import { labelNodes } from '../../support/rollout/batch-nodes.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { stopped } from '../../support/rollout/jobs.js'
+import { planOf, stopped } from '../../support/rollout/jobs.js'
 import { makeNotReady } from '../../support/rollout/story-world.js'
 import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
@@ -27,6 +27,12 @@ describeRollout('a soak that has not passed', { keepsWorker: true }, (bed) => {
     const limits = { preflight: { timeout: '2s' }, verify: { timeout: '2s', settle: 0 }, workloads: { timeout: '2s' } }
     const spec = { pools, stages: [{ soak: '2s' }], checkInterval: '1s' }
     const first = await bed.roll(spec)
+
+    for (const next of [spec, { pools }])
+      expect(await planOf(bed, bed.spec(next))).toMatchObject({
+        schedule: { pools: [{ stages: [{ nodes: 0, soakSeconds: 2 }] }] },
+        expectedSeconds: 2,
+      })
 
     const retry = await bed.roll({ ...spec, ...limits })
 
