@@ -48,9 +48,19 @@ describeRollout('run --report', {}, (bed) => {
 
     await commands.file('rollout.yaml', bed.spec({ pools }))
     expect(await commands.run(RUN)).toMatchObject({ code: 0 })
-    expect(await reportIn(commands)).toMatchObject({ outcome: 'done', nodes: [{ name: 'w-2', outcome: 'done' }] })
+    const to = '6.1.0-simulated'
+    expect(await reportIn(commands)).toMatchObject({
+      outcome: 'done',
+      nodes: [{ name: 'w-2', outcome: 'done', rebooted: true, kernel: { from: to, to } }],
+      otherNodes: [{ group: 'changed', names: ['w-1'] }],
+    })
 
     expect(await commands.run(RUN)).toMatchObject({ code: 0 })
-    expect(await reportIn(commands)).toMatchObject({ outcome: 'done', error: null, nodes: [], account: { current: 2 } })
+    expect(await reportIn(commands)).toMatchObject({
+      outcome: 'done',
+      error: null,
+      nodes: [],
+      otherNodes: [{ group: 'current', names: ['w-1', 'w-2'] }],
+    })
   })
 })

@@ -64,6 +64,7 @@ export function longReport(): RolloutReport {
     error: `Rollout of prod-eu stopped after 299 nodes: ${why}; the node stays cordoned`,
     warnings: [],
     nodes,
+    otherNodes: [{ group: 'current', names: ['control-1', 'control-2', 'control-3'] }],
     steps: [{ step: 'check spec', outcome: 'done', attempts: 1, note: null, ...period(0, 5) }],
     holds,
     commands: [{ at: period(0, 11 * HOUR).end, command: 'approve', by: 'ops' }],

@@ -38,7 +38,7 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
       .filter((member) => named.has(nameOf(member)))
       .map(({ pool, machine }) => ({ kind: 'touched' as const, pool, machineId: machine.id }))
     const attempt = { holder, spec, goal: goalOf(spec), facts }
-    const again = spec.rollout ? commandOf(step.world.ownLock ? 'run' : 'start', asked)?.slice(1) : undefined
+    const again = spec.rollout ? commandOf(asked, step.world.ownLock ? process.cwd() : null)?.slice(1) : undefined
     const opened = [...facts.hiddenChanges, ...withEvents(withOpened(attempt), events, holder)].map((change) =>
       isOwn(change, holder) ? { ...change, again } : change,
     )

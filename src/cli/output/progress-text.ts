@@ -56,7 +56,7 @@ export function lastErrorLine(text: string): string {
 
 export const sayStep = (step: NodeStep) => STEP_WORDS[step] ?? step
 
-/** An account replaces the column OUT OF DATE, which counts a machine that was not checked as 0. */
+/** An account replaces the column OUT OF DATE, which counts neither unchecked machines nor open tasks. */
 export function poolLines(pools: readonly PoolCounts[], account?: NodeAccount): string[] {
   const rows = pools.map((pool) => [
     pool.pool,
@@ -66,7 +66,9 @@ export function poolLines(pools: readonly PoolCounts[], account?: NodeAccount): 
     `${pool.unavailable}`,
   ])
   const all = [['POOL', 'TYPE', 'MACHINES', 'OUT OF DATE', 'UNAVAILABLE'], ...rows]
-  return table(account?.notChecked ? all.map((row) => row.toSpliced(3, 1)) : all)
+  const inPools = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0)
+  const countsTooFew = account !== undefined && (account.notChecked > 0 || account.outOfDate > inPools)
+  return table(countsTooFew ? all.map((row) => row.toSpliced(3, 1)) : all)
 }
 
 /** Formats a time as `11:02:03Z`. Always UTC, as in Temporal and in the logs of the nodes. */

@@ -1,6 +1,7 @@
 import { styleText } from 'node:util'
 import type { RolloutResult } from '../../api/results.js'
 import type { OpenChange } from '../../core/change/view.js'
+import { sayState } from '../../core/cluster-state.js'
 import { counted, sayNames } from '../../core/progress.js'
 import { nextSteps } from '../../core/remedies/again.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
@@ -52,7 +53,6 @@ function isAbout(message: string, reason: string): boolean {
 const COMPARED_LENGTH = 500
 const MOST_FAILURES = 10
 const MOST_NEW_NODES = 20
-const STATE_WORDS: Readonly<Record<string, string>> = { Running: 'is healthy', Alert: 'needs attention' }
 
 /** What only `noderoll run` knows about its failure. */
 export interface RunDetails {
@@ -93,8 +93,5 @@ function headline(result: RolloutResult): string {
   const back = undone === undefined ? '' : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
   const color = outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' ? 'yellow' : 'green'
-  return styleText(
-    color,
-    `${cluster}: ${what}${state === null ? '' : `; the cluster ${STATE_WORDS[state] ?? `is ${state}`}`}`,
-  )
+  return styleText(color, `${cluster}: ${what}${state === null ? '' : `; the cluster ${sayState(state)}`}`)
 }

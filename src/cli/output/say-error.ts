@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { printable, printableIn, printableLine } from '../../core/printable.js'
+import { remedyLines } from '../../core/remedies/remedy.js'
 import { problemLines } from '../../spec/say-problems.js'
 import { Interrupted } from '../session/interrupts.js'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
@@ -30,9 +31,18 @@ function sentences(error: unknown): string {
   const { message, problems, result } = error
   const details = detailsOfErrors.get(error)
   if (result !== null && result.failed.length > 0) return failureText(printableIn(result), details)
-  if (problems.length < 2) return [printableLine(message), ...(details?.log ?? [])].join('\n  ')
+  if (problems.length < 2) return [printableLine(message), ...afterRefusal(details)].join('\n  ')
   const [head = ''] = message.split(': ')
   return [`${head}:`, ...problemLines(problems).map((line) => `  ${line}`)].map(printableLine).join('\n')
+}
+
+/** Other refusals have their own advice. That of a task's program cannot know what will help. */
+export function afterRefusal({ log = [], command }: RunDetails = {}): string[] {
+  if (log.length === 0 || command === undefined) return [...log]
+  return [
+    ...log,
+    ...remedyLines([{ kind: 'repair', text: 'fix the cause, then start the same rollout again', command }]),
+  ]
 }
 
 export function exitCodeOf(error: unknown): ExitCode {

@@ -27,10 +27,10 @@ ${changeOf(report).map((change) => html`<p><b>${change}</b></p>`)}
 ${alertsOf(report, spec).map((alert) => html`<p class="alert">${alert}</p>`)}
 ${nextLines(report, spec).map((line) => html`<pre>${line}</pre>`)}
 <dl>${factsOf(report).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
-${overview(report)}
+${report.nodes.length + report.holds.length === 0 ? '' : overview(report)}
 ${[...problemTables(report), ...nodeTables(report), ...packageTables(report)].map((table) => section(table, table.rows.length <= MOST_OPEN_ROWS))}
 ${detailTables(report).map((table) => section(table, false))}
-${timeline(report)}
+${report.runIds.length === 0 ? '' : timeline(report)}
 <footer>${saySource(report)}</footer>
 </body>
 </html>

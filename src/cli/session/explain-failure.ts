@@ -5,7 +5,7 @@ import { TaskLogs } from '../../local/task-logs.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import type { Output } from '../output/output.js'
-import { addRunDetails } from '../output/say-error.js'
+import { addRunDetails, afterRefusal } from '../output/say-error.js'
 import type { RecordOptions, RunRecord } from './run-record.js'
 import type { RunOptions } from './run-rollout.js'
 
@@ -22,7 +22,7 @@ export async function explainingFailure(run: Run, act: () => Promise<ExitCode>):
   try {
     const code = await act()
     const lines = code === EXIT.refused ? await logs?.linesFor(run.record.objections()) : []
-    if (lines?.length) run.output.note(`\n${lines.join('\n')}`)
+    if (lines?.length) run.output.note(`\n${afterRefusal({ log: lines, command: ownCommand(run) }).join('\n')}`)
     return code
   } catch (error) {
     if (error instanceof NoderollError)
@@ -36,7 +36,7 @@ function ownCommand({ request, options }: Run): string[] | undefined {
   // The continued rollout can have other options than this command.
   if (options.continue) return undefined
   const { askBecomePass, becomePasswordFile } = options
-  return commandOf('run', checkRollout(request))?.concat(
+  return commandOf(checkRollout(request), process.cwd())?.concat(
     askBecomePass ? ['--ask-become-pass'] : [],
     becomePasswordFile === undefined ? [] : ['--become-password-file', becomePasswordFile],
   )

@@ -8,14 +8,21 @@ import { isBeside, type Stopped, waysOut } from './ways-out.js'
 const LONGEST_COMMAND = 1_000
 const REBOOTS = { always: '--reboot', ifRequired: '--reboot-if-required', replace: '--replace' } as const
 
-/** Returns the command that starts this job. Undefined if it names too many nodes to print. */
-export function commandOf(verb: 'run' | 'start', { job = {}, only, workerLimit }: JobSpec): string[] | undefined {
+/**
+ * Returns the command that starts this job, or undefined if it names too many nodes to print. `runFolder` is the working
+ * folder of `noderoll run`, and null for shared workers. A task below it gets a path that also works in another checkout.
+ */
+export function commandOf({ job = {}, only, workerLimit }: JobSpec, runFolder: string | null): string[] | undefined {
   const { task, reboot, undo, nodes, skipNodes, limit } = job
+  const entry = task && accessEntryOf(task)
   const option = (name: string, values: readonly string[] | string | number | null | undefined): string[] =>
     [values ?? []].flat().flatMap((value) => [name, String(value)])
   const command = [
-    ...['noderoll', verb, '--file', 'SPEC'],
-    ...option('--task', task && accessEntryOf(task)),
+    ...['noderoll', runFolder === null ? 'start' : 'run', '--file', 'SPEC'],
+    ...option(
+      '--task',
+      runFolder !== null && entry?.startsWith(`${runFolder}/`) ? `.${entry.slice(runFolder.length)}` : entry,
+    ),
     ...option('--kubernetes-version', task?.kubernetesVersion),
     ...(reboot ? [REBOOTS[reboot]] : []),
     ...(undo === 'last' ? ['--undo'] : []),

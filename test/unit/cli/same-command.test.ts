@@ -19,6 +19,7 @@ it.each([
   '--task /srv/own --skip-node w-1 --limit 3',
   '--reboot --node w-1',
   '--reboot-if-required --max-unavailable 2',
+  '--task ./tasks/own',
   '--undo',
 ])('the advice repeats the job of %s', async (line) => {
   const path = join(folder, 'spec.json')
@@ -34,7 +35,7 @@ it.each([
 
   const spec = checkRollout(await readJob(path, { ...options, knownSpec: new KnownSpec() }))
 
-  expect(commandOf('run', spec)?.join(' ')).toBe(`noderoll run --file SPEC ${line}`)
+  expect(commandOf(spec, process.cwd())?.join(' ')).toBe(`noderoll run --file SPEC ${line}`)
 })
 
 it('open changes of different jobs each show their own command', () => {

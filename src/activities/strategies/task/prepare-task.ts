@@ -1,7 +1,7 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../../api/failures.js'
 import { outOfDate } from '../../../core/choice/work.js'
-import { bounded, sayReasons } from '../../../core/progress.js'
+import { bounded, sayNames, sayReasons } from '../../../core/progress.js'
 import { cannotLoseANode } from '../../../core/safety/quorum.js'
 import type { TaskHost } from '../../../core/tasks/task.js'
 import { taskOf } from '../../../core/tasks/task.js'
@@ -17,6 +17,11 @@ import { untilEnded } from './until-ended.js'
 /** Each host downloads packages or images, often from the same server. */
 const HOSTS_AT_ONCE = 20
 
+interface Failed {
+  readonly host: string
+  readonly message: string
+}
+
 /** Runs the program `prepare` on all hosts that are due, before the first drain. After a failure, it starts no more. */
 export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
   { does: 'prepare the hosts of', refusedAs: 'SettingsRefused' },
@@ -31,7 +36,7 @@ export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
     const unfinished = new Set(due.filter(({ isBroken }) => isBroken).map(({ machine }) => machine.id))
     const callOf = taskCalls(step, task, runningChanges(facts)[0]?.sources.id ?? '')
     const run = { program: 'prepare', id: rollout.firstRunId } as const
-    const failures: string[] = []
+    const failures: Failed[] = []
     const warnings: string[] = []
     const prepare = async (host: TaskHost): Promise<void> => {
       const call = callOf(host)
@@ -48,12 +53,25 @@ export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
       await prepare(host).catch((error: unknown) => {
         if (!(error instanceof ApplicationFailure) || error.type !== 'SettingsRefused') throw error
         // The damage of an unfinished `apply` can be the cause, and only `apply` repairs it.
-        const list = unfinished.has(host.machineId) ? warnings : failures
-        list.push(error.message)
+        if (unfinished.has(host.machineId)) warnings.push(error.message)
+        else failures.push({ host: host.machineName, message: error.message })
       })
     })
-    if (failures.length > 0) throw failure('SettingsRefused', `${sayReasons(failures)}. No node was drained`)
+    if (failures.length > 0) throw failure('SettingsRefused', `${sayOnce(failures)}. No node was drained`)
     const earlier = await readEarlierEffects(step, facts, callOf)
     return { warnings: bounded(warnings), ...(earlier.length > 0 && { earlier }) }
   },
 )
+
+/** A broken repository fails on all hosts, with messages that differ only in the host at their end. */
+function sayOnce(failures: readonly Failed[]): string {
+  const hostsByCause = new Map<string, string[]>()
+  for (const { host, message } of failures) {
+    const isAtEnd = message.endsWith(` on ${host}`)
+    const cause = isAtEnd ? message.slice(0, -host.length) : message
+    hostsByCause.set(cause, isAtEnd ? [...(hostsByCause.get(cause) ?? []), host] : [])
+  }
+  return sayReasons(
+    [...hostsByCause].map(([cause, hosts]) => (hosts.length === 0 ? cause : cause + sayNames(hosts.sort()))),
+  )
+}
