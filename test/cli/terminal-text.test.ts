@@ -150,7 +150,7 @@ describe('a terminal with 80 columns', () => {
       '  Or go back to the last proven settings:',
       '    noderoll undo --file prod.yaml',
       '  Or live with the failure:',
-      '    noderoll accept prod-eu 5f3a9c1e --reason TEXT',
+      '    noderoll accept prod-eu 5f3a9c1e --reason TEXT --file prod.yaml',
     ])
   })
 
@@ -166,7 +166,7 @@ describe('a terminal with 80 columns', () => {
     const ended = { ...failureOf(described('replace', [IMAGE]), {}), failed: [], openChanges: [], added, deleted: old }
 
     expect(shown(resultText({ ...ended, outcome: 'done', done: old })).slice(0, 3)).toEqual([
-      'prod-eu: done, 2 nodes replaced; the cluster is Running',
+      'prod-eu: done, 2 nodes replaced; the cluster is healthy',
       'change: replace 6 of 9 nodes: image 13.0.1 → 13.0.2',
       'new nodes: w-7, w-8',
     ])
