@@ -65,9 +65,9 @@ export class LockDialog {
     }
   }
 
-  question(usual: string): string {
+  question(usual: string, { takeOverSilent }: TakeOverOptions): string {
     const sign = this.#lock.silent?.signOfLife
-    return sign ? `Take over from ${sign.user} on ${sign.computer}? ${usual}` : usual
+    return sign && !takeOverSilent ? `Take over from ${sign.user} on ${sign.computer}? ${usual}` : usual
   }
 
   describe(change: string): void {

@@ -57,7 +57,7 @@ export async function runRollout(
   if (unfinished !== null) mustNameSameTask(unfinished, request)
   const offer = unfinished ? offerToContinue(unfinished) : await showPlan(request, options, session, lock)
   if (typeof offer === 'number') return offer
-  const question = lock.question(offer.question)
+  const question = lock.question(offer.question, options)
   if (await agrees(question, options)) return roll(request, offer, options, session, lock)
   if (process.stdin.isTTY) throw new NoderollError('cancelled', 'nothing was changed')
   throw new NoderollError('usage', `could not ask "${question}" without a terminal; to agree, add --yes`)

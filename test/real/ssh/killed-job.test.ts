@@ -37,7 +37,8 @@ describeRollout('a CI job with the installed package', {}, (bed) => {
     await barrier.open(second)
     const { code, stdout, stderr } = await next.ended
 
-    expect(code, stdout + stderr).toBe(0)
+    const logs = await second.run('tail /var/lib/noderoll/tasks/patch/runs/*/log')
+    expect(code, stdout + stderr + logs).toBe(0)
     expect(stderr).toContain(`locked by job-1 on ${hostname()} (patch 3 nodes`)
     for (const host of ssh.hosts.hosts)
       expect([await host.run(`cat ${SCRIPT_LOG}`), host.boots]).toEqual(['glibc=2', 2])
