@@ -69,6 +69,7 @@ export const SUITES = {
     'test/local/',
     'test/cli/stock-lines.test.ts',
     // Rollouts.
+    'test/rollout/jobs/many-hosts.test.ts',
     'test/rollout/replace/refusals.test.ts',
     'test/rollout/start/refusals.test.ts',
     'test/notices/events.test.ts',

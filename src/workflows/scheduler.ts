@@ -113,7 +113,8 @@ export class Scheduler {
       return await rollout.whileAdmitted('begin', async () => {
         display.enter(this.inProgress === 0 ? 'waiting' : 'rolling')
         const summary = `choose the next nodes (${fleet.done.count} done so far)`
-        const input = { ...rollout.inFleet, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
+        const position = { ...fleet.position, ...(spec.slowStart && { slowStarts: fleet.slowStarts }) }
+        const input = { ...rollout.inFleet, position, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
         const activity = activityFor(spec, 'chooseNodes')
         const next = await step(activity, { summary, budgetSeconds }, { ...input, takesTurns: true, isRepeated })
         rollout.hearChoice(next)

@@ -1,12 +1,14 @@
 import type { RolloutActivities } from '../../api/activities.js'
 import type { Choice } from '../../api/workloads.js'
-import type { Batch } from '../../core/choice/batch.js'
+import { type Batch, takesDown } from '../../core/choice/batch.js'
 import { nextBatch as decide, type NextBatch } from '../../core/choice/next-batch.js'
 import { nodesToQueue, withTurns } from '../../core/choice/queued-nodes.js'
+import { ONE_SLOT } from '../../core/choice/slow-start.js'
 import type { RolloutFacts } from '../../core/choice/work.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
 import { bounded } from '../../core/progress.js'
+import { firstNodesOf } from '../../core/steering/stages.js'
 import { baselinesInForce } from '../../core/workloads/baselines.js'
 import { type ReadNodes, readFacts } from '../cluster/facts.js'
 import { hostsConfirm } from '../cluster/host-reads.js'
@@ -70,7 +72,8 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets, baselines))
   const allowed = decide(known, input.position)
   const { next: unblocked, notes } = await withinBudgets(input, step, known, allowed, readBudgets, workloads)
-  const next = input.takesTurns ? await withQueue(input, known, unblocked, workloads) : unblocked
+  const filled = input.takesTurns ? await withQueue(input, known, unblocked, workloads) : unblocked
+  const next = facts.inventory === undefined ? filled : nearSlowStart(input, filled)
   if (!(await hostsConfirm(step, facts, next))) return { why: ['a host has changed since its last read'], atOnce: true }
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
@@ -83,6 +86,13 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
   const news = await workloads?.news(next.kind === 'batch' ? next.batch.nodes : [])
   const isHeldBack = sizeOf(next) < sizeOf(allowed)
   return { done: { ...next, view, ...(news && { workloads: news }), ...(isHeldBack && { isHeldBack }) } }
+}
+
+/** Each chosen host costs a login. One more than the slow start allows shows the workflow that it holds nodes back. */
+function nearSlowStart({ position: { slowStarts }, running = [] }: Input, next: NextBatch): NextBatch {
+  if (!slowStarts || next.kind !== 'batch' || !next.batch.nodes.some(takesDown)) return next
+  const room = Math.max(0, (slowStarts[next.batch.pool] ?? ONE_SLOT).slots - running.length)
+  return { ...next, batch: firstNodesOf(next.batch, room + 1) }
 }
 
 function sizeOf(next: NextBatch): number {

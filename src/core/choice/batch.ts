@@ -117,6 +117,8 @@ export interface Skip {
 
 /** The state that the workflow keeps from batch to batch. noderoll reads everything else from the cluster. */
 export interface Position {
+  /** By pool. Only the choice of nodes gets this field. */
+  readonly slowStarts?: Readonly<Record<string, { readonly slots: number }>>
   readonly maxUnavailable: Readonly<Record<string, MaxUnavailable>>
   /** Reduced `maxSurge` by pool. noderoll reduces it if the provider has no capacity for more machines. */
   readonly maxSurge?: Readonly<Record<string, number>>

@@ -41,6 +41,20 @@ describeRollout('a rollout among other hosts', {}, (bed) => {
     },
   )
 
+  it('does not read the hosts that the slow start holds back', async () => {
+    await start(5)
+    const reads: number[] = []
+    bed.beforeStep = async (step) => {
+      if (step === 'startTask') reads.push(fleet.host('w-4').commands.filter((one) => one === 'READ').length)
+    }
+
+    expect(await roll({ task: 'patch', slowStart: true, overrideMaxUnavailable: 4 })).toMatchObject({
+      kind: 'completed',
+    })
+
+    expect(reads.slice(0, 2)).toEqual([1, 1])
+  })
+
   it('CKS-12 counts a silent host that is not selected like a Node that is not Ready', async () => {
     await start(3)
     fleet.host('w-3').isSilent = true
