@@ -1,9 +1,13 @@
 import { markFailed } from '../../core/marks/outcome.js'
 import type { Machine } from '../../core/model/machine.js'
 import { defineStep } from '../run/define-step.js'
+import { pause } from '../run/wait.js'
 import { changeNode, writerOf } from './change-node.js'
 import { joinedNode } from './my-node.js'
 import { warning } from './node-events.js'
+
+/** A cloud can ration the reads of a machine. The cordon of a failed node must not wait for that. */
+const WAIT_FOR_MACHINE_MS = 2_000
 
 /** Cordons a node whose change failed, and records the failure in the annotation `noderoll.io/failure` (K2). */
 export const failNode = defineStep<'failNode'>(
@@ -11,13 +15,18 @@ export const failNode = defineStep<'failNode'>(
   async (input, step) => {
     const { reason } = input
     const { machines } = step.connections
-    const found = await machines.get(input.node.machineId, step.attempt.signal)
+    const mark = async (machine: string) => {
+      const name = await joinedNode(step, input)
+      const failed = { step: input.step, reason, machine }
+      return name === null ? null : changeNode(step, name, (node) => markFailed(node, input, failed, writerOf(step)))
+    }
+    const reading = machines.get(input.node.machineId, step.attempt.signal)
+    const waiting = pause(WAIT_FOR_MACHINE_MS, step.attempt.signal)
+    if ((await Promise.race([reading, waiting])) === undefined) await mark('unknown')
+    const found = await reading
     const machine = sayMachine(found)
     const state = { machine, power: found?.power ?? null }
-    const name = await joinedNode(step, input)
-    if (name === null) return state
-    const failed = { step: input.step, reason, machine }
-    const marked = await changeNode(step, name, (node) => markFailed(node, input, failed, writerOf(step)))
+    const marked = await mark(machine)
     const event = warning('NoderollFailed', `The step ${input.step} failed. Machine: ${machine}. Reason: ${reason}`)
     if (marked !== null && marked.decision.kind !== 'refused') step.tell(marked.node, event)
     return state

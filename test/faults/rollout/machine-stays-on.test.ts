@@ -33,6 +33,21 @@ describeRollout('a machine that noderoll has stopped', {}, (bed) => {
     expect(cloud.machine('w-1')).toMatchObject({ power: 'running', offering: 'large' })
   })
 
+  it('K2 marks its failed node while the provider delays the read of the machine', async () => {
+    const { cloud } = await bed.startCluster({ workers: 1 })
+    cloud.faults.add({ call: 'start', ...always(400) })
+    const mark = async () => (await bed.node('w-1')).metadata.annotations?.['noderoll.io/failure']
+    const untilMarked = async () => void (await waitUntil(async () => Boolean(await mark()), { for: 'the mark' }))
+    bed.beforeStep = async (step) => {
+      if (step === 'failNode') cloud.onRequest({}, untilMarked, 'arrival')
+    }
+    await bed.startWorker()
+
+    expect(await bed.roll({ pools: LARGE, machineTimeout: '20s' })).toMatchObject({ kind: 'failed' })
+
+    expect(await mark()).toContain('stopped, offering')
+  })
+
   it('K2 starts when the provider responds again after all time limits', async () => {
     const { cloud } = await bed.startCluster({ workers: 1 })
     bed.beforeStep = async (step) => {
