@@ -33,7 +33,10 @@ units=$(systemctl list-units --plain --no-legend --full --state=active,activatin
 if [ -n "$units" ]; then set -- $units; echo "busy $1"; exit 0; fi
 `
 
-/** Arguments: the checksum of the input, then the size and the path of each file in it. */
+/**
+ * Arguments: the checksum of the input, then the size and the path of each file in it. It calls `sync` only once,
+ * because that of uutils flushes all file systems.
+ */
 export const INSTALL = `${BEGIN}
 mkdir -p "$task/files" "$task/state" "$task/runs"
 new=$(mktemp -d "$task/new.XXXXXX")
@@ -41,17 +44,19 @@ trap 'rm -rf "$new"' EXIT
 cat > "$new/all"
 [ "$(sha256sum < "$new/all")" = "$1  -" ] || { echo 'the files of the task did not arrive whole' >&2; exit ${BUSY}; }
 shift
-at=1
-while [ $# -gt 0 ]; do
+at=1 left=$#
+while [ $left -gt 0 ]; do
   file=$new/files/$2
   mkdir -p "\${file%/*}"
   tail -c "+$at" "$new/all" | head -c "$1" > "$file"
   [ "$(stat -c %s "$file")" = "$1" ]
   chmod 700 "$file"
-  sync "$file"
   at=$((at + $1))
   shift 2
+  set -- "$@" "$file"
+  left=$((left - 2))
 done
+sync "$@"
 mv -T "$new/files" "$files" 2>/dev/null || [ -d "$files" ]
 `
 
