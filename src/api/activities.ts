@@ -221,8 +221,6 @@ export interface PlanReport {
   readonly inheritsRules?: true
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
-  /** All nodes of `account` by name. Only if no node is due, because no rollout may then follow to report them. */
-  readonly namedNodes?: readonly NamedNodes[]
   /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */
   readonly missingRecords?: readonly RecordKind[]
   /** Older noderoll versions do not set this field. */

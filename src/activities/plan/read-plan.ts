@@ -1,5 +1,5 @@
 import type { PlannedGroup, PlanReport } from '../../api/activities.js'
-import { accountOf, namedNodesOf } from '../../core/account/account-of.js'
+import { accountOf } from '../../core/account/account-of.js'
 import { plannedChanges } from '../../core/change/planned.js'
 import { reachedBy } from '../../core/change/reach.js'
 import { inheritedRules } from '../../core/change/rules.js'
@@ -61,7 +61,6 @@ export const readPlan = defineStep<'readPlan'>(
       cluster: spec.target.cluster,
       change: describeChange(rollout, plan.groups, spec.job),
       account: accountOf(facts, { ...spec, skipped: plan.skipped }),
-      ...(beforeStart && works.length === 0 && { namedNodes: namedNodesOf(facts, { ...spec, skipped: plan.skipped }) }),
       order: bounded(order),
       ...inBatches(order),
       nodeCount: works.length,

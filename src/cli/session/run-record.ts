@@ -111,7 +111,6 @@ export class RunRecord {
       error,
       warnings: plan?.warnings ?? [],
       nodes: [],
-      ...(plan?.namedNodes && { otherNodes: plan.namedNodes }),
       steps: [],
       holds: [],
       commands: [],
