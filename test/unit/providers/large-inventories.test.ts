@@ -43,6 +43,10 @@ it.each([
   await expect(read({ hosts })).rejects.toThrow(why)
 })
 
+it('does not read broken JSON as INI', async () => {
+  await expect(read({ 'hosts.json': '// prod\n{\n"nodes": {}\n}' })).rejects.toThrow('line 1 is not valid YAML')
+})
+
 it('refuses a file of 1 GB in the folder', async () => {
   const inventory = await folderWith({ hosts: NODES, 'etcd.db': '' })
   await truncate(join(inventory, 'etcd.db'), 1e9)

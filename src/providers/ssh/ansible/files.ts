@@ -92,7 +92,9 @@ export function varsFoldersIn({ folder, variables }: InventoryFiles): VarsFolder
 
 function isYaml({ path, text }: TextFile): boolean {
   const firstLine = /^[ \t]*([^\s#;].*)/m.exec(text)?.[1] ?? ''
-  return /^(?:---|\{|[^\s:]+\s*:(?:\s|$))/.test(firstLine) || (/\.ya?ml$/i.test(path) && !firstLine.startsWith('['))
+  return (
+    /^(?:---|\{|[^\s:]+\s*:(?:\s|$))/.test(firstLine) || (/\.(?:ya?ml|json)$/i.test(path) && !firstLine.startsWith('['))
+  )
 }
 
 function mustBeDecrypted(file: TextFile): TextFile {
