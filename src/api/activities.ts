@@ -14,6 +14,7 @@ import type { Pace } from '../core/drain/pace.js'
 import type { Finding } from '../core/findings/finding.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
 import type { HolderState } from '../core/holder.js'
+import type { SignOfLife } from '../core/lock.js'
 import type { Undo } from '../core/marks/undo.js'
 import type { PowerState } from '../core/model/machine.js'
 import type { PoolSettings } from '../core/model/pool.js'
@@ -140,6 +141,8 @@ export interface ClusterStatus {
   readonly holderSince: string | null
   /** Missing without a holder, and for older noderoll versions. */
   readonly holderState?: HolderState
+  /** Only if the holder is a `noderoll run`. */
+  readonly signOfLife?: SignOfLife
   readonly lastError: string | null
   readonly capacity: Capacity | null
   /** The state of every node. Older noderoll versions do not set this field. */

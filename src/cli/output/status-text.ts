@@ -5,7 +5,7 @@ import type { AccountReason } from '../../core/account/account.js'
 import { sayMoment } from '../../core/admission/hold.js'
 import { sayState } from '../../core/cluster-state.js'
 import { parseHolder, shortRunId } from '../../core/holder.js'
-import { type Lock, sayLastSign, sayOwner } from '../../core/lock.js'
+import { sayLastSign, sayOwner } from '../../core/lock.js'
 import { HOST_OFFERING } from '../../core/model/machine.js'
 import { counted, sayNames } from '../../core/progress.js'
 import { hasFailure } from '../../core/remedies/ways-out.js'
@@ -85,7 +85,7 @@ function isListed({ group, count }: AccountReason, pools: readonly PoolStatus[])
   return group === 'outOfDate' && count === pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0)
 }
 
-function holderLines(holder: string, status: ClusterStatus & HolderNow & Lock): (string | false)[] {
+function holderLines(holder: string, status: ClusterStatus & HolderNow): (string | false)[] {
   const { holderSince, holderState, interruption, progress, signOfLife: sign } = status
   const since = holderSince === null ? 'an unknown time' : sayMoment(Date.parse(holderSince))
   const run = parseHolder(holder)?.firstRunId
