@@ -11,7 +11,7 @@ import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { pause } from '../run/wait.js'
 import { workloadCheck } from '../workloads/workload-check.js'
-import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
+import { MOST_COUNTED_PODS, READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import { budgetReader, podsOf } from './budgets.js'
 
 const CHECKS_PER_STEP = 20
@@ -19,7 +19,6 @@ const CHECKS_PER_STEP = 20
 const REST_PER_CHECK = 3
 /** If status and pods differ for so long, the cause is not a delay. */
 const MOST_LAGGING_CHECKS = 20
-const MOST_COUNTED_PODS = 500
 
 /** Applies the checks of the choice to nodes whose spares are ready. Reads no machines, because providers limit that. */
 export const awaitTurn = defineStep<'awaitTurn'>(

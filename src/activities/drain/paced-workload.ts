@@ -67,9 +67,11 @@ export class PacedWorkload {
     const workload = await this.#read(reader)
     if (workload === null || workload.wanted <= 1) return all
     const { wanted, revision } = workload
+    // This pod has arrived since the choice, perhaps from another drain that is still evicting.
+    const isSurprise = pace.start === 'checked' && this.#before === undefined
     this.#before ??= { id: this.#id, ready: wanted, wanted, revision, atMs: pace.sinceMs }
     const before = this.#before
-    if (isUntouched && maySpareAll(before, workload, held.length, pace.policy)) return all
+    if (isUntouched && !isSurprise && maySpareAll(before, workload, held.length, pace.policy)) return all
     const budgets = await this.#pacing.budgets()
     if (held.every((pod) => budgets.some((budget) => selectsPod(budget, pod)))) return all
     const facts: PaceFacts = { before, workload, pods: await this.#watch(workload), released, held, nowMs: Date.now() }

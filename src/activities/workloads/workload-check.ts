@@ -124,8 +124,12 @@ export async function workloadCheck(
     const budgets = await readBudgets()
     const budget = budgets.find((one) => pods.some((pod) => selectsPod(one, pod))) ?? null
     const taken = { pods: pods.filter(isServing).length, leaving, nodesInProgress: running.length }
-    const replicas = { before: open.get(id) ?? baseline ?? now, now: availableReplicas({ ...now, available }) }
-    return maySpare({ id, ...replicas, ...taken, budget, isEvicted: isDrained(node) }, maxUnavailable)
+    const demand = { id, before: open.get(id) ?? baseline ?? now, ...taken, budget, isEvicted: isDrained(node) }
+    const sparesWith = (count: number): boolean =>
+      maySpare({ ...demand, now: availableReplicas({ ...now, available: count }) }, maxUnavailable)
+    // The drain relies on this answer, and another drain may have evicted a pod a moment ago.
+    const mayLag = id in inProgress && running.length > 0 && budget === null
+    return sparesWith(available) && (!mayLag || sparesWith(available - (await reader.lagOf(id))))
   }
 
   async function baselineOf({ now, pods }: WorkloadOnNode): Promise<Disturbed> {

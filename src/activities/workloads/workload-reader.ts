@@ -10,6 +10,7 @@ import {
   APPS_KINDS,
   byWorkload,
   byWorkloadOrRemains,
+  isDaemonSet,
   isFinished,
   isServing,
   partsOf,
@@ -26,6 +27,7 @@ import { withoutLeavingPods } from './leaving-pods.js'
 export const READS_AT_ONCE = 10
 export const MOST_PODS_OF_WORKLOAD = 20_000
 const MOST_PODS_OF_NAMESPACE = 2_000
+export const MOST_COUNTED_PODS = 500
 const MOST_UNREADY = 100
 const ALL: LabelSelector = { matchLabels: {}, matchExpressions: [] }
 
@@ -88,6 +90,13 @@ export class WorkloadReader {
     })
     return found.flat()
   }
+
+  /** Returns how many evicted pods the status still counts as Ready. It trusts that of a DaemonSet or a large workload. */
+  readonly lagOf = once(async (id): Promise<number> => {
+    const workload = await this.workload(id)
+    if (workload === null || isDaemonSet(id) || workload.wanted > MOST_COUNTED_PODS) return 0
+    return Math.max(0, workload.ready - (await this.withPods(id, workload)).now.ready)
+  })
 
   /** Counts the Ready pods, because the status of a workload lags behind its pods. Also returns the other pods. */
   async withPods(id: WorkloadId, workload: Workload): Promise<{ now: Listed; unready: PodRecord[] }> {
