@@ -36,6 +36,7 @@ export const SUITES = {
     'test/activities/machine-act.test.ts',
     'test/providers/azure-vm/contract.test.ts',
     'test/providers/azure-vmss/contract.test.ts',
+    'test/providers/azure-vmss/image-versions.test.ts',
     'test/providers/cloudstack/contract.test.ts',
     'test/providers/cloudstack/machines.test.ts',
     'test/providers/endpoints/endpoints.test.ts',
