@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Finds the automatic updates of this host. They know nothing of drains, and also change the versions after a canary.
 
 check_automatic_updates() {

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { NextBatch } from '../../core/choice/next-batch.js'
 import { goalOf } from '../../core/goals/table.js'
 import { parseHolder } from '../../core/holder.js'
@@ -60,7 +59,7 @@ async function anyDiffers(
     for (const listed of roles) {
       const now = await connections.machines.get(listed.id, attempt.signal)
       if (now?.power === 'unknown' && listed.power === 'unknown') return false
-      if (!isDeepStrictEqual(now, listed)) return true
+      if (JSON.stringify(now) !== JSON.stringify(listed)) return true
     }
     return false
   })
