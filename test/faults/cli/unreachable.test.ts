@@ -37,6 +37,7 @@ describeRollout('noderoll, while the API server of the cluster is down', { proxy
 
     expect({ code, stdout }).toEqual({ code: 4, stdout: '' })
     expect(stderr.trim().split('\n')).toEqual([
+      'noderoll: reading cluster prod',
       expect.stringMatching(/^noderoll: waiting for the plan of prod: .*could not .*connection refused/),
       expect.stringMatching(
         /^noderoll: could not read the plan of prod within 60 s: .*connection refused; fix this problem, then try again$/,
