@@ -1,8 +1,9 @@
-import { type ClientConfigTLS, type ClientConnectConfig, toClientOptions } from '@temporalio/envconfig'
+import type { NativeConnectionOptions } from '@temporalio/worker'
 import type { Problem } from '../core/model/problem.js'
 import type { Parsed } from '../spec/read.js'
 import { readEnvconfig } from './envconfig-layers.js'
-import { defined, firstOf, type Layer, type Setting, type Variables } from './setting.js'
+import { type ClientConfigTLS, defined, firstOf, type Layer, type Setting, type Variables } from './setting.js'
+import { connectionOptionsOf } from './temporal-profile.js'
 import { readEnvironment } from './temporal-yaml.js'
 
 /** The connection options from the command line. */
@@ -29,7 +30,7 @@ export interface ConnectionSettings {
   /** Address of Temporal's Web UI. Null if it is not configured. */
   readonly uiAddress: Setting<string> | null
   /** Options for `Connection.connect` and `NativeConnection.connect`. They contain secrets: never print them. */
-  readonly connectionOptions: ClientConnectConfig['connectionOptions']
+  readonly connectionOptions: NativeConnectionOptions
   /** Every setting and its source, for the log. Secrets appear as `(secret)`. */
   readonly described: readonly (Setting<string> & { readonly name: string })[]
   /** Warnings about possible mistakes, such as an API key that is sent without encryption. */
@@ -84,13 +85,13 @@ function resolve(layers: readonly Layer[], environment: Layer): Parsed<Connectio
   ]
   try {
     const secrets = defined({ tls: tls?.value, apiKey: apiKey?.value, grpcMeta: grpcMeta?.value })
-    const { connectionOptions } = toClientOptions({ address: address.value, ...secrets })
+    const connectionOptions = connectionOptionsOf({ address: address.value, ...secrets })
     return {
       ok: true,
       value: { address, namespace, taskQueue, uiAddress, connectionOptions, described, notes, unusedFile },
     }
   } catch (error) {
-    // The SDK could not read a certificate or key file.
+    // A certificate or key file is not readable.
     const what = error instanceof Error ? error.message : String(error)
     return { ok: false, problems: [{ where: `TLS (${tlsFrom})`, what, fix: 'correct the path of the file' }] }
   }

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
-import { loadClientConfigProfile } from '@temporalio/envconfig'
 import type { Problem } from '../core/model/problem.js'
 import type { Parsed } from '../spec/read.js'
 import type { Layer, Variables } from './setting.js'
+import { readProfile } from './temporal-profile.js'
 
-/** Reads the `TEMPORAL_*` variables and the TOML profile with Temporal's own package. */
+/** Reads the `TEMPORAL_*` variables and the TOML profile. */
 export function readEnvconfig(env: Variables): Parsed<readonly Layer[]> {
   const given = present(env)
   const problems = checkVariables(given)
@@ -16,7 +16,10 @@ export function readEnvconfig(env: Variables): Parsed<readonly Layer[]> {
       ? variable
       : `profile ${name} of ${file}`
   try {
-    const { address, namespace, apiKey, tls, grpcMeta } = loadClientConfigProfile({ overrideEnvVars: given })
+    const profile = readProfile(given)
+    const fix = `write a section [profile.${name}], or set TEMPORAL_PROFILE`
+    if (profile === null && problems.length === 0) problems.push({ where: file, what: `has no profile ${name}`, fix })
+    const { address, namespace, apiKey, tls, grpcMeta } = profile ?? {}
     const layers = [
       { from: from('TEMPORAL_ADDRESS'), address },
       { from: from('TEMPORAL_NAMESPACE'), namespace },
@@ -31,11 +34,7 @@ export function readEnvconfig(env: Variables): Parsed<readonly Layer[]> {
     // If variables have mistakes, report these mistakes instead of the error, because they may have caused it.
     if (problems.length > 0) return { ok: false, problems }
     const [line] = String(error instanceof Error ? error.message : error).split('\n')
-    // `loadClientConfigProfile` throws a `TypeError` if the file does not contain the profile.
-    const isMissing = error instanceof TypeError
-    const what = isMissing ? `has no profile ${name}` : `cannot be read: ${line}`
-    const fix = isMissing ? `write a section [profile.${name}], or set TEMPORAL_PROFILE` : 'correct this file'
-    return { ok: false, problems: [{ where: file, what, fix }] }
+    return { ok: false, problems: [{ where: file, what: `cannot be read: ${line}`, fix: 'correct this file' }] }
   }
 }
 
@@ -52,7 +51,7 @@ export function present(env: Variables): Record<string, string> {
 function checkVariables(env: Readonly<Record<string, string>>): Problem[] {
   const problems: Problem[] = []
   const { TEMPORAL_TLS: tls, TEMPORAL_CONFIG_FILE: file } = env
-  // For `@temporalio/envconfig`, only the values `true` and `1` are true. All other values are false, even `TRUE`.
+  // For Temporal's SDK, only the values `true` and `1` are true. All other values are false, even `TRUE`.
   if (tls !== undefined && !['true', 'false', '1', '0'].includes(tls)) {
     problems.push({ where: 'TEMPORAL_TLS', what: `${tls} is not a valid value`, fix: 'write true or false' })
   }
@@ -63,7 +62,7 @@ function checkVariables(env: Readonly<Record<string, string>>): Problem[] {
       fix: 'set TEMPORAL_TLS_SERVER_NAME or TEMPORAL_TLS_SERVER_CA_CERT_PATH',
     })
   }
-  // If TEMPORAL_CONFIG_FILE names a missing file, `@temporalio/envconfig` reports no error and uses localhost.
+  // If TEMPORAL_CONFIG_FILE names a missing file, noderoll must not fall back to localhost.
   if (file !== undefined && !existsSync(file)) {
     problems.push({ where: 'TEMPORAL_CONFIG_FILE', what: `${file} does not exist`, fix: 'correct the path' })
   }

@@ -1,4 +1,22 @@
-import type { ClientConfigProfile } from '@temporalio/envconfig'
+/** A certificate or a key. */
+export type Pem = { path: string } | { data: string | Uint8Array }
+
+export interface ClientConfigTLS {
+  disabled?: boolean
+  serverName?: string
+  clientCert?: Pem
+  clientKey?: Pem
+  serverCACert?: Pem
+}
+
+/** The settings that all tools of Temporal share. */
+export interface ClientConfigProfile {
+  address?: string
+  namespace?: string
+  apiKey?: string
+  tls?: ClientConfigTLS
+  grpcMeta?: Record<string, string>
+}
 
 /** A value and its source. The worker logs both, so that operators can find the source of a wrong value. */
 export interface Setting<T> {

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClientConfigTLS } from '@temporalio/envconfig'
 import { closestMatch } from 'leven'
 import { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
@@ -8,6 +7,7 @@ import { bytesOfFile } from '../files/bytes.js'
 import { asProblem } from '../files/file-error.js'
 import { type Document, readDocument, withLines } from '../files/read-document.js'
 import { didYouMean, type Parsed, read } from '../spec/read.js'
+import type { ClientConfigTLS } from './setting.js'
 import { defined, type Layer } from './setting.js'
 
 /** The file format of the Temporal CLI. Like the CLI, noderoll reads only the section `env`. */
