@@ -49,9 +49,11 @@ function lastState(line: string): string {
   return line.trimEnd().split('\r').at(-1) ?? ''
 }
 
-/** A password can contain `@` and `/` unescaped, and a signed URL has its secret in the query. */
+/** A password can contain `@`, `/` and `?` unescaped. A signed URL has its secret in the query, which can contain `@`. */
 function withoutCredentials(line: string): string {
-  return line.replace(/:\/\/\S+/g, (url) => url.replace(/^:\/\/.*@/, '://***@').replace(/\?[^'"]+/, '?***'))
+  return line.replace(/:\/\/\S+/g, (url) =>
+    /\?.*@/.test(url) ? '://***' : url.replace(/^:\/\/.*@/, '://***@').replace(/\?[^'"]+/, '?***'),
+  )
 }
 
 /** GitHub reads `::name` at the start of a line. `##[`, Azure's `##vso[` and `##teamcity[` count anywhere. */

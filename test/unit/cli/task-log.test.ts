@@ -10,7 +10,9 @@ it.each([
   ['commands inside a line', 'a ###[error]b ##vso[task.complete]', 'a ### [error]b ##vso [task.complete]'],
   ['a command with a colour in it', '#\u001b[0m#[group]', '## [group]'],
   ['options of apt and addresses', 'DPkg::Pre-Invoke on ::1', 'DPkg::Pre-Invoke on ::1'],
-  ['a password', 'Err:1 https://ada:p@s/s?x@mirror.example/a b@c', 'Err:1 https://***@mirror.example/a b@c'],
+  ['a password', 'Err:1 https://ada:p@s/sx@mirror.example/a b@c', 'Err:1 https://***@mirror.example/a b@c'],
+  ['a ? in the password', 'https://ada:s?x@mirror.example/a', 'https://***'],
+  ['an @ in the query', 'https://mirror.example/a?user=a@example.com&token=abc', 'https://***'],
   ['a token as the user', 'git+ssh://token@mirror.example', 'git+ssh://***@mirror.example'],
   ['a signed URL', "get 'https://mirror.example/a?sv=1&sig=abc' failed", "get 'https://mirror.example/a?***' failed"],
   [

@@ -39,7 +39,7 @@ export function untilEnded({ connections, attempt }: Step, awaited: Awaited): Pr
     },
     look: async () => {
       const state = await tasks.stateOf(call, run, attempt.signal).catch((error: unknown) => {
-        if (!hasStarted || !(error instanceof PortError) || error.onlyHere) throw error
+        if (!hasStarted || !(error instanceof PortError) || error.onlyHere || error.kind === 'notFound') throw error
         // The program itself can break sudo or the login for a moment, for example when it restarts SSSD.
         throw new PortError('unreachable', `could not read the state of ${what}: ${error.message}`, { cause: error })
       })
