@@ -336,7 +336,7 @@ rollout: true
     const usual = await noderoll('plan', '--file', file)
     const strict = await noderoll('plan', '--file', file, '--strict', '--verbose')
 
-    expect(usual).toMatchObject({ code: 0, stdout: expect.stringMatching(/EXPECTED TO FAIL.*shop\/db.*1 note/s) })
+    expect(usual).toMatchObject({ code: 0, stdout: expect.stringMatching(/EXPECTED TO FAIL.*shop\/db.*a note/s) })
     expect(strict).toMatchObject({ code: 7, stdout: expect.stringContaining('- a note') })
   })
 

@@ -37,12 +37,12 @@ it('derives each list of sentences from the findings', () => {
   })
 })
 
-it('keeps a refusal and a predicted failure that come after too many warnings', () => {
+it('keeps a refusal, a predicted failure and another kind of warning that come after too many warnings', () => {
   const many = Array.from({ length: 500 }, (_, index) => warning('emptyPool', `p-${index}`, 'no machine'))
 
   const { warnings, refusals, predictedFailures } = listsOf([...many, ...FINDINGS])
 
-  expect([warnings.length, refusals.length, predictedFailures.length]).toEqual([100, 1, 2])
+  expect([warnings.length, refusals.length, predictedFailures.length]).toEqual([101, 1, 2])
 })
 
 it('keeps the warnings of a request that changes no node, and predicts no failure', () => {

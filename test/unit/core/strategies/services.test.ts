@@ -101,9 +101,10 @@ describe('the next hosts', () => {
     expect(nextOf([...etcd, { ...aHost('control', 'cp-1.example.org'), node }])).toBe('done')
   })
 
-  it('KTRW-10 waits for a host that does not respond, and reports why', () => {
+  it('KTRW-10 waits for a host that does not respond, after the others, and reports why', () => {
     const off = aHost('worker', 'w-1', {}, { power: 'unknown', whyUnknown: 'could not connect to w-1' })
-    expect(nextOf([off, aHost('worker', 'w-2')])).toContain('could not connect to w-1')
+    expect(nextOf([off, aHost('worker', 'w-2')])).toBe('w-2 roll')
+    expect(nextOf([off, aHost('worker', 'w-2', { behind: [] })])).toContain('could not connect to w-1')
   })
 
   it('first finishes an update that an earlier rollout has not verified', () => {
