@@ -1,0 +1,205 @@
+import { once } from 'node:events'
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { parse, stringify } from 'yaml'
+import { run } from '../../../scripts/cache.mjs'
+import { ROOT } from '../../../scripts/install.mjs'
+import { checkoutAsGit } from '../../support/checkout-as-git.js'
+import { succeeded } from '../../support/recipes/demo-bed.js'
+import { GitHubJob, startScript } from '../../support/recipes/github-job.js'
+import { blockWith } from '../../support/recipes/monthly-page.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { temporalCli } from '../../support/rollout/local-commands.js'
+import { endOf } from '../../support/rollout/rollout-end.js'
+import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
+import { folderWith } from '../../support/ssh/folder-with.js'
+import { HostsBed } from '../../support/ssh/hosts-bed.js'
+import { installPackages } from '../../support/ssh/patch-bed.js'
+import { usersSetup } from '../../support/ssh/users-setup.js'
+import { waitUntil } from '../../support/wait.js'
+
+const LAST_PATCH = `/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/${/lease="(.*?)"/.exec(blockWith('alert:'))?.[1]}`
+const FAILS_IF_FULL = 'if [ -e /srv/full ]; then echo No space left on device; exit 1; fi'
+/** Without the variables that lead to a cluster, a server or a key of this machine. */
+const env = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !/^(npm_|NODEROLL_|TEMPORAL_|KUBE|SSH_|XDG_)/i.test(name)),
+)
+
+let folder: string
+let workspace: string
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'noderoll-monthly-'))
+  workspace = join(folder, 'ops')
+  await mkdir(workspace)
+  await checkoutAsGit(join(folder, 'noderoll'))
+  await symlink(join(ROOT, 'node_modules'), join(folder, 'noderoll/node_modules'))
+  for (const name of ['cache', 'userconfig']) env[`npm_config_${name}`] = await run('npm', ['config', 'get', name])
+  const PATH = `${dirname(await temporalCli())}:${env.PATH}`
+  Object.assign(env, { PATH, HOME: folder, npm_config_prefer_offline: 'true', npm_config_audit: 'false' })
+  await run('bash', ['--norc', '-e', '-c', blockWith('npm pack')], { cwd: workspace, env })
+})
+afterAll(() => rm(folder, { recursive: true, force: true }))
+
+async function addToSpec(fields: object): Promise<void> {
+  const path = join(workspace, 'rollout.yaml')
+  await writeFile(path, stringify({ ...parse(await readFile(path, 'utf8')), ...fields }))
+}
+
+async function startHeartbeat(): Promise<{ url: string; calls: number }> {
+  const server = createServer((_, response) => response.end(`${++heartbeat.calls}`))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  const heartbeat = { url: `http://127.0.0.1:${Object(server.address()).port}`, calls: 0 }
+  return heartbeat
+}
+
+describeRollout('the recipe "Patch every month"', {}, (bed) => {
+  const lastPatch = async (): Promise<number> =>
+    Date.parse((await bed.kube.api.call('GET', LAST_PATCH)).body.spec?.renewTime)
+  const cordoned = async (): Promise<string[]> =>
+    (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
+
+  /** Starts the hosts, and follows the section "Prepare". */
+  async function prepare(nodes: readonly string[], variables: NodeJS.ProcessEnv = {}) {
+    const ssh = new HostsBed(bed)
+    await ssh.start({ nodes })
+    const world = await installPackages(ssh, 'apt', aPackage('openssl', 1))
+    const { keyFile, knownHostsFile, hosts } = ssh.hosts
+    const addresses = (await bed.kube.api.list('/api/v1/nodes')).flatMap(({ status }) => status.addresses)
+    expect(addresses.filter(({ type }) => type === 'InternalIP')).toMatchObject(
+      hosts.map(({ address }) => ({ address })),
+    )
+    const { PATH } = await usersSetup(`IdentityFile ${keyFile}\nUserKnownHostsFile ${knownHostsFile}`)
+    const HOME = await folderWith({})
+    await mkdir(join(HOME, '.ssh'))
+    const own = { ...env, ...variables, HOME, KUBECONFIG: await bed.kube.kubeconfigFile('admin') }
+    const asAdministrator = async (script: string) =>
+      succeeded(await startScript(script, workspace, { ...own, PATH: `${dirname(bed.kube.kubectl)}:${PATH}` }).ended)
+    const start = (script: string) => startScript(blockWith('export KUBECONFIG') + script, workspace, own)
+    const follow = async (script: string) => succeeded(await start(script).ended)
+    await bed.kube.api.call('DELETE', LAST_PATCH)
+    onTestFinished(async () => {
+      for (const name of ['secrets/patch', 'serviceaccounts/noderoll'])
+        await bed.kube.api.call('DELETE', `/api/v1/namespaces/noderoll/${name}`)
+      for (const name of ['rollout.yaml', 'known_hosts']) await rm(join(workspace, name), { force: true })
+    })
+
+    await asAdministrator(blockWith('ssh-keygen') + blockWith('kind: Secret'))
+    await follow(blockWith('noderoll init'))
+    await addToSpec({ verify: { settle: 0 } })
+    return {
+      ...world,
+      start,
+      follow,
+      // A pasted secret can lack its last line break.
+      secret: async (name: string) => (await readFile(join(HOME, 'noderoll-prod', name), 'utf8')).trim(),
+      installed: () => Promise.all(hosts.map((host) => host.run(`xargs <${SCRIPT_LOG}`))),
+    }
+  }
+
+  it('gets to its end on GitHub Actions, after a failed host and after the time limit', async () => {
+    const { repository, first, second, follow, secret, installed } = await prepare(['w-1', 'w-2'])
+    const heartbeat = await startHeartbeat()
+    const secrets = {
+      SSH_KEY: await secret('key'),
+      KUBECONFIG: await secret('kubeconfig'),
+      HEARTBEAT_URL: heartbeat.url,
+    }
+    // Only the first job installs the packages, which takes longer than the rollout.
+    const workflow = blockWith('runs-on')
+    const startJob = (text = workflow.replace(/run: npm ci.*/, '')) => new GitHubJob(text, { workspace, env, secrets })
+    const barrier = new Barrier('openssl')
+    await repository.publish([
+      aPackage('openssl', 2, { after: `${FAILS_IF_FULL}; ${barrier.script}; touch /run/reboot-required` }),
+    ])
+    await first.run('touch /srv/full')
+
+    const failed = await startJob(workflow).ended
+    expect(failed.code, failed.log).toBe(1)
+    expect(failed.log).toContain('No space left on device')
+    expect(Object.keys(failed.artifacts)).toEqual(['report.html', 'report.md'])
+    expect(await cordoned()).toEqual(['w-1'])
+    expect(await follow(blockWith('noderoll status --local'))).toContain('/var/lib/noderoll/tasks/patch/')
+
+    await first.run('rm /srv/full')
+    await barrier.close(first)
+    const slow = startJob()
+    await barrier.reached(first)
+    // The timer of the program `timeout` sends the same signal.
+    slow.step?.signal('SIGALRM')
+    await slow.step?.said('stopping safely', 'stderr')
+    await barrier.open(first)
+    const stopped = await slow.ended
+    expect(stopped.code, stopped.log).toBe(5)
+    expect(stopped.artifacts['report.md']).toContain('w-1')
+    expect([await installed(), await cordoned(), first.boots]).toEqual([['openssl=2', ''], [], 2])
+    expect([heartbeat.calls, await lastPatch()]).toEqual([0, Number.NaN])
+
+    const startedAt = Date.now()
+    const done = await startJob().ended
+    expect(done.code, done.log).toBe(0)
+    expect(done.artifacts['report.md']).toContain('openssl')
+    expect([await installed(), await cordoned()]).toEqual([['openssl=2', 'openssl=2'], []])
+    expect([first.boots, second.boots, heartbeat.calls]).toEqual([2, 2, 1])
+    expect(await lastPatch()).toBeGreaterThan(startedAt)
+  })
+
+  it('patches at each start of its Schedule, and continues after an accepted failure', async () => {
+    const temporal = { TEMPORAL_ADDRESS: bed.address, TEMPORAL_NAMESPACE: bed.namespace }
+    const { repository, first, start, follow, installed } = await prepare(['w-1', 'w-2', 'w-3'], temporal)
+    const schedule = bed.client.schedule.getHandle('patch-prod')
+    start(blockWith('noderoll worker'))
+    await addToSpec(parse(blockWith('windows:')))
+    // Paused, so that a test on a first Tuesday starts no further rollout.
+    const create = `${blockWith('schedule create').trim()} --paused`
+    await follow(create)
+    onTestFinished(() => schedule.delete())
+    await addToSpec({
+      windows: [{ days: 'Mon Tue Wed Thu Fri Sat Sun'.split(' '), start: '00:00', duration: '24h', timeZone: 'UTC' }],
+    })
+    await follow(create.replace('create', 'update'))
+    expect((await schedule.describe()).spec.calendars).toMatchObject([
+      { dayOfMonth: [{ start: 1, end: 7 }], dayOfWeek: [{ start: 'TUESDAY' }], hour: [{ start: 1 }] },
+    ])
+
+    async function trigger() {
+      const { length } = (await schedule.describe()).info.recentActions
+      await follow(blockWith('schedule trigger'))
+      const { action } = await waitUntil(async () => (await schedule.describe()).info.recentActions[length], {
+        for: 'a start',
+      })
+      await bed.workflows.add(bed.client, action.workflow.workflowId)
+      return endOf(bed.client.workflow.getHandle(action.workflow.workflowId))
+    }
+
+    await repository.publish([aPackage('openssl', 2)])
+    expect(await trigger()).toMatchObject({ result: { outcome: 'done' } })
+    expect(await installed()).toEqual(Array(3).fill('openssl=2'))
+    expect(await follow(`${blockWith('noderoll report')}cat report.md; rm report.md`)).toContain('openssl')
+    const firstMonth = await lastPatch()
+
+    await repository.publish([aPackage('openssl', 3, { after: FAILS_IF_FULL })])
+    await first.run('touch /srv/full')
+    expect(await trigger()).toMatchObject({ kind: 'failed' })
+    expect(await lastPatch()).toBe(firstMonth)
+
+    const [, id = 'missing'] =
+      /accept\s.*?\b([\da-f]{8})\b/s.exec(await follow(blockWith('noderoll status --local'))) ?? []
+    await follow(blockWith('noderoll accept').replace('ID', id))
+    const last = await trigger()
+    expect(last, JSON.stringify(last)).toMatchObject({ result: { outcome: 'done', skipped: [{ name: 'w-1' }] } })
+    const both = 'openssl=2 openssl=3'
+    expect([await installed(), await cordoned()]).toEqual([['openssl=2', both, both], ['w-1']])
+    const secondMonth = await lastPatch()
+    expect(secondMonth).toBeGreaterThan(firstMonth)
+
+    await first.run('rm /srv/full')
+    await follow(blockWith('--node NAME').replace('NAME', 'w-1 --yes'))
+    expect([await installed(), await cordoned(), await lastPatch()]).toEqual([[both, both, both], [], secondMonth])
+  })
+})
