@@ -57,7 +57,9 @@ export const DEB: PackageFormat = {
     await host.run(`set -e
       find /etc/apt/*.d -mindepth 1 ! -name 01autoremove -delete
       rm -rf /etc/apt/apt.conf /etc/apt/preferences /etc/dpkg/dpkg.cfg.d/* /var/lib/apt/lists/*
-      rm -f /var/lib/apt/extended_states /var/lib/dpkg/triggers/* /var/lib/dpkg/updates/* /var/cache/apt/*.bin
+      rm -f /var/lib/apt/extended_states /var/lib/dpkg/triggers/* /var/cache/apt/*.bin
+      # A new folder also hides the journal of a later installation on this machine.
+      rm -rf /var/lib/dpkg/updates && mkdir /var/lib/dpkg/updates
       for file in status diversions statoverride; do : >/var/lib/dpkg/$file; done
       echo 'deb [trusted=yes] ${url} ./' >/etc/apt/sources.list
       apt-get -q update
