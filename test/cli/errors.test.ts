@@ -29,7 +29,13 @@ describe('noderoll, with invalid input or without Temporal', () => {
     stderr: expect.stringMatching(line),
     lines: 1,
   })
-  const looked = (ended: Ended) => ({ ...ended, lines: ended.stderr.trim().split('\n').length })
+  const looked = (ended: Ended) => ({
+    ...ended,
+    lines: ended.stderr
+      .replace(/^noderoll: reading cluster .*/, '')
+      .trim()
+      .split('\n').length,
+  })
 
   it('lists all mistakes of a spec, and starts no rollout', async () => {
     const cluster = `c-${randomUUID().slice(0, 8)}`
