@@ -13,6 +13,9 @@ export const task: StrategyRules = {
     // The task may be the repair of a service that its last attempt has stopped.
     if (options.differs && member.isBroken && member.machine.power === 'running' && member.machine.operation !== null)
       return { kind: 'do', how: 'roll', why: sayDifferences(member.need.differences) }
+    // An acceptance has closed its change, but the task is still half done.
+    if (options.rolled === false && member.reach === undefined && member.node?.marks.failure?.step === 'task')
+      return { kind: 'leave', why: 'a task has failed on it, and it is not selected' }
     const need = reboot.recoveryOf(member, options)
     return need.kind === 'do' && need.how === 'return'
       ? { ...need, why: 'left cordoned by an earlier rollout, but does not need the task' }
