@@ -5,7 +5,11 @@ import { inShell } from '../../core/shell-word.js'
 export function signLines(holder: string, sign: SignOfLife, nowMs: number): string[] {
   const last = `last sign of life: ${sayLastSign(sign, nowMs)}`
   if (Math.abs(nowMs - Date.parse(sign.at)) < 1000 * sign.silentAfterSeconds)
-    return [last, `To watch, approve or cancel this rollout, use noderoll on ${sign.computer}.`]
+    return [
+      last,
+      `To watch, approve or cancel this rollout, use noderoll on ${sign.computer}.`,
+      'If it was killed, repeat its command with --take-over-silent.',
+    ]
   return [
     last,
     `${TAKE_OVER_SILENT}.`,

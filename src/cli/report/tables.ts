@@ -41,6 +41,8 @@ export function changeOf({ change }: RolloutReport): string[] {
 }
 
 export function factsOf(report: RolloutReport): [name: string, value: string][] {
+  // `run` writes this report at its start, and a kill leaves it. It knows nothing of the nodes.
+  if (report.outcome === 'running' && report.workflowId === '') return [['Started', `${sayTime(report.start)} UTC`]]
   const outcomes = report.nodes.map(({ outcome }) => outcome)
   const counts = [...new Set(outcomes)].map((kind) => `${outcomes.filter((one) => one === kind).length} ${kind}`)
   return [

@@ -35,7 +35,10 @@ export const task: Strategy = {
   compensate: async (node, failed) =>
     failed.step === 'verify' && failed.type === 'MachineFailed'
       ? { kind: 'healthy', check: checkOf(node) }
-      : { kind: 'broken', why: 'noderoll cannot undo a task. The next rollout runs it on this host first' },
+      : {
+          kind: 'broken',
+          why: 'noderoll cannot undo a task. A retry begins with this host, unless the failure is accepted',
+        },
 }
 
 /** The change has begun, so the reboot needs neither the admission nor time in the batch. It still checks the quorum. */
