@@ -56,12 +56,12 @@ describe('noderoll completion', () => {
 
   it('bash offers every command that noderoll --help lists', async () => {
     const { stdout } = await bed.run(['--help'])
-    const named = [...(/Commands:\n(.*?)\n\n/s.exec(stdout)?.[1] ?? '').matchAll(/^ {2}([a-z-]+)/gm)].map(
+    const named = [...(/Change nodes:\n(.*?)\nExamples:/s.exec(stdout)?.[1] ?? '').matchAll(/^ {2}([a-z-]+)/gm)].map(
       ([, name]) => name,
     )
 
     expect(named.length).toBeGreaterThan(10)
-    expect(await bash('')).toEqual(named)
+    expect((await bash('')).toSorted()).toEqual(named.toSorted())
   })
 
   it('bash completes a file name after --file in an interactive terminal', async () => {
