@@ -67,6 +67,7 @@ export const SUITES = {
     // The commands, as the manual prints them.
     'test/cli/readme.test.ts',
     'test/recipes/resize.test.ts',
+    'test/recipes/canary.test.ts',
     'test/local/',
     'test/cli/stock-lines.test.ts',
     // Rollouts.

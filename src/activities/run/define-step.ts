@@ -132,7 +132,8 @@ async function checkLease({ world, connections, attempt, holder }: Step): Promis
 
 /** Throws if the step must not write. `noderoll run` can sleep through a takeover, and none of its clocks may show it. */
 export async function mayStillWrite(step: Step): Promise<void> {
-  if (step.world.ownLock) await checkLease(step)
+  // The input of a soak names no rollout. It only protects its nodes from autoscalers.
+  if (step.world.ownLock && step.holder !== '') await checkLease(step)
   step.attempt.mayStillAct()
 }
 
