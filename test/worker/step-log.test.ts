@@ -42,14 +42,16 @@ describeRollout('the log of a worker', {}, (bed) => {
       'verify of w-1: done',
       'uncordon of w-1: done',
       'cordon of w-2: cordoned',
+      // The pod needs its node, so it goes in a second drain.
+      'drain of w-2: done',
       'drain of w-2: failed',
       'putBack of w-2: restored',
     ])
-    expect(steps[8]).toMatchObject({
+    expect(steps[9]).toMatchObject({
       ...{ level: 'INFO', cluster: 'prod', node: 'w-2', step: 'drain', outcome: 'failed' },
       reason: expect.stringContaining('web'),
     })
-    expect(steps[8].seconds).toBeGreaterThanOrEqual(3)
-    expect(steps[8].seconds).toBeLessThan(30)
+    expect(steps[9].seconds).toBeGreaterThanOrEqual(3)
+    expect(steps[9].seconds).toBeLessThan(30)
   })
 })
