@@ -7,6 +7,7 @@ import { startHosts } from '../test/support/ssh/start-hosts.js'
 import { waitUntil } from '../test/support/wait.js'
 import { BenchBed } from './bed.js'
 import { DEPLOYMENTS, deploy } from './deployment.js'
+import { printStepTimes } from './step-times.js'
 
 const PODS_PER_WORKER = 2
 const GRACE_SECONDS = 1
@@ -59,6 +60,7 @@ export class HostCluster {
       ...job,
     })
     const { seconds, result } = await this.bed.roll(spec, 'hosts')
+    await printStepTimes(this.bed.client, 'hosts')
     const { length } = this.hosts.hosts
     if (result.done.count !== length) throw new Error(`${result.done.count} of ${length} hosts were changed`)
     return seconds
