@@ -70,7 +70,9 @@ export class RunRecord {
   /** Why the plan keeps the rollout from starting. */
   objections(): string {
     const { refusals = [], predictedFailures = [] } = this.#announced.plan ?? {}
-    return [...refusals, ...predictedFailures].join('. ') || 'the plan leaves out nodes (--strict)'
+    return (
+      [...refusals, ...predictedFailures.map(({ why }) => why)].join('. ') || 'the plan leaves out nodes (--strict)'
+    )
   }
 
   async #read({ noderoll }: LocalSession): Promise<void> {
