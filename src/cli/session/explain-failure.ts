@@ -35,8 +35,10 @@ export async function explainingFailure(run: Run, act: () => Promise<ExitCode>):
 function ownCommand({ request, options }: Run): string[] | undefined {
   // The continued rollout can have other options than this command.
   if (options.continue) return undefined
-  const { askBecomePass, becomePasswordFile } = options
+  const { askBecomePass, becomePasswordFile, local, taskLog } = options
   return commandOf(checkRollout(request), process.cwd())?.concat(
+    local ? ['--local'] : [],
+    taskLog === false ? ['--no-task-log'] : [],
     askBecomePass ? ['--ask-become-pass'] : [],
     becomePasswordFile === undefined ? [] : ['--become-password-file', becomePasswordFile],
   )

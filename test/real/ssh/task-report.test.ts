@@ -98,6 +98,16 @@ describeRollout('the morning after a task', {}, (bed) => {
     expect(nextMonth.nodes).toMatchObject([{ packages: [{ name: 'openssl', from: '2-1', to: '3-1' }] }])
   })
 
+  it('keeps the log hidden in the command that it advises', async () => {
+    await ssh.start({ nodes: ['w-1', 'w-2'] })
+    const task = await OwnTask.create(ssh, { apply: 'exit 3' })
+    const commands = await commandsFor(task.spec(), ssh.hosts.environment)
+
+    const { stderr } = await commands.run(['run', '--yes', '--local', '--no-task-log'])
+
+    expect(stderr).toContain(`noderoll run --task ${task.path} --local --no-task-log`)
+  })
+
   it('shows the log of a failed check, prepare and last check, unless it is told not to', async () => {
     await ssh.start({ nodes: ['w-1', 'w-2'] })
     const fail = (what: string): string => `seq 20000; echo "${what} is broken" >&2; exit 3`
