@@ -7,7 +7,7 @@ import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
 import { parseHolder, sayHolder } from '../../core/holder.js'
 import { sayLastSign, sayOwner, sayTakeover, type Takeover } from '../../core/lock.js'
-import { STILL_RUNNING } from '../../core/tasks/answer.js'
+import { takeoverWaits } from '../../core/tasks/takeover-wait.js'
 import type { Unfinished } from '../../local/local-client.js'
 import { RunLock } from '../../local/run-lock.js'
 import { watchLock } from '../../local/watch-lock.js'
@@ -54,13 +54,16 @@ export class LockDialog {
   /** Plans as if the cluster were not locked, if its holder is silent and the user can agree to a takeover. */
   async plan({ yes, takeOverSilent }: TakeOverOptions): Promise<PlanReport> {
     if (takeOverSilent || (!yes && process.stdin.isTTY)) await this.#watch()
-    const taskSeconds = checkRollout(this.#request).job?.task?.timeoutSeconds ?? 0
-    const untilMs = performance.now() + (this.#lock.silent === null ? 0 : 1000 * taskSeconds)
+    const startMs = performance.now()
     for (;;) {
       const plan = await this.#session.noderoll.planRollout(this.#request)
-      const onlyWaits = plan.refusals.length > 0 && plan.refusals.every((why) => why.includes(STILL_RUNNING))
-      if (!onlyWaits || performance.now() >= untilMs) return plan
-      this.#note('the task of the silent rollout still runs on a host; waiting for its end')
+      const waits = takeoverWaits(
+        plan.findings ?? [],
+        checkRollout(this.#request),
+        (performance.now() - startMs) / 1000,
+      )
+      if (this.#lock.silent === null || waits.length === 0) return plan
+      for (const wait of waits) this.#note(wait)
       await sleep(PLAN_AGAIN_MS)
     }
   }

@@ -12,6 +12,8 @@ import type { Task } from './task.js'
 import { upgradeProblems } from './versions.js'
 
 const SKIP = 'or skip the node with --skip-node'
+/** A host on which a task has begun may only be rebooting. */
+export const BEGUN_HOST_UNREAD = 'could not read the host'
 
 /** Returns why noderoll cannot run the task on the selected hosts. */
 export function hostRefusals(facts: GoalFacts, { only }: JobSpec, task: Task): Finding[] {
@@ -37,7 +39,7 @@ function whyNoTask({ machine, node, reach }: Member, facts: GoalFacts): Cause | 
     return { reason: 'an earlier rollout left a change unfinished', remedy: `finish that rollout first, ${SKIP}` }
   // The general check of hosts leaves out those that a change has touched. But no check can run on them either.
   if (host.bootId === undefined && (reach || node?.marks.acting))
-    return { reason: `could not read the host (${whyUnknown})`, remedy: `fix the host, ${SKIP}` }
+    return { reason: `${BEGUN_HOST_UNREAD} (${whyUnknown})`, remedy: `fix the host, ${SKIP}` }
   const answer = facts.task?.answers.get(machine.name)
   return answer?.kind === 'refused' || answer?.kind === 'unknown' ? { reason: answer.why, remedy: null } : null
 }

@@ -11,9 +11,10 @@ import { installPackages } from '../../support/ssh/patch-bed.js'
 import { waitUntil } from '../../support/wait.js'
 
 const JOB = ['run', '--task', 'patch', '--strict', '--yes', '--take-over-silent']
+const EACH_HOST_ONCE = Array(3).fill({ installed: 'glibc=2', boots: 2 })
 
 describeRollout('a CI job with the installed package', {}, (bed) => {
-  it('CKS-24 finishes the patch of a killed job on a fresh runner, and patches no host twice', async () => {
+  async function killDuringTask() {
     const installed = process.env.NODEROLL_TEST_INSTALLED ?? (await installPackage(await folderWith({})))
     const ssh = new HostsBed(bed)
     await ssh.start({ nodes: ['w-1', 'w-2', 'w-3'] })
@@ -31,18 +32,37 @@ describeRollout('a CI job with the installed package', {}, (bed) => {
     await signalJob(lost, killed, 'SIGKILL')
     expect(isCordoned(await bed.node('w-2'))).toBe(true)
 
-    const next = (await runner('job-2')).start(JOB)
-    const waits = () => next.stderr.includes('still runs on a host')
-    await Promise.race([waitUntil(waits, { for: 'the wait for apt', timeoutMs: 240_000 }), next.ended])
-    await barrier.open(second)
-    const { code, stdout, stderr } = await next.ended
+    /** Starts the next job, and calls `endWait` once that job says what it waits for. */
+    async function finish(wait: string, endWait: () => Promise<unknown>) {
+      const next = (await runner('job-2')).start(JOB)
+      await Promise.race([waitUntil(() => next.stderr.includes(wait), { for: wait, timeoutMs: 240_000 }), next.ended])
+      await endWait()
+      const { code, stdout, stderr } = await next.ended
 
-    const logs = await second.run('tail /var/lib/noderoll/tasks/patch/runs/*/log')
-    expect(code, stdout + stderr + logs).toBe(0)
-    expect(stderr).toContain(`locked by job-1 on ${hostname()} (patch 3 nodes`)
-    for (const host of ssh.hosts.hosts)
-      expect([await host.run(`cat ${SCRIPT_LOG}`), host.boots]).toEqual(['glibc=2', 2])
-    expect((await bed.nodes()).filter(isCordoned)).toEqual([])
-    expect(await bed.leaseHolder()).toBeNull()
+      const logs = await second.run('tail /var/lib/noderoll/tasks/patch/runs/*/log')
+      expect(code, stdout + stderr + logs).toBe(0)
+      expect(stderr).toContain(`locked by job-1 on ${hostname()} (patch 3 nodes`)
+      expect((await bed.nodes()).filter(isCordoned)).toEqual([])
+      expect(await bed.leaseHolder()).toBeNull()
+      return Promise.all(
+        ssh.hosts.hosts.map(async (host) => ({ installed: await host.run(`cat ${SCRIPT_LOG}`), boots: host.boots })),
+      )
+    }
+    return { barrier, second, finish }
+  }
+
+  it('CKS-24 finishes the patch of a killed job on a fresh runner, and patches no host twice', async () => {
+    const { barrier, second, finish } = await killDuringTask()
+
+    expect(await finish('still runs on a host', () => barrier.open(second))).toEqual(EACH_HOST_ONCE)
+  }, 900_000)
+
+  it('waits for a host whose reboot takes longer than the takeover', async () => {
+    const { barrier, second, finish } = await killDuringTask()
+    await barrier.open(second)
+    await waitUntil(() => second.run('ls /var/lib/noderoll/tasks/patch/runs/apply-*/exit'), { for: 'the end of apply' })
+    await second.shutDown()
+
+    expect(await finish('waiting for w-2', () => second.boot())).toEqual(EACH_HOST_ONCE)
   }, 900_000)
 })
