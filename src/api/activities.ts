@@ -283,7 +283,10 @@ export interface RolloutActivities
     readonly takeOver: string | null
     readonly page: number
   }>
-  takeLease(input: InCluster & { readonly takeOver: string | null }): Promise<{ readonly tookOver: boolean }>
+  /** Only the report reads `silentOwner`, from the history. */
+  takeLease(
+    input: InCluster & { readonly takeOver: string | null },
+  ): Promise<{ readonly tookOver: boolean; readonly silentOwner?: string }>
   beginRollout(input: WithSpec): Promise<void>
   checkSettings(input: WithSpec): Promise<void>
   /** Older noderoll versions return nothing. */

@@ -24,7 +24,8 @@ export const takeLease = defineStep<'takeLease'>(
   async ({ takeOver }, step) => {
     const tookOver = await takeIt(step, takeOver)
     await settleLeftBehind(step)
-    return { tookOver }
+    const silent = tookOver && step.world.ownLock?.silent?.signOfLife
+    return { tookOver, ...(silent && { silentOwner: sayOwner(silent) }) }
   },
 )
 

@@ -130,6 +130,7 @@ export class HistoryLog {
     step.outcome = completed ? 'done' : 'cancelled'
     if (completed && PLANS.includes(step.activity) && !step.isUndo)
       this.#change ??= (await this.#first<PlanReport>(completed.result))?.change
+    if (completed && step.activity === 'takeLease') this.#addTakeover(await this.#first(completed.result))
     if (completed && step.activity === 'prepareTask')
       this.#earlier = (await this.#first<{ earlier?: SamePackages[] }>(completed.result))?.earlier ?? []
     if (completed && step.activity === 'release')
@@ -182,6 +183,11 @@ export class HistoryLog {
       .map(([key, value]) => `${key}: ${typeof value === 'string' ? value : JSON.stringify(value)}`)
     const command = details.length === 0 ? name : `${name} (${details.join(', ')})`
     return { at: this.#at, command, by: typeof by === 'string' ? by : identity || null }
+  }
+
+  #addTakeover({ silentOwner }: { silentOwner?: string } = {}): void {
+    const [start] = this.#commands
+    if (silentOwner) this.#commands.push(this.#command(`take over from ${silentOwner}`, null, start?.by))
   }
 
   #addWait(report: { subject?: unknown; why?: unknown } | undefined): void {

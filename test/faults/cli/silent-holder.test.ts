@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { expect, it, onTestFinished } from 'vitest'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { reportIn } from '../../support/rollout/run-commands.js'
 import { freshRunner, signalJob } from '../../support/rollout/runner.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -91,10 +92,14 @@ describeRollout('the lock of noderoll run, seen from another computer', {}, (bed
       code: 3,
       stdout: expect.stringContaining('--take-over-silent'),
     })
-    const screen = other.screen(['run'])
+    const screen = other.screen(['run', '--report', 'report.json'])
     await waitUntil(() => screen.bytes.includes('Take over from job-1'), { for: 'the question', timeoutMs: 300_000 })
     screen.type('y\r')
     expect(await screen.ended, screen.everything().join('\n')).toBe(0)
+    expect((await reportIn(other)).commands).toMatchObject([
+      { command: 'start' },
+      { command: expect.stringContaining(`take over from job-1 on ${hostname()}`), by: 'job-2' },
+    ])
     const again = await computer.run(['run', '--yes'])
 
     expect(again).toMatchObject({ code: 0, stderr: expect.stringContaining('has ended, because job-2 on') })
