@@ -1,10 +1,7 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
 import { mayLackOthers } from '../../core/drain/evicted.js'
 import { nameOf } from '../../core/model/member.js'
-import type { NodeRecord } from '../../core/model/node.js'
-import { bounded, sayNames, sayReasons } from '../../core/progress.js'
-import { uncordon } from '../../core/remedies/for-nodes.js'
-import type { Remedy } from '../../core/remedies/remedy.js'
+import { bounded } from '../../core/progress.js'
 import { withFirstBaselines } from '../../core/workloads/baselines.js'
 import { brokenNodes, type ChangedNode } from '../../core/workloads/changed-nodes.js'
 import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
@@ -25,6 +22,7 @@ import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
 import { lookBeforeDeletion, OPERATOR_SECONDS } from './before-deletion.js'
+import { sayBroken, stillFailed } from './broken-recovery.js'
 import { type ChangedFacts, circumstancesOf, lostOffers, readChanged } from './changed-facts.js'
 import { unfitNodes } from './unfit-nodes.js'
 import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
@@ -159,33 +157,4 @@ async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Reco
 function mayHeal(verdict: Verdict, id: WorkloadId, { kind }: RecoveryJob['occasion']): boolean {
   if (verdict.kind !== 'foreign') return kind !== 'beforeChange'
   return kind === 'beforeNode' && !verdict.isKnown && !isDaemonSet(id)
-}
-
-function stillFailed(nodes: readonly NodeRecord[]): Recovery {
-  const why = `workloads have failed with this change, and nothing shows a repair, because its nodes are cordoned: ${sayNames(nodes.map(({ name }) => name))}`
-  const remedies = uncordon(nodes).map((one) => ({ ...one, text: `fix the cause, and ${one.text}` }))
-  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, unfit: [], remedies }
-}
-
-function sayBroken(
-  isHarmed: boolean,
-  seconds: number,
-  why: readonly string[],
-): Pick<Extract<Recovery, { kind: 'broken' }>, 'type' | 'why' | 'remedies'> {
-  const reasons = `within ${seconds} s (workloads.timeout): ${sayReasons(why)}`
-  if (!isHarmed)
-    return {
-      type: 'VerifyFailed',
-      why: `nodes failed after their change, and did not recover ${reasons}. Check their machines and kubelets`,
-    }
-  const timeout = `${Math.ceil((2 * seconds) / 60)}m`
-  const remedies: Remedy[] = [
-    { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' },
-    {
-      kind: 'wait',
-      text: `increase workloads.timeout to ${timeout}, if the pods only start slowly`,
-      spec: { workloads: { timeout } },
-    },
-  ]
-  return { type: 'WorkloadsUnhealthy', why: `workloads did not recover ${reasons}`, remedies }
 }
