@@ -18,7 +18,7 @@ describe('the printed open change', () => {
       '',
       'open change of pool worker, since 2026-01-02 03:00:00Z',
       '  failure 5f3a9c1e (WorkloadsUnhealthy): shop/web has 1 of 2 pods Ready',
-      '  changed: 1 node (w-1)',
+      '  begun or finished: 1 node (w-1)',
       '  still open: 2 more nodes: w-2, w-3',
       '',
       'Next: fix the cause, then start the same rollout again',
@@ -67,7 +67,7 @@ describe('the printed open change', () => {
     const names = Array.from({ length: 100 }, (_, index) => `w-${index}`)
     const lines = changeLines([{ ...OPEN_CHANGE, changed: { count: 5_000, names }, lacks: names }])
 
-    expect(lines[1]).toBe('  changed: 5000 nodes (w-0, w-1, w-2, w-3, w-4 and 4995 more)')
+    expect(lines[1]).toBe('  begun or finished: 5000 nodes (w-0, w-1, w-2, w-3, w-4 and 4995 more)')
     expect(lines.slice(8)).toEqual(['  and 94 more; -o json lists them'])
   })
 

@@ -25,7 +25,7 @@ export function changeLines(changes: readonly OpenChange[], isSaid = (_message: 
     return [
       `${styleText('bold', what)}, since ${sayMoment(Date.parse(since))}`,
       ...(failure ? [styleText('red', `${failed}${isSaid(failure.message) ? '' : `: ${failure.message}`}`)] : []),
-      `  changed: ${counted(changed.count, 'node')}${names}`,
+      `  begun or finished: ${counted(changed.count, 'node')}${names}`,
       ...accepted.map(({ by, id, reason }) => `  accepted: failure ${id}, by ${by}: ${reason}`),
       ...lacks.slice(0, MOST_LACKS).map((lack) => `  still open: ${lack}`),
       ...(lacks.length > MOST_LACKS ? [`  and ${lacks.length - MOST_LACKS} more; -o json lists them`] : []),

@@ -26,8 +26,7 @@ import type { LocalSession } from './local-session.js'
 import { LockDialog, type TakeOverOptions } from './lock-dialog.js'
 
 const RETRY_MS = 1_000
-const STOPPING =
-  'noderoll: stopping safely. Machines that are off must start first, and their nodes must return to service. Please wait'
+const STOPPING = 'noderoll: stopping safely. The nodes in progress must first return to service. Please wait'
 
 export interface RunOptions extends GlobalOptions, PlanViewOptions, TakeOverOptions {
   readonly continue?: true

@@ -92,7 +92,7 @@ export function* removedChangeRefusals({ changes, members, record }: GoalFacts, 
   for (const change of changes)
     if (job?.removePools?.includes(change.pool) && change.provenAt === null && hasTraces(change, members))
       yield withRemedies(
-        refusal('otherChangeOpen', change.pool, `removePools: ${sayKind(change)} is not proven`),
+        refusal('otherChangeOpen', change.pool, `removePools: ${sayKind(change)} has not passed its checks`),
         // An acceptance proves nothing.
         waysToEnd(change, record.value.cluster).filter(({ kind }) => kind !== 'accept'),
       )

@@ -288,7 +288,7 @@ describe('the plan and the question at 80 columns', () => {
 
       open change of pool worker, since 2026-01-02 03:00:00Z
         failure 5f3a9c1e (WorkloadsUnhealthy): shop/web has 1 of 2 pods Ready
-        changed: 1 node (w-1)
+        begun or finished: 1 node (w-1)
 
       Undo the last change on 2 nodes of prod? [y/N]"
     `)

@@ -84,7 +84,7 @@ describe('a later rollout', () => {
     })
 
     expect(jobRefusals(afterFailedCanary().facts(spec), spec, HOLDER).map(sayFinding)).toEqual([
-      expect.stringContaining('not proven'),
+      expect.stringContaining('has not passed its checks'),
     ])
   })
 })
