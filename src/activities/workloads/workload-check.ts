@@ -123,12 +123,14 @@ export async function workloadCheck(
     if (leaving === 0 && !open.has(id) && baseline === undefined) return true
     const budgets = await readBudgets()
     const budget = budgets.find((one) => pods.some((pod) => selectsPod(one, pod))) ?? null
-    const taken = { pods: pods.filter(isServing).length, leaving, nodesInProgress: running.length }
+    // The drain relies on this answer, and another drain may have evicted a pod a moment ago.
+    const mayLag = id in inProgress && running.length > 0 && budget === null
+    // That drain evicts its next pod as soon as a starting one is Ready. This drain must not take that one meanwhile.
+    const counts = (pod: PodRecord): boolean => (mayLag && leaving > 0 ? !pod.terminating : isServing(pod))
+    const taken = { pods: pods.filter(counts).length, leaving, nodesInProgress: running.length }
     const demand = { id, before: open.get(id) ?? baseline ?? now, ...taken, budget, isEvicted: isDrained(node) }
     const sparesWith = (count: number): boolean =>
       maySpare({ ...demand, now: availableReplicas({ ...now, available: count }) }, maxUnavailable)
-    // The drain relies on this answer, and another drain may have evicted a pod a moment ago.
-    const mayLag = id in inProgress && running.length > 0 && budget === null
     return sparesWith(available) && (!mayLag || sparesWith(available - (await reader.lagOf(id))))
   }
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.js'
+import { addBudget, BUDGETS, podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
-import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
+import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.js'
 import {
   addOperatorPod,
   controller,
@@ -28,6 +28,26 @@ describeRollout('the waits of a node with a tied pod', {}, (bed) => {
     const end = await bed.roll({ ...REBOOT, pools: { worker: { maxUnavailable: 2 } } })
 
     expect([outcomeOf(end), stopped(bed).length, fewest()], sayEnd(end)).toEqual(['done', 3, 1])
+  })
+
+  it('keep a further node from starting while it has the successor that another drain waits for', async () => {
+    await bed.startCluster({ workers: 3 })
+    await place(bed, 'web', { on: ['w-1', 'w-1'] })
+    const fewest = await fewestAvailable(bed, 'web')
+    const hasSuccessor = async () => (await podsOf(bed.kube.api, 'web')).some(({ spec }) => spec.nodeName === 'w-3')
+    bed.beforeStep = async (step) => {
+      if (step === 'uncordonNode' && stopped(bed).length === 1) await waitUntil(hasSuccessor, { for: 'the successor' })
+    }
+    await bed.startWorker()
+
+    const handle = await bed.start(bed.spec({ ...REBOOT, pools: { worker: { maxUnavailable: 2 } } }))
+    const hasChosen = async () =>
+      stopped(bed).includes('w-3') || JSON.stringify(await handle.query('progress')).includes('more nodes wait')
+    await waitUntil(hasChosen, { for: 'the second choice' })
+    expect(stopped(bed)).toEqual(['w-2'])
+    readyAfter(bed, 'web', 0)
+
+    expect([outcomeOf(await bed.endOf(handle)), fewest()]).toEqual(['done', 1])
   })
 
   it('leave the pod on a node that only gives its other pods to a canary', async () => {
