@@ -77,9 +77,10 @@ export class PacedWorkload {
     const facts: PaceFacts = { before, workload, pods: await this.#watch(workload), released, held, nowMs: Date.now() }
     this.#isExempt ??= await this.#mustMoveTogether(facts)
     if (this.#isExempt) return all
-    const { pods, cause, why } = lossOf(facts)
+    const { pods, cause } = lossOf(facts)
     const next = nextPods(facts, pods > 0 && this.#hasWaitedOut(cause, facts) ? 0 : pods, pace.policy)
     if (next.length > 0) this.#waiting = undefined
+    const { why } = lossOf({ ...facts, released: new Set([...released, ...next.map(({ uid }) => uid)]) })
     return { next, why }
   }
 
