@@ -22,7 +22,7 @@ describe('the printed open change', () => {
       '  still open: 2 more nodes: w-2, w-3',
       '',
       'Next: fix the cause, then start the same rollout again',
-      'Or go back to the last proven settings:',
+      'Or go back to the last good settings:',
       '  noderoll undo --file SPEC',
       'Or live with the failure:',
       '  noderoll accept prod 5f3a9c1e --reason TEXT',

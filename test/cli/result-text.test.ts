@@ -75,7 +75,7 @@ describe('the printed result of a rollout', () => {
       '  State: it stays cordoned',
       KEPT,
       '  Next: fix the cause, then start the same rollout again',
-      '  Or go back to the last proven settings:',
+      '  Or go back to the last good settings:',
       '    noderoll undo --file SPEC',
       '  Or live with the failure:',
       '    noderoll accept prod 5f3a9c1e --reason TEXT',

@@ -147,7 +147,7 @@ describe('a terminal with 80 columns', () => {
       '    their new nodes',
       '  1 node was done before, and noderoll has not undone that',
       '  Next: fix the cause, then start the same rollout again',
-      '  Or go back to the last proven settings:',
+      '  Or go back to the last good settings:',
       '    noderoll undo --file prod.yaml',
       '  Or live with the failure:',
       '    noderoll accept prod-eu 5f3a9c1e --reason TEXT --file prod.yaml',

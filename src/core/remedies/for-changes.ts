@@ -2,7 +2,7 @@ import type { Remedy } from './remedy.js'
 
 export const UNDO: Remedy = {
   kind: 'undo',
-  text: 'go back to the last proven settings',
+  text: 'go back to the last good settings',
   command: ['noderoll', 'undo', '--file', 'SPEC'],
 }
 
