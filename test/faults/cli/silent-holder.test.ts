@@ -121,7 +121,7 @@ describeRollout('the lock of noderoll run, seen from another computer', {}, (bed
     const { stdout } = await other.run(['status'])
     expect(stdout).toContain(`by job-1 on ${hostname()} (resize 2 nodes: offering small → large)`)
     expect(stdout).toMatch(/last sign of life: .* s ago/)
-    expect(stdout).not.toContain('take-over')
+    expect(stdout).not.toContain('noderoll release')
     expect(await other.run(JOB)).toMatchObject({ code: 3, stderr: expect.stringContaining('is still running') })
 
     await signalJob(computer, job, 'SIGKILL')

@@ -29,7 +29,7 @@ describeRollout('Azure clusters as their users have built them', { keepsWorker: 
     addVm(azure.arm, 'bastion')
     const found = await surveyCluster({ kubeconfig: bed.target().kubernetes.kubeconfig })
     const { machines, pools } = parse(specText(found))
-    expect(pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64 } })
+    expect(pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64, maxUnavailable: '10%' } })
     const stopped = expect.stringMatching(/stopped machines.*old-database.*machines.tag/)
     const running = expect.stringMatching(/bastion.*machines.tag/)
 

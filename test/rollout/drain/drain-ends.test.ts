@@ -57,7 +57,7 @@ describeRollout('pods that could keep a drain from ending', { keepsWorker: true 
 
     expect(end).toMatchObject({
       type: 'DrainBlocked',
-      message: expect.stringMatching(/Unschedulable.*add or uncordon a node/is),
+      message: expect.stringMatching(/Unschedulable.*to drain.skip/s),
     })
     expect(end).toMatchObject({ message: expect.not.stringContaining('force') })
   })

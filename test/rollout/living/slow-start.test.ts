@@ -63,7 +63,9 @@ describeRollout('the pace of a pool', BED, (bed) => {
     repair()
     bed.expiresAt = null
     const counts = countAtStops(6)
-    expect([await ops.run(SLOW), counts[0], Math.max(...counts) > 1], ops.said).toEqual(['done', 1, true])
+    // Otherwise, `other` could hold each node back until the one before it has ended.
+    const unhindered = { ...SLOW, workloads: { maxUnavailable: '100%' } }
+    expect([await ops.run(unhindered), counts[0], Math.max(...counts) > 1], ops.said).toEqual(['done', 1, true])
   })
 
   it('CKS-32 lets a change that breaks its node reach one machine', async () => {
