@@ -2,6 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { addBudget, BUDGETS, evictions, runWorkload } from '../support/rollout/batch-pods.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { marksOf } from '../support/rollout/rollout-bed.js'
+import { deleteFutureRuns } from '../support/temporal/future-runs.js'
 import { waitUntil } from '../support/wait.js'
 import type { Release } from './releases.js'
 import {
@@ -75,6 +76,7 @@ export function describeUpgradeCases(release: Release): void {
 
   describeUpgrade('the current commands after the release', release, (bed) => {
     it('show a rollout that the release has ended', async () => {
+      await deleteFutureRuns(bed.client)
       await bed.startCluster({ workers: 2 })
       const old = await startWorkerOf(bed, release)
       expect(await bed.roll(ONE_BY_ONE)).toMatchObject(doneWith(2))
