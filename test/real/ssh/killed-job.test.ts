@@ -61,6 +61,8 @@ describeRollout('a CI job with the installed package', {}, (bed) => {
     const { barrier, second, finish } = await killDuringTask()
     await barrier.open(second)
     await waitUntil(() => second.run('ls /var/lib/noderoll/tasks/patch/runs/apply-*/exit'), { for: 'the end of apply' })
+    // A host that cannot say whether it needs a reboot would get another one.
+    await second.write('/usr/bin/needrestart', '#!/bin/sh\necho NEEDRESTART-KSTA: 1\n', 0o755)
     await second.shutDown()
 
     expect(await finish('waiting for w-2', () => second.boot())).toEqual(EACH_HOST_ONCE)
