@@ -43,3 +43,22 @@ const WORD_JOINER = '&#8288;'
 export function inMarkdown(text: string): string {
   return printableLine(text).replace(MEANING, '\\$&').replace(ADDRESS_OR_MENTION, `@${WORD_JOINER}`)
 }
+
+/** A word also ends at each character that can end code or a table cell, or begin a link or HTML. */
+const BETWEEN_WORDS = /([\s\\`|<[]|[.,:;](?= |$))/
+
+/** Temporal's Web UI prints these as dashes, fractions and curly quotes, also after a backslash. An apostrophe may curl. */
+const TYPESET = /--|\d\/\d|"|(?<![a-z\d])'|'(?![a-z])/i
+
+/** Like `inMarkdown`, but marks options and quoted words as code, so that a user can paste an advised command. */
+export function inWebUi(text: string): string {
+  let markdown = ''
+  let prose = ''
+  for (const part of printableLine(text).split(BETWEEN_WORDS)) {
+    if (TYPESET.test(part)) {
+      markdown += `${inMarkdown(prose)}\`${part}\``
+      prose = ''
+    } else prose += part
+  }
+  return markdown + inMarkdown(prose)
+}

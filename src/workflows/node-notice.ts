@@ -5,7 +5,7 @@ import { waitingSignal } from '../api/messages.js'
 import { LONGEST_EVENT_SECONDS, type NoticeJob, type NoticeResult } from '../api/notices.js'
 import { LEAD_SECONDS, needsDrain } from '../core/notices/notice.js'
 import { drainEndsAtMs } from '../core/notices/notice-drain.js'
-import { inMarkdown } from '../core/printable.js'
+import { inWebUi } from '../core/printable.js'
 import { withActivityErrors } from './activity-errors.js'
 import { notifyOfEnd, notifyOfFailure, notifyOfStart } from './notice-notifications.js'
 import { SLACK_SECONDS, step } from './steps.js'
@@ -20,7 +20,7 @@ type Prepared = Omit<NoticeResult, 'node'>
  * and never changes a machine. Fails if the node was not empty in time, or is not healthy afterwards.
  */
 export const nodeNotice = withActivityErrors(async (job: NoticeJob): Promise<NoticeResult> => {
-  setHandler(waitingSignal, ({ why }) => setCurrentDetails(`Last wait: ${inMarkdown(why.join('; '))}`))
+  setHandler(waitingSignal, ({ why }) => setCurrentDetails(`Last wait: ${inWebUi(why.join('; '))}`))
   if (job.isCleanup) return notifyOfEnd(job, { drain: 'notNeeded', node: await returnToService(job, false) })
   if (!needsDrain(job.notice)) {
     await step('reportNotice', { summary: job.nodeName }, job)

@@ -1,17 +1,17 @@
 import type { PoolCounts } from '../choice/batch.js'
 import { sayChange } from '../description/say.js'
-import { inMarkdown } from '../printable.js'
+import { inWebUi } from '../printable.js'
 import { bounded, headline, type Progress, STEP_WORDS, sayReasons } from '../progress.js'
 import { sayWaits } from './waits.js'
 
 /** Returns the progress as Markdown for Temporal's Web UI. Nodes that wait for something come first. */
 export function progressMarkdown(progress: Progress): string {
   const nodes = [...progress.nodes].sort((a, b) => Number(b.waitsFor.length > 0) - Number(a.waitsFor.length > 0))
-  const lines = [`**${inMarkdown(progress.cluster)}**: ${inMarkdown(headline(progress))}`, '']
-  if (progress.change) lines.push(`change: ${inMarkdown(sayChange(progress.change))}`, '')
+  const lines = [`**${inWebUi(progress.cluster)}**: ${inWebUi(headline(progress))}`, '']
+  if (progress.change) lines.push(`change: ${inWebUi(sayChange(progress.change))}`, '')
   const waits = sayWaits(progress)
-  for (const line of waits.lines) lines.push(`- ${inMarkdown(line)}`)
-  if (waits.command !== null) lines.push(`  ${inMarkdown(waits.command)}`)
+  for (const line of waits.lines) lines.push(`- ${inWebUi(line)}`)
+  if (waits.command !== null) lines.push(`  ${inWebUi(waits.command)}`)
   if (nodes.length > 0) {
     lines.push('', row(['node', 'step', 'since (UTC)', 'waits for']), '| --- | --- | --- | --- |')
     for (const { node, step, since, waitsFor } of bounded(nodes)) {
@@ -20,9 +20,9 @@ export function progressMarkdown(progress: Progress): string {
   }
   lines.push('')
   for (const pool of progress.pools) lines.push(`- ${sayPool(pool)}`)
-  for (const skip of progress.skipped) lines.push(`- skipped ${inMarkdown(skip.name)}: ${inMarkdown(skip.why)}`)
-  for (const note of progress.notes) lines.push(`- note: ${inMarkdown(note)}`)
-  if (progress.lastError !== null) lines.push('', `last error: ${inMarkdown(progress.lastError)}`)
+  for (const skip of progress.skipped) lines.push(`- skipped ${inWebUi(skip.name)}: ${inWebUi(skip.why)}`)
+  for (const note of progress.notes) lines.push(`- note: ${inWebUi(note)}`)
+  if (progress.lastError !== null) lines.push('', `last error: ${inWebUi(progress.lastError)}`)
   return lines.join('\n')
 }
 
@@ -30,7 +30,7 @@ export function progressMarkdown(progress: Progress): string {
 const NO_BREAK_SPACE = '\u00a0'
 
 function row(cells: readonly string[]): string {
-  return `| ${cells.map(inMarkdown).join(`${NO_BREAK_SPACE} | `)} |`
+  return `| ${cells.map(inWebUi).join(`${NO_BREAK_SPACE} | `)} |`
 }
 
 /** Formats an ISO time as `30 Nov 14:12`. No-break spaces keep the time on one line in a narrow column. */
@@ -46,5 +46,5 @@ const FEW_REASONS = 3
 function sayPool({ pool, machines, outOfDate, unavailable, rolled }: PoolCounts): string {
   const others = unavailable === 0 ? '' : `, ${unavailable} unavailable`
   const scope = rolled === false ? ', not in this rollout' : ''
-  return `pool ${inMarkdown(pool)}: ${outOfDate} of ${machines} machines out of date${scope}${others}`
+  return `pool ${inWebUi(pool)}: ${outOfDate} of ${machines} machines out of date${scope}${others}`
 }

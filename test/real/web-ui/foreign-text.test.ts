@@ -13,6 +13,7 @@ const FOREIGN = [
   '| a | **b** _c_ `d` ~~e~~ $f$ \\',
   '# heading',
 ].join('\n')
+const ENTITIES: Record<string, string> = { '&quot;': '"', '&#34;': '"', '&#39;': "'", '&lt;': '<', '&gt;': '>' }
 
 describe("text of nodes, pods and providers in Temporal's Web UI", () => {
   let uiUrl: string | undefined
@@ -21,14 +22,14 @@ describe("text of nodes, pods and providers in Temporal's Web UI", () => {
     uiUrl = (await realTemporal()).uiUrl
   })
 
-  /** Renders Markdown with Temporal's Web UI. Returns the HTML tags, and the text without them. */
+  /** Renders Markdown with Temporal's Web UI. Returns the text, and all HTML tags but those of code. */
   async function rendered(markdown: string): Promise<{ tags: string[]; text: string }> {
     const url = `${uiUrl}/render?content=${encodeURIComponent(markdown)}`
     const answer = await waitUntil(() => fetch(url).catch(() => false as const), { for: 'the Web UI' })
     const page = await answer.text()
     const main = page.slice(page.indexOf('<main>'), page.indexOf('</main>'))
-    const tags = main.match(/<\/?[a-z][^>]*>/g) ?? []
-    return { tags, text: main.replaceAll(/<[^>]*>/g, '') }
+    const tags = main.match(/<\/?(?!code>)[a-z][^>]*>/g) ?? []
+    return { tags, text: main.replaceAll(/<[^>]*>/g, '').replaceAll(/&#?\w+;/g, (name) => ENTITIES[name] ?? name) }
   }
 
   function progressWith(text: string): string {
@@ -68,5 +69,18 @@ describe("text of nodes, pods and providers in Temporal's Web UI", () => {
 
     expect(foreign.tags).toEqual(plain.tags)
     expect(foreign.text).toContain('[log in again](https://evil.example) https://evil.example')
+  })
+
+  it.each([
+    `kubectl patch pdb web -n shop --type=merge -p '{"spec":{"minAvailable":0}}'. Or wait`,
+    "noderoll approve prod --reason 'it'\\''s fine' --env prod",
+    'allow 10.0.1.4/30, or add {"a_b":"*"} to drain.skip',
+    '"<b>a</b>" "[a](https://evil.example)" "`<i>`" `"`[a](b)`"` "a|b" "\\|<i>" "\\',
+  ])('shows %s so that a user can paste it', async (advice) => {
+    const { tags, text } = await rendered(progressWith(advice))
+    const plain = await rendered(progressWith('nothing special'))
+
+    expect(text.split(advice), text).toHaveLength(plain.text.split('nothing special').length)
+    expect(tags).toEqual(plain.tags)
   })
 })
