@@ -62,7 +62,11 @@ export function* jobProblems(
   for (const where of ['reboot', 'task', 'removePools'] as const)
     if (job[where] && job.undo) yield { where, what: 'cannot be used with undo', fix }
   if (job.task && job.reboot)
-    yield { where: 'task', what: 'cannot be used with reboot', fix: 'remove reboot, and set task.reboot to always' }
+    yield {
+      where: 'task',
+      what: 'cannot be used with reboot',
+      fix: 'to only reboot, remove task. To reboot after the task, remove reboot, and set task.reboot to always',
+    }
   if (request.task) yield* taskProblems(request.task, request.machines)
   for (const name of job.removePools ?? [])
     if (Object.hasOwn(request.pools, name))

@@ -40,6 +40,7 @@ describe('the options of a job', () => {
     ['--reboot --undo', {}, 'cannot be used with'],
     ['--reboot', { undo: true }, 'cannot be used with undo'],
     ['--task patch --reboot', {}, 'cannot be used with'],
+    ['--reboot', { task: 'patch' }, 'to only reboot, remove task'],
     ['--undo', { task: 'patch' }, 'cannot be used with undo'],
     ['--node a', {}, 'has no effect with rollout: false'],
     ['', { rollout: true, nodes: [] }, 'nodes'],
