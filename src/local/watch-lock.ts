@@ -13,15 +13,19 @@ const LONGEST_WATCH_MS = 15 * 60_000
 export async function watchLock(
   first: Lock,
   read: () => Promise<Lock | null>,
+  onOutage?: () => void,
 ): Promise<'silent' | 'changed' | 'unknown'> {
   const neededMs = 1000 * (first.signOfLife?.silentAfterSeconds ?? Number.POSITIVE_INFINITY)
   const startMs = performance.now()
   let answeredAtMs = startMs
   let silentMs = 0
+  let wasReadable = true
   while (performance.now() - startMs < LONGEST_WATCH_MS) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     const now = await read()
     if (now !== null && !isSilentSince(first, now)) return 'changed'
+    if (now === null && wasReadable) onOutage?.()
+    wasReadable = now !== null
     const gapMs = performance.now() - answeredAtMs
     answeredAtMs += gapMs
     silentMs = now === null || gapMs > LONGEST_GAP_MS ? 0 : silentMs + gapMs

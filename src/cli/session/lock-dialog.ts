@@ -100,7 +100,11 @@ export class LockDialog {
     const seconds = sign.silentAfterSeconds
     this.#note(`${this.#request.cluster} is locked by ${sayOwner(sign)}`)
     this.#note(`last sign of life: ${sayLastSign(sign, Date.now())}. Waiting up to ${seconds} s for another`)
-    const seen = await watchLock(first, () => this.#lock.read())
+    const seen = await watchLock(
+      first,
+      () => this.#lock.read(),
+      () => this.#note(`cannot read the lock; waiting for the API server, and then for another ${seconds} s`),
+    )
     if (seen === 'silent') {
       this.#lock.silent = first
       this.#note(`no sign of life for ${seconds} s, so this rollout can take over`)

@@ -42,3 +42,15 @@ it.each<[string, Lock, (second: number) => Lock | null, string, number]>([
   await vi.runAllTimersAsync()
   expect([await watching, second()]).toEqual([verdict, afterSeconds])
 })
+
+it('reports each outage of the API server once', async () => {
+  const answers = [BEHIND, null, null, BEHIND, null, RENEWED]
+  const leftAtOutage: number[] = []
+  const watching = watchLock(
+    BEHIND,
+    async () => answers.shift() ?? null,
+    () => leftAtOutage.push(answers.length),
+  )
+  await vi.runAllTimersAsync()
+  expect([await watching, leftAtOutage]).toEqual(['changed', [4, 1]])
+})
