@@ -31,6 +31,9 @@ export function addGlobalOptions(program: Command, knownSpec: KnownSpec): void {
     .option('--namespace <name>', 'Use this Temporal namespace (TEMPORAL_NAMESPACE)')
     .option('--task-queue <name>', 'Use this task queue (NODEROLL_TASK_QUEUE)')
     .option('--local', 'Bring a worker and a server, as the command run does')
+    .on('option:local', () => {
+      knownSpec.isLocal = true
+    })
     .addOption(
       new Option('-o, --output <format>', 'Output format: text, json or yaml (default: text)')
         .choices(FORMATS)
