@@ -4,7 +4,7 @@ import type { CheckAnswer, CheckDetails } from './task.js'
 const LONGEST_REASON = 300
 /** A refusal or a warning also has a remedy. */
 const LONGEST_ADVICE = 900
-const MOST_WARNINGS = 5
+const MOST_WARNINGS = 10
 /** The exit codes of the program `timeout`. */
 const TIMED_OUT = [124, 137]
 

@@ -31,8 +31,9 @@ describe.each(PATCHED_SYSTEMS)('the programs of the recipe patch, with %s on %s'
     const leftOut = 'left out: kubelet, plugin, rke2-agent, tool'
 
     expect(await run('check', '')).toBe(
-      `outdated: 4 updates: openssl ${v(1)} → ${v(2)}, ${LONG_NAME} ${v(1)} → ${v(2)}, new-library ${v(1)}, zlib ${v(1)} → ${v(2)}; ${leftOut}`,
+      `outdated: 4 updates: openssl ${v(1)} → ${v(2)}, ${LONG_NAME} ${v(1)} → ${v(2)}, new-library ${v(1)}, zlib ${v(1)} → ${v(2)}`,
     )
+    expect(detailsIn(patch.output).warnings).toEqual([leftOut])
     await run('prepare')
     expect(await host.run(`cat ${SCRIPT_LOG}`)).toBe('')
     await repository.publish([aPackage('zlib', 3)])
@@ -118,7 +119,8 @@ describe.each(PATCHED_SYSTEMS)('the programs of the recipe patch, with %s on %s'
       await host.write('/etc/apt/preferences', `${pin('pinned', 1)}\n${pin('kubelet', 2)}`)
       await repository.publish(names.map((name) => aPackage(name, 2, { after: `[ ${name} != kubelet ]` })))
 
-      expect(await run('check')).toBe('outdated: 1 update: zlib 1 → 2; left out: kubelet, held')
+      expect(await run('check')).toBe('outdated: 1 update: zlib 1 → 2')
+      expect(detailsIn(patch.output).warnings).toEqual(['left out: kubelet, held'])
 
       await host.run('apt-get -q update; ! apt-get -q -y install kubelet')
       expect(await run('check')).toMatch(/^refused: an installation of Kubernetes did not finish \(kubelet\)/)
