@@ -38,6 +38,8 @@ export interface UncordonJob extends NodeJob {
 /** `changed`: since its verification, the node has restarted, become not Ready or received a taint. */
 export interface Uncordoned {
   readonly kind: 'done' | 'changed'
+  /** A sentence for the result, if the node keeps a cordon that is not this rollout's. */
+  readonly staysCordoned?: string
 }
 
 export interface NewNode {

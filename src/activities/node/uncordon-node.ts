@@ -22,5 +22,5 @@ export async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned
   const why = node.noticeMark ? 'because Azure has announced an event' : 'as it was before the rollout'
   const end = node.unschedulable ? `The node stays cordoned, ${why}` : 'Uncordoned the node'
   if (decision.kind === 'change') step.tell(node, normal('NoderollGivenBack', end))
-  return { kind: 'done' }
+  return { kind: 'done', ...(node.unschedulable && { staysCordoned: `${name} stays cordoned, ${why}` }) }
 }

@@ -9,6 +9,7 @@ export interface Answer {
   readonly baseline?: Baseline
   readonly node?: { readonly bootId: string | null } | null
   readonly kernel?: string
+  readonly staysCordoned?: string
   readonly effect?: Effect
 }
 
@@ -52,11 +53,12 @@ function timesOutOfService(steps: readonly AnsweredStep[]): NonNullable<Effect['
   return times
 }
 
-function returnsToService({ activity, outcome, nodes, answer: { kind } }: AnsweredStep, wasCordoned: boolean): boolean {
+function returnsToService({ activity, outcome, nodes, answer }: AnsweredStep, wasCordoned: boolean): boolean {
+  const { kind, staysCordoned } = answer
   if (outcome !== 'done') return false
   switch (rowOf(activity)?.name) {
     case 'uncordon':
-      return kind === 'done'
+      return kind === 'done' && staysCordoned === undefined
     case 'undo cordon':
       return kind === 'restored' && !wasCordoned
     case 'delete machine':

@@ -24,7 +24,8 @@ export async function uncordon(node: RollingNode): Promise<void> {
   const { startupTaints = [] } = node.rollout.spec.limits
   for (let verifications = 1; node.passed !== null; verifications++) {
     const input = { ...node.job, verified: node.passed.node, startupTaints }
-    const { kind } = await node.run('uncordon', step('uncordonNode', { summary: node.name }, input))
+    const { kind, staysCordoned } = await node.run('uncordon', step('uncordonNode', { summary: node.name }, input))
+    if (staysCordoned) node.rollout.display.warn([staysCordoned])
     if (kind === 'done') return
     if (verifications === MOST_VERIFICATIONS) {
       const why = `${node.name} passed all checks ${verifications} times, but failed again each time; set a longer verify.settle`

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { NoderollClient } from '../../../src/client/noderoll-client.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
 import type { AuditRecord } from '../../support/kubernetes/audit.js'
 import { pass } from '../../support/proxy.js'
@@ -97,6 +98,9 @@ describeRollout('a rollout that marks and cordons nodes', { keepsWorker: true },
     const end = await bed.roll(TO_LARGE)
 
     expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 3 }, state: 'Running' } })
+    const report = await new NoderollClient(bed).rollout('prod').report()
+    expect(report.warnings).toContain('w-2 stays cordoned, as it was before the rollout')
+    expect(report.nodes.filter((one) => one.outOfService?.at(-1)?.end === null)).toMatchObject([{ name: 'w-2' }])
     const writes = await nodeWrites(bed, position, 'w-2')
     // noderoll must add its annotation `noderoll.io/attempt` and remove it at the end.
     const marked = writes.map((write) => annotationsIn(write)[MARK_KEYS.attempt])
