@@ -14,7 +14,7 @@ import { NoderollError } from './noderoll-error.js'
 import { RolloutHandle } from './rollout-handle.js'
 import { rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts.js'
 import { staticDetails, staticSummary } from './static-texts.js'
-import { isPolled, lastPolls } from './task-queue.js'
+import { isPolled, lastPolls, listsWorker } from './task-queue.js'
 import { type Asked, callTemporal } from './temporal-error.js'
 import { waitForWorkflow } from './wait-for-workflow.js'
 
@@ -191,7 +191,7 @@ export class NoderollClient {
 
   async #start(type: string, what: string, options: Omit<WorkflowStartOptions, 'taskQueue'>): Promise<WorkflowHandle> {
     return this.#ask({ what, workflowId: options.workflowId }, async () => {
-      if ((await lastPolls(this.#client, this.#taskQueue)).length === 0) {
+      if (!(await listsWorker(this.#client, this.#taskQueue))) {
         const message = `no worker polls the task queue ${this.#taskQueue}; start a worker with: noderoll worker`
         throw new NoderollError('noWorker', message)
       }

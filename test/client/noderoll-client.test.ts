@@ -214,6 +214,15 @@ describe('the TypeScript client', () => {
     for await (const workflow of left) expect(workflow.workflowId).not.toContain('noderoll-plan/prod/')
   })
 
+  it('plans if the first poll of a new worker arrives just after the request', async () => {
+    const { cluster } = await begin()
+    const asked = vi.spyOn(client.workflowService, 'describeTaskQueue').mockResolvedValueOnce({ pollers: [] } as never)
+
+    const plan = await noderoll.planRollout(stubSpec(cluster)).finally(() => asked.mockRestore())
+
+    expect(plan.refusals).toEqual([])
+  })
+
   it('throws noWorker if all workers have stopped but Temporal still lists them', async () => {
     const { worker: stub, cluster } = await begin()
     const spec = stubSpec(cluster)
