@@ -48,7 +48,8 @@ describe.each(PATCHED_SYSTEMS)('the programs of the recipe patch, with %s on %s'
     expect(await run('check')).toBe(`current: ${leftOut}`)
     expect(await run('check', 'change-2')).toMatch(/^refused: repository \S+ cannot be read/)
     repository.isDown = false
-    expect(await run('check', 'change-2')).toBe(`outdated: 1 update: zlib ${v(2)} → ${v(3)}; ${leftOut}`)
+    expect(await run('check', 'change-2')).toBe(`outdated: 1 update: zlib ${v(2)} → ${v(3)}`)
+    expect(detailsIn(patch.output).warnings).toEqual([leftOut])
   })
 
   it('finishes an installation after a power cut before the files of a package', async () => {
