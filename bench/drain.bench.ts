@@ -148,14 +148,15 @@ async function noderollDrain(offering: string, changes: Partial<RolloutRequest>)
   return { seconds: (ended - began) / 1000, requests: asked.length }
 }
 
-/** Returns the start and the end of the drain activity, in milliseconds since 1970. */
+/** Spans all drain activities, in milliseconds since 1970. Pods that can run only on this node leave in a second one. */
 async function drainStep(workflowId: string): Promise<{ began: number; ended: number }> {
   const { events } = await bed.client.workflow.getHandle(workflowId).fetchHistory()
-  const asked = events?.find((one) => one.activityTaskScheduledEventAttributes?.activityType?.name === 'drainNode')
+  const asked = events?.filter((one) => one.activityTaskScheduledEventAttributes?.activityType?.name === 'drainNode')
   const done = events?.find(
-    (one) => one.activityTaskCompletedEventAttributes?.scheduledEventId?.toString() === asked?.eventId?.toString(),
+    (one) =>
+      one.activityTaskCompletedEventAttributes?.scheduledEventId?.toString() === asked?.at(-1)?.eventId?.toString(),
   )
-  return { began: timeOf(asked), ended: timeOf(done) }
+  return { began: timeOf(asked?.[0]), ended: timeOf(done) }
 }
 
 function timeOf(event: { eventTime?: { seconds?: unknown; nanos?: number | null } | null } | undefined): number {
