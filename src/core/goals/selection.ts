@@ -27,7 +27,7 @@ export function withSelection(cluster: ClusterNodes<PooledMachine>, { nodes, ski
   })
 }
 
-/** Selects the first `limit` machines that need work. Unfinished nodes come first, as in the rollout. */
+/** Selects the first `limit` machines that need work. Unfinished nodes come first, and then dead ones, as in the rollout. */
 export function withLimit(cluster: PooledNodes, { job, only, zones }: JobSpec): readonly Member[] {
   const { members, pools } = cluster
   if (job?.limit === undefined) return members
@@ -40,7 +40,11 @@ export function withLimit(cluster: PooledNodes, { job, only, zones }: JobSpec): 
   const unfinished = candidates.filter(
     ({ node, isBroken, reach }) => isBroken || reach || (node !== null && isMarked(node.marks)),
   )
-  const names = [...new Set([...unfinished, ...candidates].map(({ machine }) => machine.name))]
+  // Such a node counts towards `maxUnavailable`, so it could block the replacement of each other one.
+  const dead = candidates.filter(
+    ({ need, machine, node }) => need.strategy === 'replace' && machine.power === 'running' && node?.ready !== 'ready',
+  )
+  const names = [...new Set([...unfinished, ...dead, ...candidates].map(({ machine }) => machine.name))]
   if (names.length <= job.limit) return members
   const chosen = new Set(names.slice(0, job.limit))
   const isOver = ({ machine, whySkipped }: Member): boolean => !chosen.has(machine.name) && whySkipped === undefined

@@ -6,6 +6,7 @@ import type { RolloutFacts, Work } from '../../../../src/core/choice/work.js'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { GoalFacts } from '../../../../src/core/goals/goal.js'
 import { assessJob, jobRefusals, jobWarnings } from '../../../../src/core/goals/job.js'
+import { withLimit } from '../../../../src/core/goals/selection.js'
 import type { MachineType } from '../../../../src/core/model/machine.js'
 import { type Member, nameOf } from '../../../../src/core/model/member.js'
 import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
@@ -79,6 +80,18 @@ describe('the nodes of a job', () => {
     ['a node that joins during a reboot stays', { reboot: 'always', hasBegun: true }, WORKERS, []],
   ])('%s', (_, job, members, names) => {
     expect(rolled(seenBy(job, members))).toEqual(names)
+  })
+
+  it.each([
+    ['replace', 'w-4'],
+    ['restart', 'w-1'],
+  ] as const)('with the strategy %s and the dead node w-4, a limit of one selects %s', (strategy, name) => {
+    const members = [...WORKERS, aWorker('w-4', { node: { ready: 'unknown' } })].map((one) => ({
+      ...one,
+      need: { ...one.need, strategy },
+    }))
+    const limited = withLimit({ ...someFacts(members), members }, { job: { limit: 1 } })
+    expect(limited.filter((one) => !one.isUnselected).map(nameOf)).toEqual([name])
   })
 
   const edited = { worker: { type: 'worker', select: { kind: 'rest' }, settings: NO_SETTINGS } } as const
