@@ -228,7 +228,9 @@ export class Chain {
       Object.assign(this.#change, { approval: 'none', unapproved: this.#change.reach.count() + 1 })
     }
     const title = version === 'new' ? 'same, after the repair' : 'corrected settings'
-    const last = await this.#run(title, await this.#patientSpec(version), conduct)
+    const spec = await this.#patientSpec(version)
+    let last = await this.#run(title, spec, conduct)
+    if (await this.#life.fillCanary(last.end)) last = await this.#run(`${title}, with a pod as advised`, spec, conduct)
     this.#checkApproval()
     await this.#checkSuccess(last, version)
   }
@@ -240,6 +242,8 @@ export class Chain {
     if (acts.includes('approved')) this.#change.approval = isTerminated ? 'unsure' : 'given'
     this.story.push(`${[title, ...acts].join(', ')} -> ${sayEnd(end).slice(0, 400)}\n     ${this.#change.reach}`)
     if (acts.some((act) => act.endsWith('hangs'))) this.#violate('hangs', 'the rollout did not end')
+    if (/node (\S+) is not ready.*Start a pod on \1/.test(sayEnd(end)))
+      this.#violate('bad advice', 'no pod can start there')
     const remedy = await this.#life.overcome(end)
     return remedy === null ? { end, acts } : this.#run(`${title}, as advised (${remedy})`, spec, conduct)
   }

@@ -94,6 +94,14 @@ export class Life {
     return remedy.text
   }
 
+  /** With `maxUnavailable: 0`, noderoll may drain no node for a canary that has lost its pods. So a person starts one. */
+  async fillCanary(end: RolloutEnd): Promise<boolean> {
+    const [, node] = /failed under pods.*Start a pod on ([\w-]+)/.exec(sayEnd(end)) ?? []
+    if (node === undefined || this.#plan.way !== 'replace') return false
+    await this.#ops.workload('Deployment', 'probe', 1, { on: node })
+    return true
+  }
+
   #shortenWaits(): void {
     const waits = [...this.#obstacles].map(({ step, reason }) => `^${step}.*${reason}`)
     this.#bed.expiresAt = waits.length === 0 ? null : new RegExp(waits.join('|'))
