@@ -86,11 +86,12 @@ describe('the nodes of a job', () => {
     ['replace', 'w-4'],
     ['restart', 'w-1'],
   ] as const)('with the strategy %s and the dead node w-4, a limit of one selects %s', (strategy, name) => {
-    const members = [...WORKERS, aWorker('w-4', { node: { ready: 'unknown' } })].map((one) => ({
+    const facts = someFacts([...WORKERS, aWorker('w-4', { node: { ready: 'unknown' } })])
+    const members = facts.members.map((one) => ({
       ...one,
       need: { ...one.need, strategy },
     }))
-    const limited = withLimit({ ...someFacts(members), members }, { job: { limit: 1 } })
+    const limited = withLimit({ ...facts, members }, { job: { limit: 1 } })
     expect(limited.filter((one) => !one.isUnselected).map(nameOf)).toEqual([name])
   })
 
