@@ -9,6 +9,7 @@ import type { PooledNodes } from '../pools/settings.js'
 import { counted, sayNames } from '../progress.js'
 import { cannotLoseANode } from '../safety/quorum.js'
 import { isIncluded, isRolled, type Job, type JobSpec } from '../spec.js'
+import { rulesOf } from '../strategies/rules.js'
 
 /** Operators set this annotation on a Node. noderoll only reads it. */
 export const EXCLUDE_KEY = 'noderoll.io/exclude'
@@ -27,7 +28,7 @@ export function withSelection(cluster: ClusterNodes<PooledMachine>, { nodes, ski
   })
 }
 
-/** Selects the first `limit` machines that need work. Unfinished nodes come first, and then dead ones, as in the rollout. */
+/** Selects the first `limit` machines that need work. Unfinished nodes come first, as in the rollout. */
 export function withLimit(cluster: PooledNodes, { job, only, zones }: JobSpec): readonly Member[] {
   const { members, pools } = cluster
   if (job?.limit === undefined) return members
@@ -40,15 +41,22 @@ export function withLimit(cluster: PooledNodes, { job, only, zones }: JobSpec): 
   const unfinished = candidates.filter(
     ({ node, isBroken, reach }) => isBroken || reach || (node !== null && isMarked(node.marks)),
   )
-  // Such a node counts towards `maxUnavailable`, so it could block the replacement of each other one.
-  const dead = candidates.filter(
-    ({ need, machine, node }) => need.strategy === 'replace' && machine.power === 'running' && node?.ready !== 'ready',
-  )
-  const names = [...new Set([...unfinished, ...dead, ...candidates].map(({ machine }) => machine.name))]
+  const names = [...new Set([...unfinished, ...blockersFirst(candidates, cluster)].map(({ machine }) => machine.name))]
   if (names.length <= job.limit) return members
   const chosen = new Set(names.slice(0, job.limit))
   const isOver = ({ machine, whySkipped }: Member): boolean => !chosen.has(machine.name) && whySkipped === undefined
   return members.map((member) => (isOver(member) ? { ...member, isUnselected: true } : member))
+}
+
+/** Adds the nodes that block a pool before its first node. */
+function blockersFirst(candidates: readonly Member[], cluster: PooledNodes): Member[] {
+  const seen = new Set<string>()
+  return candidates.flatMap((member) => {
+    if (seen.has(member.pool)) return member
+    seen.add(member.pool)
+    const ofPool = candidates.filter(({ pool }) => pool === member.pool)
+    return [...(rulesOf(member.need).blockers?.(ofPool, cluster, member.pool) ?? []), member]
+  })
 }
 
 /** Replaces `limit` with the names of its machines. Otherwise, each choice of nodes would select further machines. */

@@ -1,3 +1,4 @@
+import { START_POSITION } from '../choice/batch.js'
 import { isBeingDeleted, sayPower } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import { type Member, nameOf } from '../model/member.js'
@@ -30,6 +31,11 @@ export const replace: StrategyRules = {
     // Nodes in quarantine can be in `pool.running` and in `candidates`. Do not count them twice.
     const others = pool.running.filter(({ machineId }) => !candidates.some(({ machine }) => machine.id === machineId))
     return nextReplacements({ ...pool, old: candidates, running: others })
+  },
+  blockers: (candidates, fleet, pool) => {
+    const dead = candidates.filter(({ machine, node }) => machine.power === 'running' && node?.ready !== 'ready')
+    const { surge, unavailable } = replacePoolNow(fleet, START_POSITION, pool).bounds
+    return surge === 0 && dead.length >= unavailable ? dead : []
   },
   whyNone: (next, fleet, position) => {
     const { bounds, members } = replacePoolNow(fleet, position, next.pool)

@@ -49,6 +49,8 @@ export interface StrategyRules {
    * result of `limitOf`.
    */
   choose(candidates: readonly Member[], fleet: Fleet, position: Position, limit: number): readonly Chosen[]
+  /** Returns the candidates of a pool that use up its limits, so that no other one can go before them. */
+  blockers?(candidates: readonly Member[], fleet: Fleet, pool: string): readonly Member[]
   /** Returns the reason if `choose` returned no node and no node is in progress. Missing if this cannot happen. */
   whyNone?(next: Member, fleet: Fleet, position: Position): string
   /**

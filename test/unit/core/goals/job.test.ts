@@ -83,15 +83,19 @@ describe('the nodes of a job', () => {
   })
 
   it.each([
-    ['replace', 'w-4'],
-    ['restart', 'w-1'],
-  ] as const)('with the strategy %s and the dead node w-4, a limit of one selects %s', (strategy, name) => {
+    ['replace', 0, 1, 'w-4'],
+    ['replace', 1, 1, 'w-1'],
+    ['replace', 0, 2, 'w-1'],
+    ['restart', 0, 1, 'w-1'],
+  ] as const)('%s, maxSurge %i, maxUnavailable %i, w-4 dead: the limit selects %s', (strategy, surge, count, name) => {
     const facts = someFacts([...WORKERS, aWorker('w-4', { node: { ready: 'unknown' } })])
     const members = facts.members.map((one) => ({
       ...one,
       need: { ...one.need, strategy },
     }))
-    const limited = withLimit({ ...facts, members }, { job: { limit: 1 } })
+    const limits = { maxSurge: { count: surge }, maxUnavailable: { count } }
+    const pools = facts.pools.map((pool) => ({ ...pool, limits }))
+    const limited = withLimit({ ...facts, members, pools }, { job: { limit: 1 } })
     expect(limited.filter((one) => !one.isUnselected).map(nameOf)).toEqual([name])
   })
 
