@@ -20,14 +20,17 @@ it.each([
 })
 
 const changelog = readFileSync(new URL('../../../CHANGELOG.md', import.meta.url), 'utf8')
-const versions = changelog.split(/^## /m).slice(1)
+const versions = changelog
+  .split(/^## /m)
+  .slice(1)
+  .filter((text) => !text.startsWith('Unreleased\n'))
 
 it.each(versions.map((text) => [text.split('\n')[0], text]))(
   'the changelog of %s begins with at most five highlights',
   (heading, text = '') => {
     const [, first = ''] = text.split(/^### /m)
 
-    expect(heading).toMatch(/^(Unreleased|\d+\.\d+\.\d+ - \d{4}-\d\d-\d\d)$/)
+    expect(heading).toMatch(/^\d+\.\d+\.\d+ - \d{4}-\d\d-\d\d$/)
     expect(first).toMatch(/^Highlights\n\n- /)
     expect(first.match(/^- /gm)?.length).toBeLessThanOrEqual(5)
   },
