@@ -1,30 +1,38 @@
 import { reattachChange } from '../../src/core/drain/detached.js'
 import { unmarkSpareChange } from '../../src/core/groups/spare-mark.js'
+import { releaseCanaryChange } from '../../src/core/marks/canary.js'
 import type { PodRecord } from '../../src/core/pods.js'
 import { readNode } from '../../src/providers/kubernetes/nodes/node-record.js'
+import { LEASE } from '../../src/providers/kubernetes/records/lease.js'
 import { type Data, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
 
 /** What a release wrote to the ConfigMap, the Lease, the Nodes and the pods. */
 export interface StoredObjects {
   readonly data: Data
   readonly lease: { readonly holderIdentity: string }
+  readonly leaseAnnotations?: Data
+  /** The spec of the Lease `noderoll-last-patch`. Only the alerts of users read it. */
+  readonly lastPatch?: object
   readonly annotations: readonly Data[]
   readonly pods?: readonly Pick<PodRecord, 'labels' | 'annotations'>[]
 }
 
-const CURRENT = { recordOf, readNode, unmarkSpareChange, reattachChange }
+const CURRENT = { recordOf, readNode, unmarkSpareChange, reattachChange, releaseCanaryChange, LEASE }
 export type Readers = typeof CURRENT
 
 /** Returns what one version of noderoll reads from the objects, and how it would remove its marks. */
-export function readingOf({ data, annotations: all, pods = [] }: StoredObjects, readers: Readers = CURRENT) {
+export function readingOf(stored: StoredObjects, readers: Readers = CURRENT) {
+  const { data, lease, leaseAnnotations, annotations: all, pods = [] } = stored
   const nodes = all.map((annotations) =>
     readers.readNode({ metadata: { name: 'w-1', uid: 'w-1', resourceVersion: '1', annotations } }),
   )
   return {
     record: readers.recordOf(data, 'the record'),
+    lock: readers.LEASE.valueIn({ metadata: { annotations: leaseAnnotations }, spec: lease }),
     marks: nodes.map(({ marks }) => marks),
     noticeMarks: nodes.flatMap(({ noticeMark }) => noticeMark ?? []),
     spareCleanups: nodes.flatMap((node) => readers.unmarkSpareChange(node) ?? []),
+    canaryCleanups: nodes.flatMap((node) => readers.releaseCanaryChange(node) ?? []),
     podCleanups: pods.map((pod) => readers.reattachChange(pod as PodRecord)),
   }
 }

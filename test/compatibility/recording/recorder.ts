@@ -6,14 +6,20 @@ import { expect } from 'vitest'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { PODS } from '../../support/rollout/batch-pods.js'
+import type { CommandBed } from '../../support/rollout/command.js'
 import type { RolloutBed, RolloutEnd } from '../../support/rollout/rollout-bed.js'
+import { commandsFor } from '../../support/rollout/run-commands.js'
 import { saveHistory } from '../../support/temporal/record-history.js'
 import { runsFrom } from '../../support/temporal/started-workflows.js'
-import { moduleOf, RECORDED_RELEASE, ROOT } from '../releases.js'
+import { installRelease, moduleOf, RECORDED_RELEASE, ROOT } from '../releases.js'
 import { type Readers, readingOf } from '../stored-objects.js'
 import { startWorkerOf } from '../upgrade-bed.js'
 
+export const LEASES = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases'
+
 const READERS = [
+  'providers/kubernetes/records/lease',
+  'core/marks/canary',
   'providers/kubernetes/records/record-data',
   'providers/kubernetes/nodes/node-record',
   'core/groups/spare-mark',
@@ -33,6 +39,13 @@ export class Recorder {
 
   async startWorker(): Promise<void> {
     await startWorkerOf(this.#bed, RECORDED_RELEASE ?? 'current')
+  }
+
+  /** Returns a computer without state, for `noderoll run`. */
+  async computer(spec: object): Promise<CommandBed> {
+    if (RECORDED_RELEASE === undefined) return commandsFor(spec)
+    const { command, bundle } = await installRelease(RECORDED_RELEASE)
+    return commandsFor(spec, { NODEROLL_WORKFLOW_BUNDLE: bundle }, command)
   }
 
   async rollout(name: string, spec: object, outcome = 'done'): Promise<RolloutEnd> {
@@ -63,13 +76,16 @@ export class Recorder {
     }
   }
 
-  /** Saves the ConfigMap, the Lease and the marks, with what the release itself reads from them. */
+  /** Saves the ConfigMap, the Leases and the marks, with what the release itself reads from them. */
   async objects(name: string, mustContain: RegExp): Promise<void> {
     const bed = this.#bed
     const detached = await bed.kube.api.list(`${PODS}?labelSelector=noderoll.io/detached`)
+    const { body: lease } = await bed.kube.api.call('GET', `${LEASES}/noderoll`)
     const stored = {
       data: (await bed.record()) ?? {},
-      lease: { holderIdentity: (await bed.leaseHolder()) ?? '' },
+      lease: { holderIdentity: '', ...lease.spec },
+      leaseAnnotations: withoutComputerName(lease.metadata?.annotations ?? {}),
+      lastPatch: (await bed.kube.api.call('GET', `${LEASES}/noderoll-last-patch`)).body.spec,
       annotations: (await bed.nodes()).map(({ metadata }) => metadata.annotations ?? {}),
       pods: detached.map(({ metadata: { labels = {}, annotations = {} } }) => ({ labels, annotations })),
     }
@@ -80,13 +96,21 @@ export class Recorder {
     await saveFixture(`${name}.json`, `${JSON.stringify({ stored, read: readingOf(stored, readers) }, null, 2)}\n`)
   }
 
-  /** Saves the state of the tasks and recipes on a host, as the text of each file. */
-  async files(name: string, host: SimulatedHost): Promise<void> {
+  /** Saves the state and the settings of the tasks and recipes on a host, as the text of each file. */
+  async files(name: string, host: SimulatedHost, mustContain: RegExp): Promise<void> {
     const files: Record<string, string> = {}
-    for (const path of (await host.run('find /var/lib/noderoll/tasks -type f | sort')).split('\n'))
+    for (const path of (await host.run('find /etc/noderoll /var/lib/noderoll/tasks -type f 2>/dev/null | sort')).split(
+      '\n',
+    ))
       files[path] = Buffer.from(await host.run(`base64 '${path}'`), 'base64').toString()
+    expect(Object.keys(files).join()).toMatch(mustContain)
     if (RECORDED_RELEASE !== undefined) await saveFixture(`${name}.json.gz`, gzipSync(JSON.stringify(files)))
   }
+}
+
+function withoutComputerName(annotations: Record<string, string>): Record<string, string> {
+  const hide = (text: string): string => text.replaceAll(/"computer":"[^"]*"/g, '"computer":"host"')
+  return Object.fromEntries(Object.entries(annotations).map(([key, text]) => [key, hide(text)]))
 }
 
 function saveFixture(name: string, content: string | Buffer): Promise<void> {

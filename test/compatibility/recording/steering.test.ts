@@ -37,7 +37,7 @@ describeRollout('the scenes of steering and of open changes', {}, (bed) => {
 
     const handle = await bed.start(bed.spec({ ...RESIZE, stages, hooks, notify: [{ endpoint: 'hook' }] }))
     const { stage } = await untilHold(handle, 'approval')
-    await record.objects('awaiting-approval', /lastSoak/)
+    await record.objects('awaiting-approval', /lastSoak.*noderoll.io\/canary/)
     await handle.executeUpdate('approve', { args: [{ stage, by: 'ops' }] })
     await record.end('canary-with-donor', handle)
 
@@ -89,7 +89,7 @@ describeRollout('the scenes of steering and of open changes', {}, (bed) => {
     await record.objects('failed', /noderoll.io\/failure/)
     const request = { spec: bed.target(), id: leftOpenBy(end)[0]?.failure?.id, by: 'ops', reason: 'known' }
     expect(await record.workflow('accept-failure', 'acceptFailure', request)).toMatchObject({ nodes: ['w-1'] })
-    await record.objects('accepted', /known/)
+    await record.objects('accepted', /^(?=.*known).*deadMachines/)
     await record.rollout('after-an-acceptance', bed.spec(RESIZE))
   })
 })
@@ -103,7 +103,7 @@ it('the scene of a retry that continues as new', async () => {
     await temporal.stop()
   })
   const scene = await startScene(bed)
-  const spec = bed.spec({ ...RESIZE, stages: [CANARY, { approval: true }], gates: [NO_ERRORS] })
+  const spec = bed.spec({ ...RESIZE, stages: [CANARY, { approval: true }], gates: [NO_ERRORS], slowStart: true })
   expect(await bed.roll(spec)).toMatchObject({ type: 'SoakFailed' })
   scene.isRepaired = true
 

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest'
+import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.js'
 import { Recorder } from '../../compatibility/recording/recorder.js'
 import { PATIENT } from '../../compatibility/upgrade-bed.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { aKernel, installKernel, kernelsOn } from '../../support/ssh/example-kernels.js'
 import { aPackage } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { startWithPackages } from '../../support/ssh/patch-bed.js'
@@ -11,17 +13,34 @@ describeRollout('the scenes on hosts', {}, (bed) => {
 
   it('a task that fails, its repair with a reboot, and a plain reboot', async () => {
     const { repository, spec, first, second } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
+    await repository.publish(aKernel('apt', 1))
+    await Promise.all([first, second].map((host) => installKernel(host, 'apt', 4)))
     await repository.publish([aPackage('openssl', 2, { after: 'exit 1' })])
     await record.startWorker()
 
     await record.rollout('task-fails', spec, 'MachineFailed')
     await record.objects('task-failed', /kind.{5}task/)
-    await record.files('unfinished-patch', first)
+    await record.files('unfinished-patch', first, /effect\/before/)
     await repository.publish([aPackage('openssl', 3, { after: 'touch /run/reboot-required' })])
     await record.rollout('task', spec)
+    await record.objects('patched', /lastPatch.*renewTime/)
     await record.rollout('reboot-over-ssh', { ...spec, task: undefined, reboot: true, nodes: ['w-1'] })
 
-    expect([first.boots, second.boots]).toEqual([3, 2])
+    expect([first.boots, second.boots]).toEqual([4, 3])
+  })
+
+  it('a patch of a host with a pinned kernel', async () => {
+    const { repository, spec, first } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
+    await repository.publish(aKernel('apt', 1))
+    await installKernel(first, 'apt', 4)
+    await first.run(`mkdir -p /etc/noderoll; uname -r | tee ${DEFAULT_KERNEL} >/etc/noderoll/pinned-kernel`)
+    await repository.publish(aKernel('apt', 2))
+    await record.startWorker()
+
+    await record.rollout('pinned-kernel', spec)
+    await record.files('pinned-kernel', first, /pinned-kernel.*effect\/after/)
+
+    expect(await kernelsOn(first)).toEqual([1, 2])
   })
 
   it('an update of services, and one that is rolled back', async () => {

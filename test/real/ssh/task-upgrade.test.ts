@@ -1,11 +1,20 @@
 import { readFile } from 'node:fs/promises'
 import { gunzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { testedReleases } from '../../compatibility/releases.js'
+import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.js'
+import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
+import { releasesFrom, testedReleases } from '../../compatibility/releases.js'
 import { beginAndKill, describeUpgrade, doneWith, expectReleased } from '../../compatibility/upgrade-bed.js'
+import { aKernel, installKernel } from '../../support/ssh/example-kernels.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { startWithPackages } from '../../support/ssh/patch-bed.js'
+
+async function restoreFiles(host: SimulatedHost, name: string): Promise<void> {
+  const fixture = new URL(`../../compatibility/fixtures/${name}.json.gz`, import.meta.url)
+  const files: Record<string, string> = JSON.parse(gunzipSync(await readFile(fixture)).toString())
+  for (const [path, text] of Object.entries(files)) await host.write(path, text, 0o700)
+}
 
 for (const release of testedReleases('19967ced')) {
   describeUpgrade('the current worker with tasks of the release', release, (bed) => {
@@ -29,12 +38,24 @@ for (const release of testedReleases('19967ced')) {
 
     it('knows from the files on a host that its patch is unfinished', async () => {
       const { first, roll } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
-      const fixture = new URL(`../../compatibility/fixtures/${release}-unfinished-patch.json.gz`, import.meta.url)
-      const files: Record<string, string> = JSON.parse(gunzipSync(await readFile(fixture)).toString())
-      for (const [path, text] of Object.entries(files)) await first.write(path, text, 0o700)
+      await restoreFiles(first, `${release}-unfinished-patch`)
       await bed.startWorker()
 
       expect(await roll()).toMatchObject({ result: { outcome: 'done', done: { names: ['w-1'] } } })
+    })
+
+    if (!releasesFrom('e556e665').includes(release)) return
+
+    it('does not change a patched host that runs its pinned kernel', async () => {
+      const { repository, first, roll } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
+      await repository.publish(aKernel('apt', 1))
+      await installKernel(first, 'apt', 4)
+      await repository.publish(aKernel('apt', 2))
+      await first.run(`uname -r >${DEFAULT_KERNEL}; apt-get -q update; apt-get -q -y dist-upgrade`)
+      await restoreFiles(first, `${release}-pinned-kernel`)
+      await bed.startWorker()
+
+      expect(await roll()).toMatchObject({ result: { done: { count: 0 } } })
     })
   })
 }

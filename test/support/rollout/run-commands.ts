@@ -9,13 +9,20 @@ import { CommandBed } from './command.js'
 import { stopLocalServer, temporalCli } from './local-commands.js'
 
 /** A computer without state, which has this spec as rollout.yaml. Its commands bring their own Temporal server. */
-export async function commandsFor(spec: object, env: Readonly<Record<string, string>> = {}): Promise<CommandBed> {
-  const commands = await CommandBed.open({
-    ...withDefaultPortAt(await freePort()),
-    TEMPORAL_CLI: await temporalCli(),
-    NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
-    ...env,
-  })
+export async function commandsFor(
+  spec: object,
+  env: Readonly<Record<string, string>> = {},
+  main?: string,
+): Promise<CommandBed> {
+  const commands = await CommandBed.open(
+    {
+      ...withDefaultPortAt(await freePort()),
+      TEMPORAL_CLI: await temporalCli(),
+      NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+      ...env,
+    },
+    main,
+  )
   onTestFinished(() => stopLocalServer(commands.folder).finally(() => commands.close()))
   await commands.file('rollout.yaml', spec)
   return commands

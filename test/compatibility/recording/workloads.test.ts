@@ -1,0 +1,78 @@
+import type { WorkflowHandle } from '@temporalio/client'
+import { expect, it } from 'vitest'
+import { Living } from '../../rollout/living/living.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { place } from '../../support/rollout/placed-pods.js'
+import { placeApplication, placeDatabase } from '../../support/rollout/tied-pods.js'
+import { setReady } from '../../support/rollout/workloads.js'
+import { waitUntil } from '../../support/wait.js'
+import { RECORDED_RELEASE } from '../releases.js'
+import { PATIENT, RESIZE } from '../upgrade-bed.js'
+import { Recorder } from './recorder.js'
+
+const ONE_AT_A_TIME = { ...PATIENT, pools: { worker: { offering: 'large' } } }
+
+/** Returns the inputs and the results of all activities, as JSON. */
+async function payloadsOf(handle: WorkflowHandle): Promise<string> {
+  const payloads = (await handle.fetchHistory()).events?.flatMap(
+    ({ activityTaskScheduledEventAttributes: scheduled, activityTaskCompletedEventAttributes: completed }) =>
+      (scheduled?.input ?? completed?.result)?.payloads ?? [],
+  )
+  return (payloads ?? []).map(({ data }) => Buffer.from(data ?? []).toString()).join('\n')
+}
+
+describeRollout('the scenes of workloads', {}, (bed) => {
+  const [ops, record] = [new Living(bed), new Recorder(bed)]
+
+  async function recordRollout(name: string, spec: object): Promise<string> {
+    const handle = await bed.start(bed.spec(spec))
+    await record.end(name, handle)
+    return payloadsOf(handle)
+  }
+
+  it('a slow start', async () => {
+    await bed.startCluster({ workers: 5 })
+    for (const { name } of bed.cluster.machines) await place(bed, `app-${name}`, { on: [name], startMs: 0 })
+    await record.startWorker()
+
+    expect(await recordRollout('slow-start', { ...RESIZE, slowStart: true })).toContain('"slots":2')
+  })
+
+  it('a second drain for a pod that only its node can run', async () => {
+    await bed.startCluster({ workers: 2 })
+    await placeDatabase(bed, 'w-2')
+    await placeApplication(bed, ['w-2'])
+    await record.startWorker()
+
+    expect(await recordRollout('tied-pods', ONE_AT_A_TIME)).toContain('"hasTiedPods":true')
+  })
+
+  it('a node that a workload holds back', async () => {
+    const { kubelets } = await bed.startCluster({ workers: 3 })
+    kubelets.script('w-1', { notReadyMs: 8_000 })
+    await place(bed, 'web', { on: ['w-1', 'w-2', 'w-3'], startMs: 1_000 })
+    await record.startWorker()
+
+    expect(await recordRollout('held-back', RESIZE)).toContain('"isHeldBack":true')
+  })
+
+  it('a workload that loses one pod on an unchanged node', async () => {
+    await bed.startCluster({ workers: 3 })
+    await place(bed, 'web', { on: ['w-1', 'w-2', 'w-3'] })
+    await ops.api.ok('PATCH', '/api/v1/nodes/w-3', { spec: { taints: [{ key: 'full', effect: 'NoSchedule' }] } })
+    await record.startWorker()
+    bed.breaksOnPurpose('web', 'its pod on w-3 crashes')
+    ops.atStopOf('w-1', async () => {
+      await waitUntil(() => setReady(ops.api, 'web', true).then(async () => (await ops.ready('web')) === 3), {
+        for: 'the successor of the evicted pod',
+      })
+      await ops.crash('web', 'w-3')
+      await ops.untilStatus('Deployment', 'web', 2)
+    })
+
+    await record.rollout('excuse', bed.spec({ ...ONE_AT_A_TIME, limit: 1, workloads: { timeout: '20s' } }))
+
+    if (RECORDED_RELEASE !== undefined) await record.objects('excuse', /excused/)
+    expect([ops.stops(), await ops.ready('web')]).toEqual([['w-1'], 2])
+  })
+})
