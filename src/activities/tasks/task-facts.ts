@@ -7,6 +7,7 @@ import { asWholeHosts } from '../../core/hosts/whole-hosts.js'
 import type { PooledMachine } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { isIncluded } from '../../core/spec.js'
+import { idForSecondCheck } from '../../core/tasks/round.js'
 import type { HostAnswer, TaskFacts, TaskHost } from '../../core/tasks/task.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
@@ -46,7 +47,10 @@ export async function readTaskFacts(
   const callOf = taskCalls(step, task, '')
   const known = answersOf(step)
   const ask = async (host: TaskHost): Promise<HostAnswer> => {
-    const answer = await tasks.check(callOf(host), attempt.signal)
+    const afresh = await tasks.check(callOf(host), attempt.signal)
+    const member = leaders.find(({ machine }) => machine.id === host.machineId)
+    const id = member && idForSecondCheck(facts, job, member, afresh)
+    const answer = id ? await tasks.check(taskCalls(step, task, id)(host), attempt.signal) : afresh
     if (task.reboot === 'never') return answer
     return {
       ...answer,

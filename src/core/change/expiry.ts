@@ -94,7 +94,7 @@ function isUnsettled(change: Change, member: PooledMachine): boolean {
   return nodes !== undefined && (nodes.length === 0 || nodes.includes(nameOf(member)))
 }
 
-function isOld(change: Change, nowMs: number): boolean {
+export function isOld(change: Change, nowMs: number): boolean {
   return nowMs - Date.parse(lastWorkOf(change)) > PROGRESS_MS
 }
 

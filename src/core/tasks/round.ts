@@ -1,12 +1,13 @@
 import { type Change, union } from '../change/change.js'
-import { inNewRound } from '../change/expiry.js'
+import { inNewRound, isOld } from '../change/expiry.js'
 import { keyOf } from '../change/machine-key.js'
 import { isSameWork } from '../change/named-jobs.js'
 import { hasTraces } from '../change/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
 import { nameOf, type PooledMachine } from '../model/member.js'
 import type { Job } from '../spec.js'
-import { DONE, progressOf } from './progress.js'
+import { changeIdIn, DONE, progressOf } from './progress.js'
+import type { HostAnswer } from './task.js'
 
 /** After this time, a proven trial with `limit` no longer decides what the other hosts get. */
 const TRIAL_MS = 7 * 24 * 3_600_000
@@ -25,6 +26,26 @@ export function isSuspect(change: Change | undefined, member: PooledMachine): bo
   const nodes = change?.failure?.nodes
   if (nodes === undefined || progressOf(change, member.machine.id) !== DONE) return false
   return nodes.length === 0 || nodes.includes(nameOf(member))
+}
+
+/**
+ * Work such as a restart leaves no trace, so a user's task may recognize a finished host only by the id of the change.
+ * Returns the id for a second `check`, or null if the answer without an id is final.
+ */
+export function idForSecondCheck(
+  facts: GoalFacts<PooledMachine>,
+  job: Job,
+  member: PooledMachine,
+  answer: HostAnswer,
+): string | null {
+  const { task } = job
+  // With the id, a task could hide the versions that have appeared since.
+  if (!task?.path || answer.kind !== 'outdated' || answer.updates !== undefined) return null
+  const change = roundOf(facts, job).find(({ pool }) => pool === member.pool)
+  if (change === undefined || progressOf(change, member.machine.id) !== DONE || isSuspect(change, member)) return null
+  // `roundOf` ends a proven trial, but no failed or cancelled change.
+  if (change.provenAt === null && isOld(change, facts.nowMs)) return null
+  return changeIdIn([change], task) || null
 }
 
 /** An approval and a soak cover the versions that they saw. So a task begins its stages again if its hosts report others. */

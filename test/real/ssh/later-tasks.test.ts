@@ -11,6 +11,12 @@ import { OwnTask } from '../../support/ssh/own-task.js'
 import { startWithPackages } from '../../support/ssh/patch-bed.js'
 import { untilHold } from '../../support/steering/holds.js'
 
+/** For work that leaves no other trace, such as the restart of a service. */
+const ONCE_FOR_A_CHANGE = {
+  check: 'if [ -f "$NODEROLL_STATE/$NODEROLL_CHANGE" ]; then echo current; else echo "outdated: not restarted"; fi',
+  apply: '[ ! -e /etc/fails ]; touch "$NODEROLL_STATE/$NODEROLL_CHANGE"',
+}
+
 describeRollout('a task after an unfinished one', { judgesItself: true }, (bed) => {
   const [ops, ssh] = [new Living(bed), new HostsBed(bed)]
 
@@ -34,6 +40,32 @@ describeRollout('a task after an unfinished one', { judgesItself: true }, (bed) 
 
     expect(await patchTo(3), ops.said).toEqual([['openssl=2', 'openssl=3'], 'done'])
     expect(await installed()).toEqual(['openssl=3', 'openssl=3'])
+  })
+
+  it.each([
+    ['leaves out the finished host', 0, [1, 2]],
+    ['repeats the finished host after a month', 30, [2, 2]],
+  ])('that remembers the id of its change %s in a retry', async (_, days, applied) => {
+    await ssh.start({ nodes: ['w-1', 'w-2'] })
+    await bed.startWorker()
+    const task = await OwnTask.create(ssh, ONCE_FOR_A_CHANGE)
+    await ssh.hosts.host('w-2').run('touch /etc/fails')
+    expect(await ops.run(task.spec()), ops.said).toBe('MachineFailed')
+    await ssh.hosts.host('w-2').run('rm /etc/fails')
+    await ops.letDaysPass(days)
+
+    expect([await ops.run(task.spec()), await task.applied()], ops.said).toEqual(['done', applied])
+  })
+
+  it('that remembers the id of its change closes it with a series of limits, and then begins anew', async () => {
+    await ssh.start({ nodes: ['w-1', 'w-2', 'w-3'] })
+    await bed.startWorker()
+    const task = await OwnTask.create(ssh, ONCE_FOR_A_CHANGE)
+
+    for (const _ of ssh.hosts.hosts) await ops.run(task.spec({ limit: 1 }))
+
+    expect([leftOpenBy(ops.last), await task.applied()], ops.said).toEqual([[], [1, 1, 1]])
+    expect([await ops.run(task.spec()), await task.applied()], ops.said).toEqual(['done', [2, 2, 2]])
   })
 
   it('works for a named host beside a failed task, and skips a dead host after one acceptance', async () => {

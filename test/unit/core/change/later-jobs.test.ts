@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { withAcceptance } from '../../../../src/core/change/acceptance.js'
+import type { Change } from '../../../../src/core/change/change.js'
 import { keyOf } from '../../../../src/core/change/machine-key.js'
-import { withNewRounds } from '../../../../src/core/tasks/round.js'
-import type { HostAnswer } from '../../../../src/core/tasks/task.js'
+import { idForSecondCheck, withNewRounds } from '../../../../src/core/tasks/round.js'
+import type { HostAnswer, Task } from '../../../../src/core/tasks/task.js'
 import { dataOf, recordOf } from '../../../../src/providers/kubernetes/records/record-data.js'
 import { aWorker } from '../../../support/builders.js'
 import { Attempts, FAILURE, NOW, specOf } from './attempts.js'
@@ -73,6 +74,44 @@ describe('the approval of a task', () => {
     const task = { name: 'a', path: '/a', reboot: 'never', timeoutSeconds: 1, kubernetesVersion: null } as const
 
     expect(withNewRounds({ ...facts, changes, task: read }, { task })).toMatchObject([{ stage: { isApproved } }])
+  })
+})
+
+describe('the id for the second check of a task', () => {
+  interface Situation {
+    readonly change?: Partial<Change>
+    readonly task?: Partial<Task>
+    readonly answer?: Partial<HostAnswer>
+    readonly days?: number
+  }
+  const TASK: Task = { name: 'a', path: '/a', reboot: 'never', timeoutSeconds: 1, kubernetesVersion: null }
+  const failedAt = (nodes: string[]): Partial<Change> => ({
+    provenAt: null,
+    failure: { ...FAILURE, at: NOW, of: 'task', nodes },
+  })
+
+  it.each<[string, Situation, string | null]>([
+    ['a finished host on the seventh day of a trial', { days: 6.5 }, 'c1'],
+    ['an older trial', { days: 7.5 }, null],
+    ['the failure of another host', { change: failedAt(['w-2']), days: 5.5 }, 'c1'],
+    ['an older failure', { change: failedAt(['w-2']), days: 6.5 }, null],
+    ['a host that may have caused the failure', { change: failedAt([]) }, null],
+    ['an unfinished host', { change: { due: { 'id-w-1': 'due' } } }, null],
+    ['a host that names a pending version', { answer: { updates: [{ name: 'a', from: '1', to: '2' }] } }, null],
+    ['a refusal', { answer: { kind: 'refused' } }, null],
+    ['a recipe', { task: { path: null } }, null],
+    ['another version of Kubernetes', { task: { kubernetesVersion: '1.34.1' } }, null],
+  ])('for %s', (_, { change, task, answer, days = 0 }, id) => {
+    const facts = approved().facts(specOf({}))
+    const sources = { task: 'a', kubernetesVersion: '', id: 'c1' }
+    const trial = { kind: 'task', sources, due: { 'id-w-1': 'done' }, provenAt: NOW } as const
+    const changes = facts.changes.map((one) => ({ ...one, ...trial, ...change }))
+    const later = { ...facts, changes, nowMs: Date.parse(NOW) + days * 86_400_000 }
+    const said: HostAnswer = { kind: 'outdated', why: 'old', ...answer }
+
+    const [first] = facts.members.map((one) => idForSecondCheck(later, { task: { ...TASK, ...task } }, one, said))
+
+    expect(first).toBe(id)
   })
 })
 
