@@ -49,11 +49,19 @@ function lastState(line: string): string {
   return line.trimEnd().split('\r').at(-1) ?? ''
 }
 
-/** A password can contain `@`, `/` and `?` unescaped. A signed URL has its secret in the query, which can contain `@`. */
+/** Any part of a URL can hold a token. apt also names its index files after their URLs. */
 function withoutCredentials(line: string): string {
-  return line.replace(/:\/\/\S+/g, (url) =>
-    /\?.*@/.test(url) ? '://***' : url.replace(/^:\/\/.*@/, '://***@').replace(/\?[^'"]+/, '?***'),
-  )
+  return line
+    .replace(/:\\?\/\\?\/(\S*[^\s'"`)>.,:;])/g, (_, rest: string) => `://${onlyHost(rest)}`)
+    .replace(/(\/lists\/(?:partial\/)?[^\s/_]+_)\S+/g, '$1***')
+}
+
+/** A password can contain `/` and `?`, and a path can contain `@`. If the host is unclear, nothing stays. */
+function onlyHost(afterScheme: string): string {
+  const [, host, rest = ''] =
+    /^(?:[^/\\?#]*@)?((?:[\w.-]*|\[[\da-f:.]+\])(?::\d+)?)([/\\?#][^@]*)?$/i.exec(afterScheme) ?? []
+  if (host === undefined) return '***'
+  return rest.length > 1 ? `${host}/***` : host + rest
 }
 
 /** GitHub reads `::name` at the start of a line. `##[`, Azure's `##vso[` and `##teamcity[` count anywhere. */

@@ -41,7 +41,7 @@ describeRollout('the morning after a task', {}, (bed) => {
     const markdown = await readFile(join(night.folder, 'report.md'), 'utf8')
 
     expect(failed.code).toBe(1)
-    expect(failed.stderr).toContain('| No space left: https://***@mirror.example/')
+    expect(failed.stderr).toContain('| No space left: https://mirror.example/')
     for (const text of [failed.stdout + failed.stderr, markdown]) expect(text).toMatch(/^ +noderoll run --task patch$/m)
     for (const text of [failed.stdout + failed.stderr, status.stdout, markdown])
       expect(count(text, 'exit code 100')).toBe(1)
