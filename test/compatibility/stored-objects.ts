@@ -28,7 +28,7 @@ export function readingOf(stored: StoredObjects, readers: Readers = CURRENT) {
   )
   return {
     record: readers.recordOf(data, 'the record'),
-    lock: readers.LEASE.valueIn({ metadata: { annotations: leaseAnnotations }, spec: lease }),
+    lock: readers.LEASE.valueIn({ metadata: { annotations: leaseAnnotations }, spec: lease }, 'the Lease'),
     marks: nodes.map(({ marks }) => marks),
     noticeMarks: nodes.flatMap(({ noticeMark }) => noticeMark ?? []),
     spareCleanups: nodes.flatMap((node) => readers.unmarkSpareChange(node) ?? []),
