@@ -27,6 +27,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets, replicasets]
     verbs: [get]
+  # At the start and the end of a change, noderoll looks for workloads whose pods do not exist.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [list]
   # With `drain.volumes: detach`, a drain waits until the volumes of evicted pods are detached. noderoll reads claims to
   # find the volumes of pods that stay on the node, and does not wait for these.
   - apiGroups: [storage.k8s.io]

@@ -3,6 +3,7 @@ import type { NextBatch } from '../core/choice/next-batch.js'
 import type { Remedy } from '../core/remedies/remedy.js'
 import type { RolloutSpec } from '../core/spec.js'
 import type { Changes, Disturbed, Disturbs, WorkloadNews, WorkloadState } from '../core/workloads/ledger.js'
+import type { Occasion } from '../core/workloads/waiting.js'
 import type { WorkloadId } from '../core/workloads/workload.js'
 
 export type Choice = NextBatch & {
@@ -11,15 +12,7 @@ export type Choice = NextBatch & {
   readonly isHeldBack?: boolean
 }
 
-export type Occasion =
-  /** The next node would take more from these workloads. */
-  | { readonly kind: 'beforeNode' }
-  /** No new pod has started on a changed node of this pool yet. The wait ends when one has. */
-  | { readonly kind: 'beforeChange'; readonly pool: string }
-  /** Each workload needs a Ready pod, unless that pod must wait for the deletion, as those of `tied` do. */
-  | { readonly kind: 'beforeDeletion'; readonly tied: readonly WorkloadId[]; readonly hasSpare: boolean }
-  /** Also checks the baselines and the nodes of the open changes. */
-  | { readonly kind: 'atEnd' }
+export type { Occasion }
 
 export interface RecoveryJob {
   readonly spec: RolloutSpec
@@ -34,12 +27,13 @@ export interface RecoveryJob {
 export type UnfitNode = Omit<BatchJob, 'token'>
 
 export type Recovery =
-  /** `excused`: the workloads that lack pods, but not because of the change. */
   | {
       readonly kind: 'recovered' | 'proven'
       readonly warnings: readonly string[]
       /** True if a changed node runs a new pod, even if each further node must wait for its pods. */
       readonly hasRunPods?: boolean
+      readonly waitedSeconds?: number
+      /** Only from older versions: the workloads that lack pods, but not because of the change. */
       readonly excused?: readonly WorkloadId[]
       /** The state of each of them. Version 0.4.0 does not set this field. */
       readonly states?: Readonly<Record<WorkloadId, WorkloadState>>
@@ -55,7 +49,7 @@ export type Recovery =
 export interface WorkloadActivities {
   /** Reads which workloads have pods on a node. */
   readWorkloads(input: { readonly spec: RolloutSpec; readonly nodeName: string }): Promise<Disturbs>
-  /** Waits until the workloads have recovered, at most for `workloads.timeout`. Changes nothing. */
+  /** Waits until the workloads have recovered, at most for `workloads.timeout`. */
   awaitWorkloads(input: RecoveryJob): Promise<Recovery>
   /** Finds changed nodes on which the pods of these workloads cannot start. Does not wait. */
   findUnfitNodes(input: Pick<RecoveryJob, 'spec' | 'workloads' | 'changes'>): Promise<readonly UnfitNode[]>

@@ -39,6 +39,10 @@ export interface PodRecord {
   readonly hasStarted: boolean
   /** Kubernetes' reason, such as `CrashLoopBackOff: back-off 40s …`. Null if the pod is Ready or reports no reason. */
   readonly whyNotReady: string | null
+  /** Set if the pod is not Ready although it was, or if a container has ended or cannot be created. */
+  readonly hasFailed?: true
+  /** The latest crash of a container. The boot of its node is no crash. */
+  readonly crash?: Crash
   /** Set for a pod that does its work and ends, such as that of a Job. */
   readonly runsToEnd?: true
   readonly hostNetwork: boolean
@@ -57,6 +61,15 @@ export interface PodRecord {
   readonly avoidsNearby?: readonly { readonly topologyKey: string; readonly selector: LabelSelector }[]
   /** The ports that the pod takes on its node, each as `address:port/protocol`. */
   readonly hostPorts?: readonly string[]
+}
+
+export interface Crash {
+  /** How often the container has ended, for any reason. */
+  readonly count: number
+  /** The length of the run that has crashed. */
+  readonly ranSeconds: number
+  /** The length of the present run, or 0. */
+  readonly upSeconds: number
 }
 
 /** Where a PersistentVolume works. */

@@ -1,5 +1,6 @@
 import type { Change } from './change/change.js'
 import { isSameRollout } from './holder.js'
+import type { Baseline } from './model/baseline.js'
 import type { Machine, MachineType } from './model/machine.js'
 import type { Offer } from './model/offer.js'
 import type { PoolSettings, Selector, SettingsChange } from './model/pool.js'
@@ -106,6 +107,8 @@ export interface ClusterRecord {
   readonly changes?: readonly Change[] | undefined
   /** What remains of the changes that have closed without their skipped nodes (`change/closed.ts`). */
   readonly closedChanges?: readonly Change[] | undefined
+  /** What was broken before the open changes. Null removes the key from the ConfigMap. */
+  readonly baselines?: readonly Baseline[] | null | undefined
   /** The keys of the machines that were down when a person accepted their failure. */
   readonly deadMachines?: readonly string[] | undefined
   /** Only from the release d6cf829c: ids of unverified new machines. Null removes the key from the ConfigMap. */

@@ -55,6 +55,8 @@ export interface Cluster extends Workloads, PodMoves {
    * data. Use `nodes` instead to check the etcd quorum, and for the last check before a machine changes.
    */
   recentNodes(signal: Deadline): Promise<NodeRecord[]>
+  /** Like `recentNodes`, but the result includes each change of any node up to this version of one node. */
+  nodesSince(resourceVersion: string, signal: Deadline): Promise<NodeRecord[]>
   /** Calls `onChange` when the result of `recentNodes` may have changed. The first call can come immediately. */
   watchRecentNodes(onChange: () => void): Watching
   node(name: string, signal: Deadline): Promise<NodeRecord | null>

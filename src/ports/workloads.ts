@@ -1,7 +1,7 @@
 import type { LabelSelector, PodRecord } from '../core/pods.js'
 import type { Workload, WorkloadId } from '../core/workloads/workload.js'
 import type { Deadline } from './deadline.js'
-import type { Kept } from './watching.js'
+import type { Watching } from './watching.js'
 
 export interface PodSearch {
   /** Null means all namespaces. */
@@ -11,12 +11,29 @@ export interface PodSearch {
   readonly mostPods: number
 }
 
+/** The pods of all workloads. No method sends a request. */
+export interface ClusterPods {
+  workloads(): WorkloadId[]
+  workloadsOn(node: string): WorkloadId[]
+  /** The workloads with a pod that is not Ready, has crashed or is gone. */
+  suspects(): WorkloadId[]
+  of(id: WorkloadId): PodRecord[]
+  /** The most Ready pods that this worker has seen at once. */
+  mostReady(id: WorkloadId): number
+  /** Lowers `mostReady`, because pods that were scaled away are not lost. */
+  wants(id: WorkloadId, wanted: number): void
+}
+
 /** Reads the workloads of one cluster. Every error is a `PortError`. */
 export interface Workloads {
   /** Reads a workload of one of the `APPS_KINDS`. `gone`: it is deleted. `forbidden`: noderoll lacks the permission. */
   workload(id: WorkloadId, signal: Deadline): Promise<Workload | 'gone' | 'forbidden'>
   /** Calls `see` for each pod, and keeps only one page in memory. Returns false if the search ended at its limit. */
   searchPods(search: PodSearch, see: (pod: PodRecord) => void, signal: Deadline): Promise<boolean>
-  /** Watches the pods of a namespace that match the selector. The first list does not come from a cache. */
-  keepPods(namespace: string, selector: LabelSelector, onChange: () => void): Kept<PodRecord>
+  /** `recent` comes from a watch. It is current, unless its connection has broken silently in the last 15 s. */
+  allPods(freshness: 'now' | 'recent', signal: Deadline): Promise<ClusterPods>
+  /** Calls `onChange` when `allPods` has other pods for a workload. */
+  watchAllPods(onChange: (id: WorkloadId) => void): Watching
+  /** Lists the Deployments, StatefulSets and DaemonSets whose status lacks Ready pods. */
+  incompleteWorkloads(signal: Deadline): Promise<WorkloadId[] | 'forbidden'>
 }

@@ -9,13 +9,12 @@ import { sayFinding } from '../../core/findings/finding.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
 import { bounded } from '../../core/progress.js'
 import { firstNodesOf } from '../../core/steering/stages.js'
-import { baselinesInForce } from '../../core/workloads/baselines.js'
 import { type ReadNodes, readFacts } from '../cluster/facts.js'
 import { hostsConfirm } from '../cluster/host-reads.js'
 import { rolloutFacts } from '../cluster/rollout-facts.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
-import { runningChanges } from '../workloads/changed-facts.js'
+import { changedFactsOf } from '../workloads/changed-facts.js'
 import { type WorkloadCheck, workloadCheck } from '../workloads/workload-check.js'
 import { budgetCheck, budgetReader, type ReadBudgets } from './budgets.js'
 
@@ -67,10 +66,10 @@ async function look(input: Input, step: Step, readNodes: ReadNodes): Promise<See
     ...(running === undefined ? {} : { running }),
   }
   const readBudgets = budgetReader(step)
-  const baselines = baselinesInForce(runningChanges(facts), facts.members, spec)
-  const workloads =
-    input.disturbance && (await workloadCheck(step, spec, input.disturbance, running ?? [], readBudgets, baselines))
   const allowed = decide(known, input.position)
+  const disturbance = allowed.kind === 'batch' || allowed.kind === 'full' ? input.disturbance : undefined
+  const changed = changedFactsOf(facts, spec, { nodes: [] })
+  const workloads = disturbance && (await workloadCheck(step, spec, disturbance, running ?? [], readBudgets, changed))
   const { next: unblocked, notes } = await withinBudgets(input, step, known, allowed, readBudgets, workloads)
   const filled = input.takesTurns ? await withQueue(input, known, unblocked, workloads) : unblocked
   const next = facts.inventory === undefined ? filled : nearSlowStart(input, filled)

@@ -8,16 +8,16 @@ import { isDown, reachOf } from '../../core/change/reach.js'
 import { showChanges } from '../../core/change/view.js'
 import { nameOf } from '../../core/model/member.js'
 import { bounded, sayReasons } from '../../core/progress.js'
-import type { Disturbed } from '../../core/workloads/ledger.js'
-import { lostPods, type WorkloadId } from '../../core/workloads/workload.js'
+import { withBaseline } from '../../core/workloads/baseline.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { type ClusterFacts, readFacts } from '../cluster/facts.js'
 import { holderState } from '../cluster/take-lease.js'
 import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
-import { defineStep, type Step } from '../run/define-step.js'
+import { defineStep } from '../run/define-step.js'
 import { lossesSinceVerification } from '../verify/read-losses.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import { diminishedNodes, forgetLosses } from './accept-losses.js'
+import { acceptWorkloads } from './accept-workloads.js'
 
 /** Records that a person lives with one failure. A repeated acceptance changes nothing. */
 export const acceptFailure = defineStep<'acceptFailure'>(
@@ -42,10 +42,8 @@ export const acceptFailure = defineStep<'acceptFailure'>(
     const accepted: Acceptance | undefined =
       message === undefined ? earlier : { id, failure: message, by, reason, at: new Date().toISOString() }
     if (accepted === undefined) throw failure('SettingsRefused', sayUnknown(id, stored))
-    const harmed = await harmedOf(
-      step,
-      failed.flatMap(({ workloads }) => workloads),
-    )
+    const { harmed, baseline } = await acceptWorkloads(step, record.value, failed)
+    const lowered = baseline ? withBaseline(record.value, baseline, () => false) : record.value
     const diminished = await diminishedNodes(step, union(failed.flatMap((change) => machinesToAccept(change, members))))
     const lost = [...diminished, ...(await lossesSinceVerification(new WorkloadReader(step), failed, members))]
     const others = members.filter((member) => !diminished.some(({ node }) => node === member.node))
@@ -55,7 +53,7 @@ export const acceptFailure = defineStep<'acceptFailure'>(
     attempt.mayStillAct()
     // The version makes sure that no rollout has begun since the checks.
     await connections.records.write(
-      withDead(withStoredChanges(record.value, changes, machines), deadIn(failed, facts)),
+      withDead(withStoredChanges(lowered, changes, machines), deadIn(failed, facts)),
       record.version,
       attempt.signal,
     )
@@ -85,15 +83,6 @@ function deadIn(failed: readonly Change[], { members, machines, problems }: Clus
     ...keysOf(machinesToAccept(change, members).filter(isDown)),
     ...withoutNode.filter(reachOf(change)).map(({ id }) => keyOf(id)),
   ])
-}
-
-async function harmedOf(step: Step, baselines: readonly Disturbed[]): Promise<WorkloadId[]> {
-  const reader = new WorkloadReader(step)
-  const harmed = await inParallel(baselines, READS_AT_ONCE, async (baseline) => {
-    const now = await reader.workload(baseline.id)
-    return now !== null && lostPods(baseline, now) > 0 ? [baseline.id] : []
-  })
-  return union(...harmed)
 }
 
 function sayUnknown(id: string, changes: readonly Change[]): string {

@@ -7,6 +7,7 @@ import { sayFinding } from '../../core/findings/finding.js'
 import { goalOf } from '../../core/goals/table.js'
 import { unknownHosts } from '../../core/hosts/host-problems.js'
 import { nameOf } from '../../core/model/member.js'
+import { bounded } from '../../core/progress.js'
 import { isAnothers } from '../../core/record.js'
 import { commandOf } from '../../core/remedies/again.js'
 import { saidOnce } from '../../core/said-once.js'
@@ -14,6 +15,7 @@ import { readFacts } from '../cluster/facts.js'
 import { refuseIfAny } from '../cluster/this-cluster.js'
 import { updateRecord } from '../cluster/update-record.js'
 import { defineStep, leaseLost } from '../run/define-step.js'
+import { openBaseline } from './open-baseline.js'
 import { withinOwnPools } from './own-pools.js'
 
 /** Runs before the settings are stored, so that no change can exist without its record. */
@@ -42,16 +44,17 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
     const opened = [...facts.hiddenChanges, ...withEvents(withOpened(attempt), events, holder)].map((change) =>
       isOwn(change, holder) ? { ...change, again } : change,
     )
-    const { changes = [] } = await updateRecord(step, (record) => {
+    const stored = await updateRecord(step, (record) => {
       if (isAnothers(record, holder)) throw leaseLost(record.rollout)
       return afterOpening(withStoredChanges(record, opened, facts.machines), attempt)
     })
-    const own = changes.filter((change) => isOwn(change, holder))
+    const ofBaseline = await openBaseline(step, spec, facts, { ...stored, rollout: holder })
+    const own = (stored.changes ?? []).filter((change) => isOwn(change, holder))
     const steering = inheritedRules(own, spec)
     return {
       spec: { only: spec.only, ...(steering && { steering }) },
       inheritance: inheritanceOf(own, facts.members),
-      warnings: warnings.map(sayFinding),
+      warnings: [...warnings.map(sayFinding), ...bounded(ofBaseline)],
     }
   },
 )

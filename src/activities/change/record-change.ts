@@ -12,7 +12,8 @@ export const recordChange = defineStep<'recordChange'>(
       if (JSON.stringify(changes) === JSON.stringify(record.changes)) return record
       // A terminated rollout cannot store when it has ended.
       const workedAt = new Date().toISOString()
-      return { ...record, changes: changes.map((one) => (isOwn(one, step.holder) ? { ...one, workedAt } : one)) }
+      const times = { workedAt, ...(events.some(({ kind }) => kind === 'touched') && { touchedAt: workedAt }) }
+      return { ...record, changes: changes.map((one) => (isOwn(one, step.holder) ? { ...one, ...times } : one)) }
     })
   },
 )

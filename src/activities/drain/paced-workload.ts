@@ -1,54 +1,31 @@
 import { selectsPod } from '../../core/drain/disruption-budgets.js'
-import {
-  type Cause,
-  lossOf,
-  maySpareAll,
-  nextPods,
-  type Pace,
-  type PaceFacts,
-  patienceSeconds,
-  sharedClaims,
-} from '../../core/drain/pace.js'
+import { type Pace, risen, sharedVolumes, type Turn, turnOf } from '../../core/drain/pace.js'
 import { servesManyNodes } from '../../core/drain/volumes.js'
-import type { BudgetRecord, PodRecord } from '../../core/pods.js'
-import { podsAtOnce } from '../../core/workloads/allowance.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { PodRecord } from '../../core/pods.js'
+import type { Gap } from '../../core/workloads/causes.js'
 import type { Disturbed } from '../../core/workloads/ledger.js'
-import { APPS_KINDS, partsOf, type Workload, type WorkloadId } from '../../core/workloads/workload.js'
-import type { Kept } from '../../ports/watching.js'
+import { isOfOperator, isServing, partsOf, templateOf, type WorkloadId } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import type { WorkloadReader } from '../workloads/workload-reader.js'
-
-/** While pods wait, noderoll reads their workload at this interval, because another client can scale or delete it. */
-const READ_AGAIN_MS = 10_000
 
 /** What the workloads of one drain share. */
 export interface Pacing {
   readonly step: Step
   readonly pace: Pace
   readonly limitSeconds: number
-  readonly released: ReadonlySet<string>
-  budgets(): Promise<readonly BudgetRecord[]>
-  onChange(): void
 }
 
-/** The pods to evict now, and why the others must wait. */
-export interface Turn {
-  readonly next: readonly PodRecord[]
-  readonly why: string
-}
-
-/** Decides when the pods of one workload may leave. It watches them only if they cannot all leave at once. */
+/** Reads what decides when the pods of one workload may leave a node. */
 export class PacedWorkload {
+  /** True once an update of the workload has replaced a pod while the drain was waiting. */
+  hasAdvanced = false
   readonly #id: WorkloadId
   readonly #pacing: Pacing
+  readonly #waitingSinceMs = new Map<string, number>()
   #before: Disturbed | undefined
-  #workload: Workload | null = null
-  #readAtMs = Number.NEGATIVE_INFINITY
-  #pods: Kept<PodRecord> | undefined
-  #isFirstTurn = true
-  #isExempt: boolean | undefined
-  #waiting: { readonly cause: Cause; readonly sinceMs: number } | undefined
-  readonly #waitedOut = new Set<Cause>()
+  #movesTogether: boolean | undefined
+  #updated: number | undefined
 
   constructor(id: WorkloadId, pacing: Pacing) {
     this.#id = id
@@ -56,79 +33,56 @@ export class PacedWorkload {
     this.#before = pacing.pace.baselines.find((one) => one.id === id)
   }
 
-  /** `held`: the Ready pods of the workload that the drain wants to evict. */
-  async turn(held: readonly PodRecord[], reader: WorkloadReader): Promise<Turn> {
-    const { step, pace, released } = this.#pacing
-    const all: Turn = { next: held, why: '' }
-    // After an eviction, only the pods show the loss at once. The status and the choice of the node lag behind.
-    const isUntouched = this.#isFirstTurn && step.attempt.isFirst && pace.start !== 'continued'
-    this.#isFirstTurn = false
-    if (this.#isExempt || (isUntouched && this.#isCoveredByChoice(held.length))) return all
-    const workload = await this.#read(reader)
-    if (workload === null || workload.wanted <= 1) return all
-    const { wanted, revision } = workload
-    // This pod has arrived since the choice, perhaps from another drain that is still evicting.
-    const isSurprise = pace.start === 'checked' && this.#before === undefined
-    this.#before ??= { id: this.#id, ready: wanted, wanted, revision, atMs: pace.sinceMs }
-    const before = this.#before
-    if (isUntouched && !isSurprise && maySpareAll(before, workload, held.length, pace.policy)) return all
-    const budgets = await this.#pacing.budgets()
-    if (held.every((pod) => budgets.some((budget) => selectsPod(budget, pod)))) return all
-    const facts: PaceFacts = { before, workload, pods: await this.#watch(workload), released, held, nowMs: Date.now() }
-    this.#isExempt ??= await this.#mustMoveTogether(facts)
-    if (this.#isExempt) return all
-    const { pods, cause } = lossOf(facts)
-    const next = nextPods(facts, pods > 0 && this.#hasWaitedOut(cause, facts) ? 0 : pods, pace.policy)
-    if (next.length > 0) this.#waiting = undefined
-    const { why } = lossOf({ ...facts, released: new Set([...released, ...next.map(({ uid }) => uid)]) })
-    return { next, why }
+  /** Returns null if the limit does not apply to these pods. */
+  async turn(due: readonly PodRecord[], nodes: readonly NodeRecord[], reader: WorkloadReader): Promise<Turn | null> {
+    const [id, { step, pace, limitSeconds }] = [this.#id, this.#pacing]
+    const budgets = await reader.budgets()
+    if (due.every((pod) => budgets.some((budget) => selectsPod(budget, pod)))) return null
+    const workload = await reader.workload(id)
+    if (workload === null || (!isOfOperator(id) && workload.wanted <= 1)) return null
+    const all = await step.connections.cluster.allPods('recent', step.attempt.signal)
+    const pods = all.of(id)
+    const wanted = isOfOperator(id) ? (this.#before?.wanted ?? all.mostReady(id)) : workload.wanted
+    this.#movesTogether ??= await this.#shareOneVolume(pods, due)
+    if (wanted <= 1 || this.#movesTogether) return null
+    const whole = { id, ready: wanted, wanted, revision: workload.revision, atMs: pace.sinceMs }
+    const { policy } = pace
+    const before = risen(this.#before ?? whole, wanted, pods, policy)
+    this.#before = before
+    this.#followUpdate(pods, due)
+    const waitedSeconds = (gap: Gap): number => this.#waitedSeconds(gap, pods)
+    return turnOf({ policy, limitSeconds, before, workload, pods, nodes, due, waitedSeconds, nowMs: Date.now() })
   }
 
-  close(): void {
-    this.#pods?.close()
-    this.#pods = undefined
+  /** Each deleted pod begins a new wait for its successor. The drain waits for each other cause only once. */
+  #waitedSeconds({ cause, pod }: Gap, pods: readonly PodRecord[]): number {
+    const key =
+      cause === 'starting'
+        ? (pod?.uid ??
+          pods
+            .map(({ uid }) => uid)
+            .sort()
+            .join())
+        : cause
+    const sinceMs = this.#waitingSinceMs.get(key) ?? performance.now()
+    this.#waitingSinceMs.set(key, sinceMs)
+    return (performance.now() - sinceMs) / 1000
   }
 
-  #isCoveredByChoice(pods: number): boolean {
-    const { start, policy } = this.#pacing.pace
-    const before = this.#before
-    return start === 'checked' && before !== undefined && pods <= podsAtOnce(before, before, policy.maxUnavailable)
+  #followUpdate(pods: readonly PodRecord[], due: readonly PodRecord[]): void {
+    const templates = due.map(templateOf)
+    const updated = pods.filter((pod) => isServing(pod) && !pod.crash && !templates.includes(templateOf(pod))).length
+    this.#updated ??= updated
+    this.hasAdvanced = updated > this.#updated
   }
 
-  async #read(reader: WorkloadReader): Promise<Workload | null> {
-    const isOperator = !APPS_KINDS.includes(partsOf(this.#id).kind)
-    if (performance.now() - this.#readAtMs < READ_AGAIN_MS) return this.#workload
-    const found = await reader.workload(this.#id)
-    // The number of an operator's pods falls with each eviction, so only the first count shows how many it wants.
-    this.#workload = found && isOperator ? { ...found, wanted: this.#before?.wanted ?? found.wanted } : found
-    this.#readAtMs = isOperator ? Number.POSITIVE_INFINITY : performance.now()
-    return this.#workload
-  }
-
-  #watch({ selector }: Workload): Promise<readonly PodRecord[]> {
-    const { step, onChange } = this.#pacing
-    this.#pods ??= step.connections.cluster.keepPods(partsOf(this.#id).namespace, selector, onChange)
-    return this.#pods.current(step.attempt.signal)
-  }
-
-  /** True if the pods share a volume that only one node can use. No successor starts until the last of them has left. */
-  async #mustMoveTogether(facts: PaceFacts): Promise<boolean> {
+  /** If only one node can use a shared volume, no successor starts until the last of these pods has left. */
+  async #shareOneVolume(pods: readonly PodRecord[], due: readonly PodRecord[]): Promise<boolean> {
     const { connections, attempt } = this.#pacing.step
-    for (const name of sharedClaims(facts)) {
+    for (const name of sharedVolumes({ pods, due })) {
       const accessModes = await connections.cluster.accessModesOf(partsOf(this.#id).namespace, name, attempt.signal)
       if (!servesManyNodes(accessModes)) return true
     }
     return false
-  }
-
-  #hasWaitedOut(cause: Cause, facts: PaceFacts): boolean {
-    if (this.#waitedOut.has(cause)) return true
-    const { pace, limitSeconds } = this.#pacing
-    const nowMs = performance.now()
-    if (this.#waiting?.cause !== cause) this.#waiting = { cause, sinceMs: nowMs }
-    if (nowMs - this.#waiting.sinceMs < patienceSeconds(cause, facts, pace, limitSeconds) * 1000) return false
-    // Each eviction leaves a short gap until the controller creates the successor, so that cause needs a new wait.
-    if (cause !== 'notCreated') this.#waitedOut.add(cause)
-    return true
   }
 }

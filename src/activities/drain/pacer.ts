@@ -1,19 +1,23 @@
 import { isDetached } from '../../core/drain/detached.js'
 import { selectsPod } from '../../core/drain/filters.js'
-import type { Pace } from '../../core/drain/pace.js'
+import type { Pace, Turn } from '../../core/drain/pace.js'
 import type { Standing } from '../../core/drain/standing.js'
-import { type BudgetRecord, type PodRecord, podName } from '../../core/pods.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import { type PodRecord, podName } from '../../core/pods.js'
 import type { DrainPolicy } from '../../core/spec.js'
 import { byWorkload, type WorkloadId } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
+import { ClaimedTurns, type Turns } from './claimed-turns.js'
 import type { DrainOwner } from './drain-owner.js'
-import { PacedWorkload, type Pacing, type Turn } from './paced-workload.js'
+import { PacedWorkload } from './paced-workload.js'
 
 /** No event reports the end of `minReadySeconds`, or of a wait for the scheduler. These checks send no request. */
 const CHECK_AGAIN_MS = 250
+/** Another client can scale or delete a workload while its pods wait. */
+const READ_AGAIN_MS = 10_000
 
 interface PacedDrain {
   readonly policy: DrainPolicy
@@ -36,78 +40,82 @@ export interface Pacer {
 export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange: () => void): Pacer {
   const { policy, limitSeconds } = drain
   const warnings = new Set<string>()
-  const released = new Set<string>()
   const workloads = new Map<WorkloadId, PacedWorkload>()
   const forbidden = new Set<WorkloadId>()
-  let waiting = new Map<string, Paced>()
-  let hasAdvanced = false
+  const claimed = new ClaimedTurns(step)
+  const [waited, released] = [new Set<string>(), new Set<string>()]
+  const awaited = new Set<WorkloadId>()
+  const watch = step.connections.cluster.watchAllPods((id) => awaited.has(id) && onChange())
+  let reader = new WorkloadReader(step)
   let timer: NodeJS.Timeout | undefined
-  let knownBudgets: Promise<readonly BudgetRecord[]> | undefined
   return {
     warnings,
-    hasAdvanced: () => hasAdvanced,
-    hold: async (due) => (drain.pace === undefined ? waiting : hold(drain.pace, due)),
+    hasAdvanced: () =>
+      [...waited].some((uid) => released.has(uid)) || [...awaited].some((id) => workloads.get(id)?.hasAdvanced),
+    hold: async (due) => (drain.pace === undefined ? new Map() : hold(drain.pace, due)),
     close: () => {
       clearTimeout(timer)
-      for (const workload of workloads.values()) workload.close()
+      watch.close()
     },
   }
 
-  async function hold(pace: Pace, due: readonly PodRecord[]): Promise<ReadonlyMap<string, Paced>> {
+  async function hold(pace: Pace, pods: readonly PodRecord[]): Promise<ReadonlyMap<string, Paced>> {
     const isPaced = (pod: PodRecord): boolean =>
-      pod.ready &&
-      !isDetached(pod) &&
-      owner.mayWait?.(pod) !== false &&
-      !pace.policy.skip.some((one) => selectsPod(one, pod))
-    const fresh = due.filter(({ uid }) => !released.has(uid))
-    const reader = new WorkloadReader(step)
-    const now = new Map<string, Paced>()
-    const errors: unknown[] = []
-    // Let all reads end before an error ends the drain. A late read could otherwise open a watch that nothing closes.
-    await inParallel([...byWorkload(fresh.filter(isPaced))], READS_AT_ONCE, async ([id, pods]) => {
-      const turn = await turnOf(pace, id, pods, reader).catch((error: unknown) => void errors.push(error))
-      if (turn === undefined) return
-      const next = isForced() ? pods : turn.next
-      for (const pod of next.filter((one) => !turn.next.includes(one)))
-        warnings.add(`noderoll evicted pod ${podName(pod)} although ${turn.why}. The reason is drain.onBlocked: force`)
+      !isDetached(pod) && owner.mayWait?.(pod) !== false && !pace.policy.skip.some((one) => selectsPod(one, pod))
+    const due = byWorkload(pods.filter(isPaced))
+    const turns: Turns = due.size === 0 ? new Map() : await claimed.take(due, (nodes) => turnsOf(pace, due, nodes))
+    const waiting = new Map<string, Paced>()
+    awaited.clear()
+    for (const [id, { next, why }] of turns) {
       for (const { uid } of next) released.add(uid)
-      hasAdvanced ||= turn.next.some(({ uid }) => waiting.has(uid))
-      for (const { uid } of pods) if (!released.has(uid)) now.set(uid, { kind: 'paced', why: turn.why })
-      if (next.length === pods.length) workloads.get(id)?.close()
-    })
-    for (const warning of reader.warnings) warnings.add(warning)
-    if (errors.length > 0) throw errors[0]
-    for (const { uid } of fresh) if (!now.has(uid)) released.add(uid)
-    waiting = now
+      for (const pod of due.get(id)?.filter((one) => !next.includes(one)) ?? []) {
+        if (isForced()) warnOfForce(pod, why)
+        else {
+          waiting.set(pod.uid, { kind: 'paced', why })
+          awaited.add(id)
+          if (!released.has(pod.uid)) waited.add(pod.uid)
+        }
+      }
+    }
     clearTimeout(timer)
-    if (now.size > 0) timer = setTimeout(onChange, CHECK_AGAIN_MS)
-    return now
+    if (waiting.size > 0) timer = setTimeout(onChange, CHECK_AGAIN_MS)
+    return waiting
   }
 
   function isForced(): boolean {
     return policy.onBlocked === 'force' && step.attempt.sinceScheduledMs() >= policy.force.drainOlderThanSeconds * 1000
   }
 
-  async function turnOf(pace: Pace, id: WorkloadId, pods: readonly PodRecord[], reader: WorkloadReader): Promise<Turn> {
-    if (forbidden.has(id)) return { next: pods, why: '' }
-    const pacing: Pacing = { step, pace, limitSeconds, released, budgets, onChange }
-    const workload = workloads.get(id) ?? new PacedWorkload(id, pacing)
-    workloads.set(id, workload)
-    try {
-      return await workload.turn(pods, reader)
-    } catch (error) {
-      if (!(error instanceof PortError) || !error.notAllowed) throw error
-      forbidden.add(id)
-      warnings.add(`noderoll evicted the pods of ${id} at once, because it lacks a permission: ${error.message}`)
-      return { next: pods, why: '' }
-    }
+  function warnOfForce(pod: PodRecord, why: string): void {
+    if (!released.has(pod.uid))
+      warnings.add(`noderoll evicted pod ${podName(pod)} although ${why}. The reason is drain.onBlocked: force`)
+    released.add(pod.uid)
+    waited.delete(pod.uid)
   }
 
-  function budgets(): Promise<readonly BudgetRecord[]> {
-    knownBudgets ??= step.connections.cluster.budgets(null, step.attempt.signal).catch((error: unknown) => {
-      knownBudgets = undefined
-      throw error
+  async function turnsOf(
+    pace: Pace,
+    due: ReadonlyMap<WorkloadId, readonly PodRecord[]>,
+    nodes: readonly NodeRecord[],
+  ): Promise<Turns> {
+    if (Date.now() - reader.nowMs > READ_AGAIN_MS) reader = new WorkloadReader(step)
+    const turns = new Map<WorkloadId, Turn>()
+    await inParallel([...due], READS_AT_ONCE, async ([id, pods]) => {
+      const workload = workloads.get(id) ?? new PacedWorkload(id, { step, pace, limitSeconds })
+      workloads.set(id, workload)
+      const turn = forbidden.has(id)
+        ? null
+        : await workload.turn(pods, nodes, reader).catch((error) => unpaced(id, error))
+      if (turn !== null) turns.set(id, turn)
     })
-    return knownBudgets
+    for (const warning of reader.warnings) warnings.add(warning)
+    return turns
+  }
+
+  function unpaced(id: WorkloadId, error: unknown): null {
+    if (!(error instanceof PortError) || !error.notAllowed) throw error
+    forbidden.add(id)
+    warnings.add(`noderoll evicted the pods of ${id} at once, because it lacks a permission: ${error.message}`)
+    return null
   }
 }

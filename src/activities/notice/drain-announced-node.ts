@@ -59,7 +59,7 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
       const limitSeconds = attempt.sinceScheduledMs() / 1000 + leftSeconds()
       const listening = { ...step, attempt: { ...attempt, waitsFor } }
       const sinceMs = Context.current().info.scheduledTimestampMs
-      const pace: Pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs, start: 'unchecked' }
+      const pace: Pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs }
       const { evicted } = await drain(listening, { policy, limitSeconds, pace }, await confirm(), owner)
       void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
       return { kind: 'drained', returning }

@@ -4,14 +4,14 @@ import type { PodRecord } from '../../core/pods.js'
 import { bounded } from '../../core/progress.js'
 import { hasArrived, isCarried } from '../../core/steering/donor.js'
 import type { Observed } from '../../core/steering/state.js'
-import { withFirstBaselines } from '../../core/workloads/baselines.js'
 import { brokenNodes, isStaying } from '../../core/workloads/changed-nodes.js'
 import { type Room, roomOn } from '../../core/workloads/room.js'
-import { harmInSoak } from '../../core/workloads/soak-harm.js'
-import { byWorkload, isFinished, isServing, lostPods, workloadPolicy } from '../../core/workloads/workload.js'
+import { harmInSoak } from '../../core/workloads/waiting.js'
+import { byWorkload, isFinished, isServing, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep } from '../run/define-step.js'
-import { type ChangedFacts, circumstancesOf, lostOffers, readChanged } from '../workloads/changed-facts.js'
+import { type ChangedFacts, lostOffers, readChanged, surveyChange } from '../workloads/changed-facts.js'
+import { learnFrom } from '../workloads/stored-baseline.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import { findDonor } from './find-donor.js'
 import { owedPods } from './owed-pods.js'
@@ -21,15 +21,15 @@ import { protectCanaries } from './protect-canaries.js'
 const MOST_NODES = 20
 const MOST_NAMED = 3
 
-/** Checks all changed nodes, the workloads that the rollout has disturbed, and the new pods on the latest nodes. */
+/** Checks all changed nodes, all workloads, and the new pods on the latest nodes. */
 export const checkSoak = defineStep<'checkSoak'>(
   { does: 'check the changed nodes of', refusedAs: 'SoakFailed' },
   async ({ spec, workloads, changes, pool, donorSearch }, step) => {
     const cached = await readChanged(step, spec, changes, 'recent', 'latest')
     // The cache of this worker can be older than the last verification.
     const facts = whyBroken(cached, pool).length === 0 ? cached : await readChanged(step, spec, changes, 'now')
-    const { changed, waiting } = facts
-    const reader = new WorkloadReader(step, spec)
+    const { changed } = facts
+    const reader = new WorkloadReader(step)
     const ofPool = changed.flatMap(({ member }) => (member.pool === pool ? member : []))
     const latest = ofPool.slice(-MOST_NODES)
     await protectCanaries(step, latest)
@@ -46,25 +46,19 @@ export const checkSoak = defineStep<'checkSoak'>(
     const afterDonor = (donorSearch?.tried.length ?? 0) > 0
     const isFilled = rooms.some((room) => room.pods.some((pod) => hasArrived(pod, room.node, afterDonor)))
     // A broken node fails the soak anyway, and the advice to start a pod there would not work.
-    const owed = broken.length === 0 ? await owedPods(reader, facts, pool, rooms) : null
+    const owed = broken.length === 0 ? await owedPods(step, reader, facts, pool, rooms) : null
     const needsDonor = donorSearch !== undefined && broken.length === 0 && (!isFilled || !!owed?.workloads.length)
     const donor = needsDonor ? await findDonor(step, spec, pool, donorSearch, rooms, owed?.workloads) : undefined
     const ofNodes = { brokenNodes: broken, hasPods: observed.pods > 0, observed, donor }
-    const disturbed = withFirstBaselines(facts.baselines, workloads)
     const lost = bounded([...(await lostOffers(reader, spec, facts)), ...(owed && !donor ? [owed.harm] : [])])
-    if (workloadPolicy(spec).recovery === 'ignore' && disturbed.length === 0) return { ...ofNodes, harmed: lost }
+    if (!facts.areChecked) return { ...ofNodes, harmed: lost }
 
-    const around = circumstancesOf(facts, spec, reader.nowMs, spec.settles ? waiting.map(nameOf) : [])
-    const suspects = names.filter((name) => pods.some((pod) => pod.nodeName === name && isFailing(pod)))
-    const present = (await inParallel(suspects, 1, (name) => reader.workloadsOn(name))).flat()
-    const failing = new Set(present.flatMap((one) => (one.pods.some(isFailing) ? one.now.id : [])))
-    const baselines = new Map(disturbed.map((one) => [one.id, one]))
-    const harmed = await inParallel([...new Set([...failing, ...baselines.keys()])], READS_AT_ONCE, async (id) => {
-      const [baseline, workload] = [baselines.get(id), await reader.workload(id)]
-      if (workload === null || (!failing.has(id) && lostPods(baseline ?? workload, workload) === 0)) return []
-      return harmInSoak({ id, baseline, ...(await reader.withPods(id, workload)) }, around) ?? []
-    })
-    return { ...ofNodes, harmed: bounded([...lost, ...harmed.flat()]) }
+    // The soak has its own clock for each workload. So it asks what would fail at the time limit.
+    const waitedSeconds = workloadPolicy(spec).timeoutSeconds
+    const survey = await surveyChange(step, facts, { spec, reader, open: workloads, inProgress: [], waitedSeconds })
+    const judged = await survey.withTroubled(workloads.map(({ id }) => id))
+    await learnFrom(survey, judged)
+    return { ...ofNodes, harmed: bounded([...lost, ...judged.flatMap(harmInSoak)]) }
   },
 )
 
@@ -87,8 +81,4 @@ function whyBroken({ changed }: ChangedFacts, pool: string): string[] {
   return [
     'its changed nodes are gone, or another tool is taking them down. Find that tool; the next rollout repeats the stage',
   ]
-}
-
-function isFailing(pod: PodRecord): boolean {
-  return !pod.ready && !pod.terminating
 }

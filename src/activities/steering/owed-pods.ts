@@ -6,8 +6,9 @@ import { isCarried } from '../../core/steering/donor.js'
 import type { Harm } from '../../core/steering/state.js'
 import { sinceByName } from '../../core/workloads/changed-nodes.js'
 import type { Room } from '../../core/workloads/room.js'
-import { isDaemonSet, isServing, type WorkloadId } from '../../core/workloads/workload.js'
+import { isDaemonSet, isFinished, isServing, type WorkloadId } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
+import type { Step } from '../run/define-step.js'
 import type { ChangedFacts } from '../workloads/changed-facts.js'
 import { READS_AT_ONCE, type WorkloadReader } from '../workloads/workload-reader.js'
 
@@ -20,6 +21,7 @@ export interface OwedPods {
 
 /** A soak that has failed under pods passes only under pods. Returns null if the changed nodes have them. */
 export async function owedPods(
+  { connections, attempt }: Step,
   reader: WorkloadReader,
   { changes, changed }: ChangedFacts,
   pool: string,
@@ -29,15 +31,14 @@ export async function owedPods(
     ?.underPods
   if (failed === undefined || canaries.length === 0) return null
   const [nodes, names] = [canaries.map(({ node }) => node), sinceByName(changed)]
+  const all = await connections.cluster.allPods('recent', attempt.signal)
   const absent = await inParallel(failed, READS_AT_ONCE, async (id) => {
     const workload = await reader.workload(id)
-    if (workload === null || workload.wanted === 0 || isDaemonSet(id)) return []
+    const pods = all.of(id).filter((pod) => !pod.terminating && !isFinished(pod))
+    if (workload === null || workload.wanted + pods.length === 0 || isDaemonSet(id)) return []
     const { placement } = workload
     if (placement && !nodes.some((node) => selectsNode(placement, labelsOf(node)))) return []
-    const { now, unready } = await reader.withPods(id, workload)
-    const isThere =
-      now.readyPods?.some(({ node }) => names.has(node)) || unready.some(({ nodeName }) => names.has(nodeName ?? ''))
-    return isThere ? [] : [id]
+    return pods.some(({ nodeName }) => names.has(nodeName ?? '')) ? [] : [id]
   })
   const workloads = absent.flat()
   const runs = (pod: PodRecord): boolean => isCarried(pod) && isServing(pod)

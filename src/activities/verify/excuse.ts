@@ -3,9 +3,11 @@ import type { Offer } from '../../core/model/offer.js'
 import { baselineInOffer, podThatWaitsFor } from '../../core/offer/other-causes.js'
 import { podName } from '../../core/pods.js'
 import type { Fault } from '../../core/safety/faults.js'
-import { unchangedNodes } from '../../core/workloads/control-group.js'
-import { judgeWorkload } from '../../core/workloads/verdict.js'
-import { missingPods, type WorkloadId, workloadOf } from '../../core/workloads/workload.js'
+import { countOf } from '../../core/workloads/count.js'
+import { judge } from '../../core/workloads/judgement.js'
+import { WHOLE } from '../../core/workloads/past.js'
+import { surroundingsOf, unchangedNodes } from '../../core/workloads/surroundings.js'
+import { DEFAULT_POLICY, isServing, missingPods, type WorkloadId, workloadOf } from '../../core/workloads/workload.js'
 import { readFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
 import { runningChanges } from '../workloads/changed-facts.js'
@@ -51,20 +53,17 @@ async function failsWithoutChange(
 ): Promise<boolean> {
   const workload = await reader.workload(id)
   if (workload === null || missingPods(workload) === 0) return false
-  const { now, unready } = await reader.withPods(id, workload)
+  const pods = (await step.connections.cluster.allPods('recent', step.attempt.signal)).of(id)
+  const unready = pods.filter((pod) => !isServing(pod))
   const own = unready.filter(({ nodeName }) => nodeName === node.name)
   if (own.length === 0 || own.length === unready.length) return false
   const facts = await readFacts(step, [], 'recent', 'recent')
-  const { nowMs } = reader
-  const unchanged = unchangedNodes(facts, runningChanges(facts))
-  const around = {
-    nowMs,
-    changed: new Map([[node.name, 0]]),
-    inProgress: new Set<string>(),
-    unchanged,
-    startSeconds,
-    hiccupSeconds,
-    evictionsSinceMs: nowMs,
-  }
-  return judgeWorkload(baselineInOffer(id, offer, now), now, unready, around).kind === 'foreign'
+  const timing = { timeoutSeconds: 0, startSeconds, proofSeconds: hiccupSeconds }
+  const nodes = { changed: new Map([[node.name, 0]]), unchanged: unchangedNodes(facts, runningChanges(facts)) }
+  const past = { ...WHOLE, before: baselineInOffer(id, offer, workload) }
+  const count = countOf(
+    { id, workload, pods, past },
+    { ...surroundingsOf(facts.nodes, timing, reader.nowMs), ...nodes },
+  )
+  return count.witnesses.length > 0 && judge(count, { ...DEFAULT_POLICY, budgets: [] }).verdict !== 'harmed'
 }

@@ -6,7 +6,7 @@ import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { whyNotBack } from '../../core/safety/verify.js'
 import { rulesOf } from '../../core/strategies/rules.js'
-import { whyStillStuck } from '../../core/workloads/verdict.js'
+import { whyStillStuck } from '../../core/workloads/new-pods.js'
 import type { Step } from '../run/define-step.js'
 
 /** False for a machine without a Node. noderoll then checks only the machine, its etcd member and API server. */

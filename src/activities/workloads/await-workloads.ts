@@ -1,160 +1,158 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
-import { mayLackOthers } from '../../core/drain/evicted.js'
+import { union } from '../../core/change/change.js'
 import { nameOf } from '../../core/model/member.js'
 import { bounded } from '../../core/progress.js'
-import { withFirstBaselines } from '../../core/workloads/baselines.js'
-import { brokenNodes, type ChangedNode } from '../../core/workloads/changed-nodes.js'
+import { brokenNodes, isFirstInPlace } from '../../core/workloads/changed-nodes.js'
 import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
-import type { Disturbed, WorkloadState } from '../../core/workloads/ledger.js'
-import { judgeWorkload, provesNode, type Verdict } from '../../core/workloads/verdict.js'
-import type { WorkloadId } from '../../core/workloads/workload.js'
-import {
-  APPS_KINDS,
-  availableReplicas,
-  isDaemonSet,
-  lostPods,
-  partsOf,
-  sayReplicas,
-  sayUnavailable,
-  workloadPolicy,
-} from '../../core/workloads/workload.js'
-import { inParallel } from '../../ports/in-parallel.js'
+import type { Judged } from '../../core/workloads/judgement.js'
+import { provesNode } from '../../core/workloads/new-pods.js'
+import { isLate } from '../../core/workloads/surroundings.js'
+import { afterWaiting, newWait, type Wait } from '../../core/workloads/waiting.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
-import { lookBeforeDeletion, OPERATOR_SECONDS } from './before-deletion.js'
-import { sayBroken, stillFailed } from './broken-recovery.js'
-import { type ChangedFacts, circumstancesOf, lostOffers, readChanged } from './changed-facts.js'
+import { brokenNodesAfter, brokenWorkloads, stillFailed } from './broken-recovery.js'
+import { type ChangedFacts, lostOffers, readChanged, surveyChange } from './changed-facts.js'
+import { learnFrom, noteHarmed } from './stored-baseline.js'
+import type { Survey } from './survey.js'
 import { unfitNodes } from './unfit-nodes.js'
-import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
+import { WorkloadReader } from './workload-reader.js'
 
-/** For larger workloads, noderoll polls only the status. It lists their pods at the time limit. */
-const MOST_POLLED_PODS = 500
 /** noderoll looks for a new pod on this many of the latest changed nodes. */
 const MOST_PROOF_NODES = 5
+/** The pods come from a watch. Their controllers cost a request each, and change less often. */
+const READ_AGAIN_MS = 2_000
 
-/** Waits until disturbed workloads have recovered. At the time limit, returns what is broken, and why. */
+/** Waits until no workload is worse than it may be. At the time limit, returns what is broken, and why. */
 export const awaitWorkloads = defineStep<'awaitWorkloads'>(
   { does: 'check the workloads of', refusedAs: 'WorkloadsUnhealthy' },
-  (job, step) => {
-    const wait: Wait = { left: job.workloads, warnings: new Set(), excused: new Map(), facts: null }
-    return waitFor(step.attempt, { limit: null, leastSeconds: 0, look: () => look(job, step, wait) })
+  async (job, step) => {
+    // Do not read the machines for each look, because providers limit the rate of requests.
+    const facts = await readChanged(step, job.spec, job.changes, 'recent')
+    const isEnd = job.occasion.kind === 'atEnd'
+    const hidden = isEnd ? cordonsThatHideFailure(facts.changes, facts.changed) : []
+    if (hidden.length > 0) return stillFailed(hidden)
+    const looks: Looks = { facts, reader: new WorkloadReader(step), wait: null, hasRunPods: false, warnings: new Set() }
+    const look = async (): Promise<Seen<Recovery>> => {
+      const seen = facts.areChecked ? await lookAtWorkloads(job, step, looks) : { done: UNCHECKED }
+      if (!isEnd || !('done' in seen) || seen.done.kind === 'broken') return seen
+      return (await lookAtNodes(job, step)) ?? seen
+    }
+    return waitFor(step.attempt, { limit: null, leastSeconds: 0, look })
   },
 )
 
-/** What one check passes on to the next. */
-interface Wait {
-  left: readonly Disturbed[]
+const UNCHECKED: Recovery = { kind: 'recovered', warnings: [] }
+
+/** What one look passes on to the next. */
+interface Looks {
+  facts: ChangedFacts
+  reader: WorkloadReader
+  wait: Wait | null
+  hasRunPods: boolean
   readonly warnings: Set<string>
-  readonly excused: Map<WorkloadId, WorkloadState>
-  facts: ChangedFacts | null
-  /** Set if a workload has no Ready pod until a node in progress is back. */
-  hasOutage?: true
 }
 
-async function look(job: RecoveryJob, step: Step, wait: Wait): Promise<Seen<Recovery>> {
-  const { spec, occasion } = job
-  if (occasion.kind === 'beforeDeletion') return lookBeforeDeletion(job, occasion, step)
-  const { timeoutSeconds } = workloadPolicy(spec)
-  const isLate = step.attempt.sinceScheduledMs() >= timeoutSeconds * 1000
-  const isEnd = occasion.kind === 'atEnd'
-  // Do not read the machines for each check, because providers limit the rate of requests.
-  const isFirst = wait.facts === null
-  if (wait.facts === null || isLate || (isEnd && wait.left.length === 0))
-    wait.facts = await readChanged(step, spec, job.changes, 'recent')
-  const { changed, waiting, baselines } = wait.facts
-  const hidden = isEnd ? cordonsThatHideFailure(wait.facts.changes, changed) : []
-  if (hidden.length > 0) return { done: stillFailed(hidden) }
-  const isCurrent = isLate || isFirst || wait.left.length === 0
-  if (isFirst && isEnd) wait.left = withFirstBaselines(baselines, job.workloads)
-  const reader = new WorkloadReader(step, spec)
-  // The machines of an earlier attempt must not block their own repair.
-  const inProgress = [...job.inProgress, ...(spec.settles && !isEnd ? waiting.map(nameOf) : [])]
-  const unrecovered = new Set(job.workloads.flatMap(({ id, hadRecovered }) => (hadRecovered ? [] : id)))
-  const around = { ...circumstancesOf(wait.facts, spec, reader.nowMs, inProgress), unrecovered }
-  const judged = await inParallel(wait.left, READS_AT_ONCE, async (one) => ({ one, ...(await judge(one)) }))
+async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Promise<Seen<Recovery>> {
+  const { occasion, spec } = job
+  const { survey, judged, wait: before } = await read(job, step, looks)
+  if (looks.wait === null && (await showsEvictedPods(job, step, judged)))
+    return { why: ['the watch of the pods is behind'] }
+  const { around } = survey
   const pool = occasion.kind === 'beforeChange' ? occasion.pool : null
-  const hasRunPods = pool !== null && (await runsNewPod(pool, changed))
-  const isProven = hasRunPods && !wait.facts.changes.some((change) => change.pool === pool && change.hasHarmed)
+  looks.hasRunPods ||= pool !== null && runsNewPod(pool, looks.facts, survey)
+  const mayProve = looks.hasRunPods && !looks.facts.changes.some((one) => one.pool === pool && one.hasHarmed)
   // A slow start speeds up after this answer, so one good pod must not hide the others.
-  if (isProven && !spec.slowStart) return { done: { kind: 'proven', warnings: [] } }
-  const foreign = judged.filter((found) => found.kind === 'foreign' || found.kind === 'deploying')
-  const harmed = judged.filter((found) => found.kind === 'harmed')
-  const awaited = isLate ? [] : foreign.filter((found) => mayHeal(found, found.one.id, occasion))
-  for (const { one, why, state } of foreign.filter((found) => !awaited.includes(found))) {
-    wait.warnings.add(why)
-    // A drained node has taken pods too, so this state would excuse too much.
-    if (occasion.kind !== 'beforeChange') wait.excused.set(one.id, state)
-  }
-  for (const warning of reader.warnings) wait.warnings.add(warning)
-  // A longer wait would prolong the outage. The checks before the next node still find a broken pod.
-  if (occasion.kind === 'beforeChange' && wait.hasOutage && harmed.every(({ pods }) => mayLackOthers(pods)))
-    return { done: { kind: 'recovered', warnings: bounded([...wait.warnings]) } }
-  const lagging = [...harmed, ...awaited]
-  wait.left = lagging.map(({ one }) => one)
-  const lost = isEnd ? await lostOffers(reader, spec, wait.facts) : []
-  const why = [
-    ...(isEnd
-      ? brokenNodes([...changed.map(({ member }) => member), ...waiting.filter(({ reach }) => reach === 'touched')])
-      : []),
-    ...[...lost, ...lagging].map((found) => found.why),
-  ]
-  if (why.length === 0)
-    return isEnd && !isCurrent
-      ? { why, atOnce: true }
-      : {
-          done: {
-            kind: isProven ? 'proven' : 'recovered',
-            hasRunPods,
-            warnings: bounded([...wait.warnings]),
-            excused: [...wait.excused.keys()],
-            states: Object.fromEntries(wait.excused),
-          },
-        }
-  if (!isLate) return { why }
-  const unfit = await unfitNodes(
-    harmed.flatMap(({ pods }) => pods),
-    changed,
-    reader,
-    around,
+  const awaited = mayProve && !spec.slowStart ? [] : before.awaited
+  const needsProof = looks.hasRunPods || provesWithoutDrain(job, looks.facts, survey)
+  const { wait, outcome } = afterWaiting({ ...before, awaited }, { occasion, around, judged, needsProof })
+  looks.wait = wait
+  if (outcome.kind === 'waits') return { why: outcome.why }
+  if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed) }
+  const isEnd = occasion.kind === 'atEnd'
+  const named = judged.filter(
+    ({ verdict }) => verdict === 'tolerated' || (isEnd && isLate(around) && verdict !== 'whole'),
   )
-  return { done: { kind: 'broken', ...sayBroken(harmed.length > 0, timeoutSeconds, why), unfit } }
-
-  async function judge(one: Disturbed): Promise<Verdict> {
-    const workload = await reader.workload(one.id)
-    const existing = workload?.wanted ?? 0
-    // Only its existing pods show how many an operator wants.
-    if (isEnd && !APPS_KINDS.includes(partsOf(one.id).kind) && existing < one.ready && reader.canCheck(one.id)) {
-      const why = `${one.id} has ${existing} of its ${one.ready} earlier pods; check that its operator wants no more`
-      if (!isLate && step.attempt.sinceScheduledMs() < OPERATOR_SECONDS * 1000) return { kind: 'harmed', why, pods: [] }
-      wait.warnings.add(why)
-    }
-    if (workload === null) return { kind: 'recovered' }
-    const isSmall = workload.wanted <= MOST_POLLED_PODS
-    const isWhole = lostPods(one, workload) === 0
-    // Only the next node waits for `minReadySeconds`. A Ready pod is no harm, so the time limit does not fail it.
-    if (isWhole && occasion.kind === 'beforeNode' && !isLate && lostPods(one, availableReplicas(workload)) > 0)
-      return { kind: 'harmed', why: `${sayUnavailable(one.id, workload)} (minReadySeconds)`, pods: [] }
-    // Right after a drain, the status can still count the evicted pods.
-    if (isWhole && !(isSmall && occasion.kind === 'beforeChange')) return { kind: 'recovered' }
-    if (!isSmall && !isLate) return { kind: 'harmed', why: sayReplicas(one.id, workload), pods: [] }
-    const { now, unready } = await reader.withPods(one.id, workload)
-    // The next choice reads the status. If that still lagged behind, the lower count would become the new normal.
-    if (!isWhole && !isLate && lostPods(one, now) === 0)
-      return { kind: 'harmed', why: sayReplicas(one.id, workload), pods: [] }
-    const verdict = judgeWorkload(one, now, unready, around)
-    if (verdict.kind === 'needsNode' && now.ready === 0) wait.hasOutage = true
-    return verdict
-  }
-
-  async function runsNewPod(pool: string, changed: readonly ChangedNode[]): Promise<boolean> {
-    const latest = changed.filter(({ member }) => member.pool === pool).slice(-MOST_PROOF_NODES)
-    const pods = await Promise.all(latest.map(({ member }) => reader.podsOn(nameOf(member))))
-    return pods.flat().some((pod) => provesNode(pod, around))
-  }
+  const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
+  const warnings = bounded([...looks.warnings, ...(pool === null ? named.map(({ why }) => why) : [])])
+  const kind = hasRunPods && mayProve ? 'proven' : 'recovered'
+  return { done: { kind, hasRunPods, warnings, waitedSeconds: around.waitedSeconds } }
 }
 
-/** Before noderoll takes more pods from a workload, it gives the harm of others time to heal, but only once. */
-function mayHeal(verdict: Verdict, id: WorkloadId, { kind }: RecoveryJob['occasion']): boolean {
-  if (verdict.kind !== 'foreign') return kind !== 'beforeChange'
-  return kind === 'beforeNode' && !verdict.isKnown && !isDaemonSet(id)
+/** The last check begins with fresh lists, and awaits each workload that lacks a pod then. */
+async function read(
+  { spec, occasion, workloads, inProgress }: RecoveryJob,
+  step: Step,
+  looks: Looks,
+): Promise<{ readonly survey: Survey; readonly judged: Judged[]; readonly wait: Wait }> {
+  if (Date.now() - looks.reader.nowMs > READ_AGAIN_MS) looks.reader = new WorkloadReader(step)
+  const { reader, facts, wait } = looks
+  const isEnd = occasion.kind === 'atEnd'
+  const readsAll = isEnd && wait === null
+  const waitedSeconds = step.attempt.sinceScheduledMs() / 1000
+  const view = { spec, reader, open: workloads, inProgress, isEnd, waitedSeconds, isFresh: readsAll }
+  const survey = await surveyChange(step, facts, view)
+  const named = union(
+    workloads.map(({ id }) => id),
+    (occasion.kind === 'beforeNode' && occasion.awaited) || [],
+  )
+  const ids = wait === null ? named : union(wait.awaited, [...wait.doubted.keys()])
+  const judged = await (readsAll ? survey.withAll(ids) : survey.withTroubled(ids))
+  looks.facts = { ...facts, baseline: (await learnFrom(survey, judged)) ?? facts.baseline }
+  for (const warning of reader.warnings) looks.warnings.add(warning)
+  return { survey, judged, wait: wait ?? newWait(isEnd ? judged.map(({ id }) => id) : named) }
+}
+
+/** Another worker may have drained the node a moment ago. */
+async function showsEvictedPods({ inProgress }: RecoveryJob, step: Step, judged: readonly Judged[]): Promise<boolean> {
+  const serving = judged.flatMap(({ past, available }) => (past.evicted ? available : []))
+  const reader = new WorkloadReader(step)
+  for (const { uid, nodeName } of serving.filter((pod) => inProgress.includes(pod.nodeName ?? '')))
+    if (!(await reader.podsOn(nodeName ?? '')).some((pod) => pod.uid === uid && !pod.terminating)) return true
+  return false
+}
+
+function runsNewPod(pool: string, { changed }: ChangedFacts, { pods, around }: Survey): boolean {
+  const latest = changed.filter(({ member }) => member.pool === pool).slice(-MOST_PROOF_NODES)
+  return latest.some(({ member }) => {
+    const own = pods.workloadsOn(nameOf(member)).flatMap(pods.of)
+    return own.some((pod) => pod.nodeName === nameOf(member) && provesNode(pod, around))
+  })
+}
+
+function provesWithoutDrain(
+  { occasion, spec, workloads }: RecoveryJob,
+  facts: ChangedFacts,
+  { pods }: Survey,
+): boolean {
+  if (occasion.kind === 'beforeNode') return isFirstInPlace(facts.changed, workloads, spec)
+  const isProven = facts.changes.length > 0 && facts.changes.every(({ provenAt }) => provenAt !== null)
+  return occasion.kind === 'atEnd' && !isProven && pods.workloads().length > 0
+}
+
+async function failed(
+  { occasion }: RecoveryJob,
+  { changes, changed }: ChangedFacts,
+  survey: Survey,
+  harmed: readonly Judged[],
+): Promise<Recovery> {
+  await noteHarmed(survey.step, changes, harmed)
+  const unfit = await unfitNodes(harmed, changed, survey)
+  return { ...brokenWorkloads(harmed, survey.around.timeoutSeconds, occasion), unfit }
+}
+
+/** Returns null if all nodes that the change has touched are healthy. */
+async function lookAtNodes({ spec, changes }: RecoveryJob, step: Step): Promise<Seen<Recovery> | null> {
+  const facts = await readChanged(step, spec, changes, 'recent')
+  const touched = [
+    ...facts.changed.map(({ member }) => member),
+    ...facts.waiting.filter((one) => one.reach === 'touched'),
+  ]
+  const lost = await lostOffers(new WorkloadReader(step), spec, facts)
+  const why = [...brokenNodes(touched), ...lost.map((one) => one.why)]
+  if (why.length === 0) return null
+  const { timeoutSeconds } = workloadPolicy(spec)
+  return step.attempt.sinceScheduledMs() < timeoutSeconds * 1000
+    ? { why }
+    : { done: brokenNodesAfter(timeoutSeconds, why) }
 }

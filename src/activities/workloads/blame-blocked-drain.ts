@@ -1,12 +1,10 @@
 import { failedOf, failure } from '../../api/failures.js'
 import type { Pace } from '../../core/drain/pace.js'
 import { sayReasons } from '../../core/progress.js'
-import { judgeWorkload } from '../../core/workloads/verdict.js'
-import { lostPods } from '../../core/workloads/workload.js'
-import { inParallel } from '../../ports/in-parallel.js'
+import { failsOnChanged } from '../../core/workloads/judgement.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
 import type { Step } from '../run/define-step.js'
-import { circumstancesOf, readChanged } from './changed-facts.js'
-import { READS_AT_ONCE, WorkloadReader } from './workload-reader.js'
+import { readChanged, surveyChange } from './changed-facts.js'
 
 /**
  * Adds `harm` to the failure of a drain if its evicted pods fail on changed nodes. The drain must do this itself,
@@ -25,21 +23,10 @@ export async function withBlame(
 }
 
 async function harmOf(step: Step, { policy, baselines }: Pace, limitSeconds: number): Promise<string[]> {
-  const reader = new WorkloadReader(step)
-  const found = await inParallel(baselines, READS_AT_ONCE, async (before) => {
-    const workload = await reader.workload(before.id)
-    if (workload === null || lostPods(before, workload) === 0) return []
-    return [{ before, ...(await reader.withPods(before.id, workload)) }]
-  })
-  if (found.flat().length === 0) return []
+  if (baselines.length === 0) return []
   const spec = { pools: [], workloads: policy }
-  const around = circumstancesOf(await readChanged(step, spec, { nodes: [] }, 'recent'), spec, reader.nowMs, [])
-  // A pod from the last moments of the drain has had no time to start.
-  const leastSeconds = Math.min(limitSeconds, policy.timeoutSeconds) / 2
-  return found.flat().flatMap(({ before, now, unready }) => {
-    const verdict = judgeWorkload(before, now, unready, around)
-    if (verdict.kind !== 'harmed') return []
-    const failing = verdict.pods.filter((pod) => (pod.ageSeconds ?? 0) >= leastSeconds)
-    return failing.some(({ nodeName }) => around.changed.has(nodeName ?? '')) ? verdict.why : []
-  })
+  const timing = timingOf({ timeoutSeconds: Math.min(limitSeconds, policy.timeoutSeconds) })
+  const facts = await readChanged(step, spec, { nodes: [] }, 'recent')
+  const survey = await surveyChange(step, facts, { spec, open: baselines, inProgress: [], timing })
+  return (await survey.of(baselines.map(({ id }) => id))).filter(failsOnChanged).map(({ why }) => why)
 }

@@ -1,8 +1,12 @@
-import type { Recovery } from '../../api/workloads.js'
+import type { Occasion, Recovery } from '../../api/workloads.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { sayNames, sayReasons } from '../../core/progress.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
+import { skipRemedies } from '../../core/remedies/for-workloads.js'
 import type { Remedy } from '../../core/remedies/remedy.js'
+import type { Judged } from '../../core/workloads/judgement.js'
+
+type Broken = Extract<Recovery, { kind: 'broken' }>
 
 export function stillFailed(nodes: readonly NodeRecord[]): Recovery {
   const why = `workloads have failed with this change, and nothing shows a repair, because its nodes are cordoned: ${sayNames(nodes.map(({ name }) => name))}`
@@ -10,17 +14,15 @@ export function stillFailed(nodes: readonly NodeRecord[]): Recovery {
   return { kind: 'broken', type: 'WorkloadsUnhealthy', why, unfit: [], remedies }
 }
 
-export function sayBroken(
-  isHarmed: boolean,
-  seconds: number,
-  why: readonly string[],
-): Pick<Extract<Recovery, { kind: 'broken' }>, 'type' | 'why' | 'remedies'> {
-  const reasons = `within ${seconds} s (workloads.timeout): ${sayReasons(why)}`
-  if (!isHarmed)
-    return {
-      type: 'VerifyFailed',
-      why: `nodes failed after their change, and did not recover ${reasons}. Check their machines and kubelets`,
-    }
+export function brokenNodesAfter(seconds: number, reasons: readonly string[]): Broken {
+  const why = `nodes failed after their change, and did not recover within ${seconds} s (workloads.timeout): ${sayReasons(reasons)}. Check their machines and kubelets`
+  return { kind: 'broken', type: 'VerifyFailed', why, unfit: [] }
+}
+
+/** Without an occasion, several waits in a row have ended, and no node could begin after them. */
+export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occasion: Occasion | null): Broken {
+  const what = occasion ? `did not recover within ${seconds} s (workloads.timeout)` : 'fail again after each recovery'
+  const kept = occasion?.kind === 'beforeDeletion' ? '. noderoll keeps the old machine, because they may need it' : ''
   const timeout = `${Math.ceil((2 * seconds) / 60)}m`
   const remedies: Remedy[] = [
     { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' },
@@ -29,6 +31,8 @@ export function sayBroken(
       text: `increase workloads.timeout to ${timeout}, if the pods only start slowly`,
       spec: { workloads: { timeout } },
     },
+    ...skipRemedies(harmed),
   ]
-  return { type: 'WorkloadsUnhealthy', why: `workloads did not recover ${reasons}`, remedies }
+  const why = `workloads ${what}: ${sayReasons(harmed.map((one) => one.why))}${kept}`
+  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [] }
 }

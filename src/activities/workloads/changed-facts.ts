@@ -1,25 +1,46 @@
 import type { Change } from '../../core/change/change.js'
 import { isOwn } from '../../core/change/events.js'
 import type { HostScope } from '../../core/hosts/kept-reads.js'
+import type { Baseline } from '../../core/model/baseline.js'
+import { nameOf } from '../../core/model/member.js'
 import { sayLaterFault } from '../../core/offer/later-faults.js'
 import { isDemanded } from '../../core/safety/faults.js'
 import type { RolloutSpec } from '../../core/spec.js'
-import { baselinesInForce } from '../../core/workloads/baselines.js'
-import type { Circumstances } from '../../core/workloads/blame.js'
+import { baselineOf } from '../../core/workloads/baseline.js'
 import { type Reached, reachedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
-import { evidenceRules, unchangedNodes } from '../../core/workloads/control-group.js'
 import type { Changes, Disturbed } from '../../core/workloads/ledger.js'
+import { type Timing, timingOf } from '../../core/workloads/pod-health.js'
+import { areChecked, type CheckedSpec, isRepairing, memoryOf } from '../../core/workloads/scope.js'
+import { surroundingsOf, unchangedNodes } from '../../core/workloads/surroundings.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { type ClusterFacts, type ReadNodes, readFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
 import { lossesSinceVerification } from '../verify/read-losses.js'
-import type { WorkloadReader } from './workload-reader.js'
+import { takeBaseline } from './stored-baseline.js'
+import { type Survey, surveyOf } from './survey.js'
+import { WorkloadReader } from './workload-reader.js'
 
 /** What the open changes of the running rollout have reached and disturbed. */
 export interface ChangedFacts extends Reached {
   readonly unchanged: ReadonlySet<string>
   readonly changes: readonly Change[]
-  readonly baselines: readonly Disturbed[]
+  readonly baseline: Baseline | null
+  readonly areChecked: boolean
+  readonly isRepairing: boolean
+}
+
+/** From where a check looks at the workloads. */
+interface View {
+  readonly spec: CheckedSpec
+  /** The workloads that have not recovered since this rollout disturbed them. */
+  readonly open: readonly Disturbed[]
+  readonly inProgress: readonly string[]
+  /** True for the last check. No pod can then wait for a node or for a repair. */
+  readonly isEnd?: boolean
+  readonly isFresh?: boolean
+  readonly waitedSeconds?: number
+  readonly timing?: Timing
+  readonly reader?: WorkloadReader
 }
 
 export function runningChanges({ changes, record }: ClusterFacts): Change[] {
@@ -33,26 +54,44 @@ export async function readChanged(
   nodes: ReadNodes,
   hosts: HostScope = 'changed',
 ): Promise<ChangedFacts> {
-  const facts = await readFacts(step, spec.pools, nodes, nodes, hosts)
-  const { members } = facts
+  return changedFactsOf(await readFacts(step, spec.pools, nodes, nodes, hosts), spec, latest)
+}
+
+export function changedFactsOf(facts: ClusterFacts, spec: CheckedSpec, latest: Changes): ChangedFacts {
   const changes = runningChanges(facts)
   return {
-    ...reachedNodes(members, changes, latest),
+    ...reachedNodes(facts.members, changes, latest),
     changes,
-    baselines: baselinesInForce(changes, members, spec),
     unchanged: unchangedNodes(facts, changes),
+    baseline: baselineOf(facts.record.value, changes),
+    areChecked: areChecked(changes, spec),
+    isRepairing: isRepairing(changes, facts.members, spec),
   }
 }
 
-export function circumstancesOf(
-  { changed, unchanged, changes }: ChangedFacts,
-  spec: Pick<RolloutSpec, 'workloads' | 'settles'>,
-  nowMs: number,
-  inProgress: readonly string[],
-): Circumstances {
-  const { timeoutSeconds } = workloadPolicy(spec)
-  const rules = evidenceRules(changes, { nowMs, timeoutSeconds, isSettling: spec.settles === true })
-  return { nowMs, changed: sinceByName(changed), inProgress: new Set(inProgress), unchanged, ...rules }
+/** Compares the cluster with the baseline of the running rollout. A rollout of an older version gets one now. */
+export async function surveyChange(step: Step, facts: ChangedFacts, view: View): Promise<Survey> {
+  const {
+    spec,
+    isEnd,
+    waitedSeconds = 0,
+    timing = timingOf(workloadPolicy(spec)),
+    reader = new WorkloadReader(step),
+  } = view
+  const [{ cluster }, { signal }, { changes, unchanged }] = [step.connections, step.attempt, facts]
+  const isRepair = facts.isRepairing && !isEnd
+  const baseline =
+    isRepair || changes.length === 0 ? null : (facts.baseline ?? (await takeBaseline(step, changes, timing)))
+  const [pods, nodes] = await Promise.all([
+    cluster.allPods(view.isFresh ? 'now' : 'recent', signal),
+    cluster.recentNodes(signal),
+  ])
+  const paused = nodes.filter(({ marks }) => !isEnd && marks.quarantine !== null).map(({ name }) => name)
+  const inProgress = new Set([...view.inProgress, ...paused, ...(isRepair ? facts.waiting.map(nameOf) : [])])
+  const plain = surroundingsOf(nodes, timing, Date.now())
+  const lostNodes = Math.max(0, (baseline?.nodes ?? 0) - plain.living.size)
+  const around = { ...plain, changed: sinceByName(facts.changed), unchanged, inProgress, lostNodes, waitedSeconds }
+  return surveyOf({ step, spec, reader, pods, around, memory: memoryOf(baseline, changes, view.open, spec) })
 }
 
 /** Returns each fault that a changed node has got since its verification, and that the spec does not allow. */

@@ -1,4 +1,4 @@
-import { lacksRoom, successorsAmong } from '../../core/workloads/without-room.js'
+import { lacksRoom, successorsAmong } from '../../core/workloads/new-pods.js'
 import { defineStep } from '../run/define-step.js'
 import { waitFor } from '../run/wait.js'
 

@@ -2,22 +2,21 @@ import type { UnfitNode } from '../../api/workloads.js'
 import { NO_BASELINE } from '../../core/choice/batch.js'
 import { settingsOfMachine } from '../../core/choice/next-batch.js'
 import { NO_SETTINGS } from '../../core/model/pool.js'
-import type { PodRecord } from '../../core/pods.js'
-import type { Circumstances } from '../../core/workloads/blame.js'
 import type { ChangedNode } from '../../core/workloads/changed-nodes.js'
-import { isStuckOn, provesNode } from '../../core/workloads/verdict.js'
+import { gapsWith, type Judged } from '../../core/workloads/judgement.js'
+import { isStuckOn, provesNode } from '../../core/workloads/new-pods.js'
 import { sayUnready } from '../../core/workloads/workload.js'
-import type { WorkloadReader } from './workload-reader.js'
+import type { Survey } from './survey.js'
 
-export const MOST_UNFIT_NODES = 20
+const MOST_UNFIT_NODES = 20
 
-/** Returns the changed nodes on which one of these pods cannot start, and on which no other new pod runs. */
+/** Returns the changed nodes on which a pod of these workloads cannot start, and on which no other new pod runs. */
 export async function unfitNodes(
-  unready: readonly PodRecord[],
+  harmed: readonly Judged[],
   changed: readonly ChangedNode[],
-  reader: WorkloadReader,
-  around: Circumstances,
+  { reader, around }: Survey,
 ): Promise<UnfitNode[]> {
+  const unready = harmed.flatMap((one) => gapsWith(one, 'blamed').flatMap(({ pod }) => pod ?? []))
   const stuck = new Map(unready.filter((pod) => isStuckOn(around.changed, pod)).map((pod) => [pod.nodeName, pod]))
   const unfit: UnfitNode[] = []
   for (const { member } of changed) {

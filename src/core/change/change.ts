@@ -52,7 +52,11 @@ export interface Change {
   /** Each machine of these groups that is not in `before` was created with the change. */
   readonly groups: readonly string[]
   readonly before: readonly MachineKey[]
-  /** The state of each disturbed workload before the damage. */
+  /** When it has last touched a machine. Versions up to 0.5.0 omit this field, and the next one. */
+  readonly touchedAt?: string | undefined
+  /** Names one of the record's `baselines`. */
+  readonly baseline?: string | undefined
+  /** The state of each disturbed workload before its eviction. */
   readonly workloads: readonly Disturbed[]
   /** What the verified machines must still offer. Missing if none has extended resources or static pods. */
   readonly offers?: readonly SharedOffer[] | undefined

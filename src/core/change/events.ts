@@ -2,7 +2,7 @@ import { isSameRollout } from '../holder.js'
 import { type VerifiedOffer, withOffer, withoutMachine } from '../offer/verified-offers.js'
 import { bounded, MOST_NAMES } from '../progress.js'
 import type { Approval, PoolPosition } from '../steering/state.js'
-import { withBaselines, withExcuses } from '../workloads/baselines.js'
+import { withEvictions, withExcuses } from '../workloads/evictions.js'
 import type { Disturbed, WorkloadState } from '../workloads/ledger.js'
 import type { WorkloadId } from '../workloads/workload.js'
 import { type Change, type ChangeFailure, FIRST_STAGE, type OwedHook, union } from './change.js'
@@ -74,7 +74,7 @@ function withEvent(change: Change, event: ChangeEvent): Change {
       return touched.includes(key) ? { ...change, offers: withOffer(change.offers ?? [], key, event.offer) } : change
     }
     case 'disturbed':
-      return { ...change, workloads: withBaselines(change.workloads, event.workloads) }
+      return { ...change, workloads: withEvictions(change.workloads, event.workloads) }
     case 'excused':
       return { ...change, workloads: withExcuses(change.workloads, event.ids, event.states) }
     case 'ranPod':

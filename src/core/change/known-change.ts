@@ -36,10 +36,8 @@ export type Observation =
   | ({ readonly kind: 'changed' } & ChangedNow)
   | { readonly kind: 'recovered'; readonly ids: readonly WorkloadId[] }
   | { readonly kind: 'relapsed'; readonly workloads: readonly OpenWorkload[] }
-  /** The time for the recovery of these workloads begins again. */
-  | { readonly kind: 'progressed'; readonly ids: readonly WorkloadId[]; readonly atMs: number }
-  /** A node of these workloads is back in service. */
-  | { readonly kind: 'due'; readonly ids: readonly WorkloadId[]; readonly atMs: number; readonly inPlace: boolean }
+  /** A node of these workloads has changed without a drain. */
+  | { readonly kind: 'keptPods'; readonly ids: readonly WorkloadId[] }
   | { readonly kind: 'peersRead'; readonly group: string; readonly peers: Offer }
   | { readonly kind: 'spareUnused'; readonly group: string; readonly machineId: string }
 
@@ -78,16 +76,8 @@ export function afterObservation(known: KnownChange, seen: Observation): KnownCh
       return { ...known, ledger: withRecovered(ledger, seen.ids) }
     case 'relapsed':
       return { ...known, ledger: withDisturbed(ledger, seen.workloads) }
-    case 'progressed':
-      return { ...known, ledger: withOpenChanged(ledger, seen.ids, (one) => ({ ...one, dueSinceMs: seen.atMs })) }
-    case 'due': {
-      const asDue = (one: OpenWorkload): OpenWorkload => ({
-        dueSinceMs: seen.atMs,
-        ...one,
-        ...(seen.inPlace && { inPlace: true }),
-      })
-      return { ...known, ledger: withOpenChanged(ledger, seen.ids, asDue) }
-    }
+    case 'keptPods':
+      return { ...known, ledger: withOpenChanged(ledger, seen.ids, (one) => ({ ...one, inPlace: true })) }
     case 'peersRead':
       return {
         ...known,

@@ -33,9 +33,11 @@ export function withStoredChanges(
   // A spec can leave out scale sets. Their machines wait for a spec that lists them.
   const unseen = record.unverified?.filter((id) => !machines.some((machine) => machine.id === id)) ?? []
   const needsPeers = unseen.length > 0 || changes.some(({ groups }) => groups.length > 0)
+  const baselines = record.baselines?.filter(({ at }) => changes.some(({ baseline }) => baseline === at))
   return {
     ...record,
     changes,
+    ...(baselines && { baselines: baselines.length === 0 ? null : baselines }),
     ...(record.lastChange && { lastChange: withWaysBack(record.lastChange, changes) }),
     ...(record.reboot && { reboot: null }),
     ...(record.unverified && { unverified: unseen.length === 0 ? null : unseen }),

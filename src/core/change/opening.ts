@@ -6,7 +6,7 @@ import { settingDifferences } from '../pools/differences.js'
 import type { ClusterRecord } from '../record.js'
 import { isRolled, type RolloutSpec } from '../spec.js'
 import type { SteeringPolicy } from '../steering/policy.js'
-import { withFirstBaselines } from '../workloads/baselines.js'
+import { withEvictions } from '../workloads/evictions.js'
 import { withAcceptedStored } from './accepted-machines.js'
 import { type Change, FIRST_STAGE, hasWayBack, newChange, union } from './change.js'
 import { closedIn } from './closed.js'
@@ -14,7 +14,7 @@ import { withEarlierDemands } from './events.js'
 import { withoutGuess } from './guess.js'
 import { keyOf, keysOf } from './machine-key.js'
 import { isForNamedNodes, namesKeyOf } from './named-jobs.js'
-import { isDown, isLeft, reachedBy } from './reach.js'
+import { hasTraces, isDown, isLeft, reachedBy } from './reach.js'
 import { overStored, rulesOfPool } from './rules.js'
 import { isEmpty } from './verdict.js'
 
@@ -32,7 +32,7 @@ export function withOpened(attempt: Attempt): Change[] {
   const kind = goal.kind(spec)
   const now = new Date(facts.nowMs).toISOString()
   const pools = new Set(facts.pools.map(({ name }) => name))
-  let changes = facts.changes.filter(({ pool }) => pools.has(pool)).map((one): Change => ({ ...one, rollout: null }))
+  let changes = facts.changes.filter(({ pool }) => pools.has(pool)).map((one) => atRest(one, facts))
   for (const pool of facts.pools) {
     const wanted = goal.wanted(facts, spec, pool)
     // Specs for different scale sets can give their pools the same name.
@@ -66,6 +66,11 @@ export function afterOpening(record: ClusterRecord, { holder, spec, goal, facts 
   const replaced = closedIn({ ...facts, record: { value: record } }).filter(isReplaced)
   const closedChanges = record.closedChanges?.filter((one) => !replaced.includes(one))
   return withAcceptedStored({ ...record, ...(closedChanges && { closedChanges }) }, facts.members, spec, holder)
+}
+
+/** A change that has left no trace can have caused no damage, so it gets a new baseline. */
+function atRest(change: Change, { members }: GoalFacts): Change {
+  return { ...change, rollout: null, baseline: hasTraces(change, members) ? change.baseline : undefined }
 }
 
 function withFoundDown(change: Change, facts: GoalFacts): Change {
@@ -256,7 +261,9 @@ function withTraces(own: Change, other: Change): Change {
     ...(offers.length > 0 && { offers }),
     touched: union(own.touched, other.touched),
     ...(other.foundDown && { foundDown: union(own.foundDown ?? [], other.foundDown) }),
-    workloads: withFirstBaselines(other.workloads, own.workloads),
+    workloads: withEvictions(other.workloads, own.workloads),
+    baseline: [own.baseline, other.baseline].sort()[0],
+    touchedAt: [own.touchedAt ?? [], other.touchedAt ?? []].flat().sort().at(-1),
     hooks: [...other.hooks, ...own.hooks],
     failure: other.failure ? withEarlierDemands(other.failure, own.failure) : own.failure,
     accepted: {

@@ -1,5 +1,7 @@
 import type { PodRecord } from '../pods.js'
-import { byWorkload, type Replicas, type WorkloadId } from '../workloads/workload.js'
+import type { Count } from '../workloads/count.js'
+import { isUnschedulable } from '../workloads/pod-health.js'
+import { byWorkload, type WorkloadId } from '../workloads/workload.js'
 
 /** The workloads that need not run elsewhere before the deletion of a drained machine. */
 export interface Exempt {
@@ -17,24 +19,24 @@ export function exemptOf(pods: readonly PodRecord[], isTied: (pod: PodRecord) =>
   return { tied: whose(isTied), unready: whose(({ ready, terminating }) => !ready && !terminating) }
 }
 
-/** A workload after a drain. */
-export interface Evicted {
-  readonly id: WorkloadId
-  readonly now: Replicas
-  readonly unready: readonly PodRecord[]
-}
-
-/** True if all these pods have started. They may only lack a workload that is down until the drained node is changed. */
-export function mayLackOthers(unready: readonly PodRecord[]): boolean {
-  return unready.length > 0 && unready.every(({ hasStarted }) => hasStarted)
+/** True if all missing pods have started. They may only lack a workload that is down until the drained node is changed. */
+export function mayLackOthers({ gaps }: Pick<Count, 'gaps'>): boolean {
+  const pods = gaps.flatMap(({ pod, cause }) => (pod && cause !== 'needsNode' ? pod : []))
+  return pods.length > 0 && pods.every(({ hasStarted }) => hasStarted)
 }
 
 /** Returns the workloads for which the old machine must stay. It may be the only one that can run them. */
-export function needingMachine(evicted: readonly Evicted[], tied: readonly WorkloadId[], hasSpare: boolean): Evicted[] {
+export function needingMachine<C extends Pick<Count, 'id' | 'ready' | 'gaps'>>(
+  evicted: readonly C[],
+  tied: readonly WorkloadId[],
+  hasSpare: boolean,
+): C[] {
   // Without a spare, the room comes with the replacement. A StatefulSet waits for the end of a terminating pod.
-  const waitsForDeletion = ({ nodeName, whyNotReady, overdueSeconds }: PodRecord): boolean =>
-    (overdueSeconds ?? 0) > 0 || (!hasSpare && nodeName === null && whyNotReady !== null)
-  const down = evicted.filter(({ now }) => now.ready === 0 && now.wanted > 0)
-  const others = down.filter(({ id, unready }) => !tied.includes(id) && !unready.some(waitsForDeletion))
-  return others.length === down.length ? others : others.filter(({ unready }) => !mayLackOthers(unready))
+  const waitsForDeletion = (pod: PodRecord): boolean =>
+    (pod.overdueSeconds ?? 0) > 0 || (!hasSpare && isUnschedulable(pod))
+  const down = evicted.filter(({ ready, gaps }) => ready === 0 && gaps.some(({ cause }) => cause !== 'optional'))
+  const others = down.filter(
+    ({ id, gaps }) => !tied.includes(id) && !gaps.some(({ pod }) => pod && waitsForDeletion(pod)),
+  )
+  return others.length === down.length ? others : others.filter((one) => !mayLackOthers(one))
 }

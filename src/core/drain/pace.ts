@@ -1,148 +1,135 @@
+import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../pods.js'
-import { sayReasons } from '../progress.js'
 import type { WorkloadPolicy } from '../spec.js'
-import { podsAtOnce } from '../workloads/allowance.js'
+import { gapsInLimit, sizeAfter } from '../workloads/allowance.js'
+import type { Gap } from '../workloads/causes.js'
+import { type Count, countOf } from '../workloads/count.js'
+import { sayGaps } from '../workloads/judgement.js'
 import type { Disturbed } from '../workloads/ledger.js'
-import {
-  APPS_KINDS,
-  availableReplicas,
-  isAvailable,
-  isFinished,
-  lostPods,
-  missingPods,
-  partsOf,
-  sayUnavailable,
-  sayUnready,
-  type Workload,
-  workloadOf,
-} from '../workloads/workload.js'
+import { WHOLE } from '../workloads/past.js'
+import { isAvailable, isCreatedSince, OPERATOR_SECONDS, timingOf } from '../workloads/pod-health.js'
+import { surroundingsOf } from '../workloads/surroundings.js'
+import { expectedPods, isFinished, isOfOperator, podsAtOnce, templateOf, type Workload } from '../workloads/workload.js'
+import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
 export interface Pace {
   readonly policy: WorkloadPolicy
-  /** A workload without a baseline counts as whole at `sinceMs`. */
+  /** The workloads before their evictions. Each other one counts as whole at `sinceMs`. */
   readonly baselines: readonly Disturbed[]
   /** A time before the first eviction. */
   readonly sinceMs: number
-  /**
-   * - `checked`: the choice of this node has just checked that its workloads can spare pods.
-   * - `continued`: the drain has already evicted pods.
-   */
-  readonly start: 'checked' | 'unchecked' | 'continued'
+  /** Only workers of older versions read it. With `continued`, they count the pods before each eviction. */
+  readonly start?: 'checked' | 'unchecked' | 'continued'
 }
 
 export interface PaceFacts {
+  readonly policy: WorkloadPolicy
+  readonly limitSeconds: number
   readonly before: Disturbed
   readonly workload: Workload
-  /** The pods that match the selector of the workload, on all nodes. */
+  /** Its pods on all nodes. */
   readonly pods: readonly PodRecord[]
-  /** The UIDs of the pods that the drain has begun to evict. They may still look Ready. */
-  readonly released: ReadonlySet<string>
-  /** The Ready pods that the drain must still evict. */
-  readonly held: readonly PodRecord[]
+  readonly nodes: readonly NodeRecord[]
+  /** Its pods that this drain must still evict. */
+  readonly due: readonly PodRecord[]
+  /** How long this gap has held the drain back. */
+  waitedSeconds(gap: Gap): number
   readonly nowMs: number
 }
 
-/**
- * Why a workload has lost pods. If there are several causes, the first one in this list counts.
- * - `starting`: a successor is on its way, or should be.
- * - `notCreated`: the controller may create no successor while this node is out of service.
- * - `foreign`: pods fail that are no successors, for example those of an update.
- * - `noRoom`: the successors fit on no other node.
- */
-export type Cause = 'starting' | 'notCreated' | 'foreign' | 'noRoom'
-
-export interface Loss {
-  readonly pods: number
-  readonly cause: Cause
+/** The pods to evict now, and why the others must wait. */
+export interface Turn {
+  readonly next: readonly PodRecord[]
   readonly why: string
 }
 
-const NAMED_PODS = 3
-/** The age of a pod comes from two times in whole seconds. */
-const ROUNDING_MS = 2_000
 /** The scheduler needs a moment to notice a node that has just returned to service. */
 const SCHEDULER_SECONDS = 2
-/** The same drain may have evicted the operator. Its new pod must first become the leader. */
-const OPERATOR_SECONDS = 30
+/** An update deletes its next pod as soon as the last one is available. A drain must not use that same moment. */
+const UPDATE_SECONDS = 3
 
-/** True if the status shows that the workload can lose this many more pods at once. */
-export function maySpareAll(before: Disturbed, workload: Workload, pods: number, policy: WorkloadPolicy): boolean {
-  const lost = lostPods(before, availableReplicas(workload))
-  return lost + pods <= podsAtOnce(before, workload, policy.maxUnavailable)
-}
+/** Counts the pods of a workload right before an eviction. */
+export function turnOf(facts: PaceFacts): Turn {
+  const { before, due, policy } = facts
+  const claims = claimsOn(facts.nodes, before.id)
+  const count = countWithout(claims, facts)
+  const healing = healingGaps(count, claims, facts)
+  const all = [...gapsInLimit(count), ...healing]
+  const gaps = all.filter(
+    (gap) => facts.waitedSeconds(gap) < patienceSeconds(gap, healing.includes(gap), claims, facts),
+  )
+  const room = podsAtOnce(sizeAfter(count, all), policy.maxUnavailable) - gaps.length
 
-/** Counts the available pods that a workload has lost since its baseline, and finds out why. */
-export function lossOf({ before, workload, pods, released, held, nowMs }: PaceFacts): Loss {
-  const existing = pods.filter((pod) => workloadOf(pod) === before.id && !isFinished(pod))
-  const staying = existing.filter((pod) => !pod.terminating && !released.has(pod.uid))
-  const unavailable = staying.filter((pod) => !isAvailable(pod, workload))
-  const now = { available: staying.length - unavailable.length, wanted: workload.wanted }
-  const lost = lostPods(before, availableReplicas(now))
-
-  const isSuccessor = ({ ageSeconds, controller }: PodRecord): boolean =>
-    (ageSeconds ?? 0) * 1000 <= nowMs - before.atMs + ROUNDING_MS &&
-    held.some((pod) => pod.controller?.name === controller?.name)
-  // A pod without a node and without a reason is new: the scheduler has not looked at it yet.
-  const noRoom = unavailable.filter((pod) => pod.nodeName === null && pod.whyNotReady !== null && isSuccessor(pod))
-  const foreign = unavailable.filter((pod) => !pod.ready && !isSuccessor(pod))
-  const unexplained = lost - noRoom.length - Math.max(0, foreign.length - missingPods(before))
-
-  const causeOf = (): Cause => {
-    if (unexplained <= 0) return lost > noRoom.length ? 'foreign' : 'noRoom'
-    const { kind } = partsOf(before.id)
-    // A StatefulSet creates a pod only after the earlier ones are available. Nothing is known about an operator.
-    const mayCreateNone = kind === 'StatefulSet' ? noRoom.length > 0 : !APPS_KINDS.includes(kind)
-    return mayCreateNone && unexplained <= workload.wanted - existing.length ? 'notCreated' : 'starting'
-  }
-  const named = unavailable.length > 0 ? unavailable : existing.filter((pod) => pod.terminating)
-  const reasons = [...named].sort((a, b) => (a.ageSeconds ?? 0) - (b.ageSeconds ?? 0)).map(sayNotAvailable)
-  const reason = sayReasons(reasons, NAMED_PODS) || (workload.whyNoPods ?? 'its controller has not created a new pod')
-  return {
-    pods: lost,
-    cause: causeOf(),
-    why: `${sayUnavailable(before.id, now)} (workloads.maxUnavailable): ${reason}`,
-  }
-}
-
-function sayNotAvailable(pod: PodRecord): string {
-  if (!pod.ready || pod.terminating) return sayUnready(pod)
-  return `pod ${pod.namespace}/${pod.name} on ${pod.nodeName} is Ready, but not available yet (minReadySeconds)`
-}
-
-/** Returns how long a loss with this cause holds back the next evictions. */
-export function patienceSeconds(
-  cause: Cause,
-  { before, workload }: PaceFacts,
-  pace: Pace,
-  limitSeconds: number,
-): number {
-  const atMost = (seconds: number): number => Math.min(seconds, limitSeconds / 3)
-  switch (cause) {
-    case 'starting':
-      return Number.POSITIVE_INFINITY
-    case 'notCreated':
-      return atMost(workload.revision === '' ? OPERATOR_SECONDS : SCHEDULER_SECONDS)
-    case 'foreign':
-      // Without a baseline, these pods were broken before the drain.
-      return pace.baselines.includes(before) ? atMost(pace.policy.timeoutSeconds) : 0
-    case 'noRoom':
-      return atMost(SCHEDULER_SECONDS)
-    default:
-      return cause satisfies never
-  }
-}
-
-/** Returns the pods to evict now, if `lost` pods count against the limit. */
-export function nextPods({ before, workload, held }: PaceFacts, lost: number, policy: WorkloadPolicy): PodRecord[] {
-  const room = Math.max(0, podsAtOnce(before, workload, policy.maxUnavailable) - lost)
+  const isUp = (pod: PodRecord): boolean => count.available.some(({ uid }) => uid === pod.uid)
   // Begin with the highest number, because a Pending pod of a StatefulSet blocks the creation of higher ones.
-  return [...held].sort((a, b) => b.name.localeCompare(a.name, 'en', { numeric: true })).slice(0, room)
+  const inOrder = (a: PodRecord, b: PodRecord): number =>
+    Number(isClaimed(b, claims)) - Number(isClaimed(a, claims)) || b.name.localeCompare(a.name, 'en', { numeric: true })
+  const up = due.filter(isUp).sort(inOrder).slice(0, Math.max(0, room))
+  // A pod that is not available costs nothing, unless another drain has just seen it Ready.
+  const isContested = facts.pods.some(
+    (pod) => pod.nodeName !== due[0]?.nodeName && !pod.terminating && isClaimed(pod, claims),
+  )
+  const down = room < 0 && isContested ? [] : due.filter((pod) => !isUp(pod))
+
+  const available = count.ready - up.length - gaps.filter(({ pod }) => pod && isUp(pod)).length
+  const reason = isContested ? 'another drain is evicting one of its pods' : sayGaps(count, gaps)
+  const why = `${before.id} has ${available} of ${count.wanted} pods available (workloads.maxUnavailable): ${reason}`
+  return { next: [...down, ...up], why }
 }
 
-/** Returns the claims of the held pods that other pods of the workload use too. */
-export function sharedClaims({ before, pods, held }: PaceFacts): string[] {
-  const own = new Set(held.flatMap(({ claims }) => claims))
-  const used = pods.filter((pod) => workloadOf(pod) === before.id).flatMap(({ claims }) => claims)
+/** A claimed pod can still look Ready. It counts as evicted, unless this drain must still decide on it. */
+function countWithout(claims: ClaimsByNode, { before, workload, pods, nodes, due, policy, nowMs }: PaceFacts): Count {
+  const inProgress = new Set([...claims.keys(), due[0]?.nodeName ?? ''])
+  const around = { ...surroundingsOf(nodes, timingOf(policy), nowMs), inProgress }
+  const isLeaving = (pod: PodRecord): boolean => isClaimed(pod, claims) && !due.some(({ uid }) => uid === pod.uid)
+  const isUpdating = new Set(pods.filter((pod) => !isFinished(pod)).map(templateOf)).size > 1
+  const subject = {
+    id: before.id,
+    workload: { ...workload, minReadySeconds: workload.minReadySeconds + (isUpdating ? UPDATE_SECONDS : 0) },
+    pods: pods.map((pod) => (isLeaving(pod) ? { ...pod, terminating: true } : pod)),
+    past: { ...WHOLE, before, evicted: before },
+  }
+  return countOf(subject, around)
+}
+
+/** Old damage may have healed unseen. Its place can then hide a pod that is starting, or that another drain has evicted. */
+function healingGaps(count: Count, claims: ClaimsByNode, { before, due, nowMs }: PaceFacts): Gap[] {
+  const hasOthers = [...claims.keys()].some((name) => name !== due[0]?.nodeName)
+  const mayBeEvicted = ({ pod }: Gap): boolean =>
+    hasOthers && (pod === null || (pod.nodeName === null && isCreatedSince(pod, before.atMs, nowMs)))
+  const gaps = count.oldGaps.filter((gap) => (gap.pod !== null && gap.cause === 'starting') || mayBeEvicted(gap))
+  return gaps.slice(0, count.wanted - count.expected)
+}
+
+/** Returns how long a gap holds back the next evictions. Each finite time is a documented exception to the limit. */
+function patienceSeconds({ pod, cause }: Gap, isOld: boolean, claims: ClaimsByNode, facts: PaceFacts): number {
+  const atMost = (seconds: number): number => Math.min(seconds, facts.limitSeconds / 3)
+  const node = facts.due[0]?.nodeName ?? ''
+  const hasEvicted = (claims.get(node)?.length ?? 0) > facts.due.filter((one) => isClaimed(one, claims)).length
+  // A pod that another drain has evicted returns with the node of that drain.
+  const followsOthers = !hasEvicted && [...claims.keys()].some((name) => name !== node)
+  if (cause === 'foreign' || cause === 'deadNode' || (isOld && !followsOthers))
+    return atMost(facts.policy.timeoutSeconds)
+  if (followsOthers || pod?.terminating) return Number.POSITIVE_INFINITY
+  if (cause === 'needsNode') return atMost(SCHEDULER_SECONDS)
+  return pod === null && isOfOperator(facts.before.id) ? atMost(OPERATOR_SECONDS) : Number.POSITIVE_INFINITY
+}
+
+/** A workload that has healed or grown since its choice must keep these pods, too. */
+export function risen(
+  before: Disturbed,
+  wanted: number,
+  pods: readonly PodRecord[],
+  policy: WorkloadPolicy,
+): Disturbed {
+  const available = pods.filter((pod) => isAvailable(pod, timingOf(policy))).length
+  return available > expectedPods(before, wanted) ? { ...before, ready: Math.min(available, wanted), wanted } : before
+}
+
+/** Returns the volume claims of the due pods that other pods of the workload use too. */
+export function sharedVolumes({ pods, due }: Pick<PaceFacts, 'pods' | 'due'>): string[] {
+  const own = new Set(due.flatMap(({ claims }) => claims))
+  const used = pods.filter((pod) => !isFinished(pod)).flatMap(({ claims }) => claims)
   return [...own].filter((claim) => used.indexOf(claim) !== used.lastIndexOf(claim))
 }

@@ -1,3 +1,4 @@
+import { withoutClaims } from '../drain/claims.js'
 import type { ActingMark, Added, AttemptMark, FailureMark, QuarantineMark } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
 import { handOverToNotice } from '../notices/hand-over.js'
@@ -36,7 +37,7 @@ export function ownCordonMark(
 
 /** Removes noderoll's changes from a node. Uses `added` only if the annotation `noderoll.io/attempt` is missing. */
 export function clearMarksChange(
-  node: Pick<NodeRecord, 'marks' | 'labels' | 'annotations' | 'noticeMark'>,
+  node: Pick<NodeRecord, 'marks' | 'labels' | 'annotations' | 'noticeMark' | 'claims'>,
   added: Added = NOTHING_ADDED,
 ): NodeChange {
   const { bootId, attempt } = node.marks
@@ -44,6 +45,6 @@ export function clearMarksChange(
   const gone = Object.fromEntries(Object.values(MARK_KEYS).map((key) => [key, null]))
   const handedOver = handOverToNotice(node, attempt?.added ?? added)
   if (handedOver !== null) return { annotations: { ...gone, ...handedOver } }
-  const change = { labels, annotations: { ...annotations, ...gone } }
+  const change = { labels, annotations: { ...annotations, ...gone, ...withoutClaims(node) } }
   return bootId === null ? change : { unschedulable: false, ...change }
 }

@@ -72,6 +72,9 @@ export interface NoticeMark {
   readonly added: Added
 }
 
+/** `noderoll.io/evicting`: the pods that a drain may evict, by workload. Both are shortened with `keyOf`. */
+export type Claims = Readonly<Record<string, readonly string[]>>
+
 export const NO_MARKS: Marks = {
   bootId: null,
   attempt: null,

@@ -1,6 +1,6 @@
 import type { Notice } from '../notices/notice.js'
 import type { Size } from './machine.js'
-import type { Marks, NoticeMark } from './marks.js'
+import type { Claims, Marks, NoticeMark } from './marks.js'
 
 export type Readiness = 'ready' | 'notReady' | 'unknown'
 
@@ -45,6 +45,7 @@ export interface NodeRecord extends Size {
   /** True if an operator has set the annotation `noderoll.io/exclude`. */
   readonly isExcluded?: true
   readonly marks: Marks
+  readonly claims?: Claims
   /** What the agent reports. Missing if the node has no agent, or if its report is not valid. */
   readonly notices?: readonly Notice[]
   readonly noticeMark?: NoticeMark

@@ -1,3 +1,4 @@
+import { withoutClaims } from '../drain/claims.js'
 import { additions, NOTHING_ADDED, priors } from '../marks/additions.js'
 import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
 import { baselineBootId, isMarked } from '../model/marks.js'
@@ -63,7 +64,7 @@ export function endNoticeChange(node: NodeRecord, id: string): NodeChange | null
   if (notices.length > 0) return { annotations: noticeAnnotation({ ...noticeMark, notices }) }
   const { attempt } = marks
   const { labels, annotations: restored } = attempt === null ? priors(node, noticeMark.added) : NOTHING_ADDED
-  const annotations = { ...restored, ...noticeAnnotation(null) }
+  const annotations = { ...restored, ...noticeAnnotation(null), ...(!isMarked(marks) && withoutClaims(node)) }
   if (!isMarked(marks)) return { labels, annotations, ...(noticeMark.ownsCordon && { unschedulable: false }) }
   if (attempt !== null)
     annotations[MARK_KEYS.attempt] = attemptAnnotation({

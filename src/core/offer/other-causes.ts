@@ -1,8 +1,7 @@
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
 import { type PodRecord, podName } from '../pods.js'
-import type { Disturbed } from '../workloads/ledger.js'
-import { partsOf, type Workload, type WorkloadId } from '../workloads/workload.js'
+import { partsOf, type Replicas, type WorkloadId } from '../workloads/workload.js'
 import { labelsOf, selectsNode, untolerated } from './placement.js'
 
 const LONGEST_PATIENCE_SECONDS = 60
@@ -22,8 +21,7 @@ export function podThatWaitsFor(node: NodeRecord, unscheduled: readonly PodRecor
  * Returns the state of a DaemonSet before the change of one node. If the offer does not know it, as for a node that was
  * down, each failing pod on an unchanged node counts as evidence.
  */
-export function baselineInOffer(id: WorkloadId, { daemonSets = [], atMs = 0 }: Offer, now: Workload): Disturbed {
+export function baselineInOffer(id: WorkloadId, { daemonSets = [] }: Offer, { wanted }: Replicas): Replicas {
   const offered = daemonSets.find((one) => podName(one) === podName(partsOf(id)))
-  const { missing = 0, revision = now.revision } = offered ?? {}
-  return { id, ready: now.wanted - missing, wanted: now.wanted, revision, atMs: offered ? atMs : 0 }
+  return { ready: wanted - (offered?.missing ?? 0), wanted }
 }

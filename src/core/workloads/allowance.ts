@@ -1,42 +1,89 @@
-import type { MaxUnavailable } from '../model/pool.js'
-import type { BudgetRecord } from '../pods.js'
-import { isDaemonSet, lostPods, missingPods, type Replicas, type WorkloadId } from './workload.js'
+// What a judged workload means for the next node.
+import { keyOf } from '../change/machine-key.js'
+import type { PodRecord } from '../pods.js'
+import { type Gap, mayBecomeWitness, runsAmong } from './causes.js'
+import type { Count } from './count.js'
+import { budgetOf, gapsWith, has, type Judged, type WorkloadLimits } from './judgement.js'
+import type { Disturbed, OpenWorkload } from './ledger.js'
+import { failingSeconds, isLooping } from './pod-health.js'
+import { isDaemonSet, isOfOperator, podsAtOnce, templateOf } from './workload.js'
 
 /** What the change of one more node would take from a workload. */
 export interface Demand {
-  readonly id: WorkloadId
-  readonly before: Replicas
-  readonly now: Replicas
-  /** The Ready pods of the workload on this node. */
-  readonly pods: number
-  /** Its Ready pods on the nodes in progress. */
-  readonly leaving: number
-  readonly nodesInProgress: number
-  readonly budget: Pick<BudgetRecord, 'expectedPods' | 'desiredHealthy'> | null
+  readonly node: string
+  /** The nodes that go before it, and whose pods may still be Ready. */
+  readonly ahead: ReadonlySet<string>
   readonly isEvicted: boolean
+  /** True after `workloads.timeout`. The pods that others keep disturbing then no longer hold a node back. */
+  readonly hasWaited: boolean
+}
+
+/** Returns the gaps that use up the limit. A loss that the change has not caused gets `workloads.timeout` to heal. */
+export function gapsInLimit(count: Count): Gap[] {
+  const { id, available, expected, workload, around } = count
+  // A DaemonSet needs no pod on a node that is out of service, and its pods do not stand in for each other.
+  if (isDaemonSet(id)) return gapsWith(count, 'starting', 'blamed')
+  const mayHeal = ({ pod }: Gap): boolean =>
+    pod !== null && !isLooping(pod, around) && failingSeconds(pod) < around.timeoutSeconds
+  const isWarming = ({ readySeconds = 0 }: PodRecord): boolean => Math.max(0, readySeconds) < workload.minReadySeconds
+  const warming = available.filter(isWarming).slice(Math.max(0, available.length - expected))
+  return [
+    ...gapsWith(count, 'starting', 'needsNode', 'blamed'),
+    ...gapsWith(count, 'foreign', 'deadNode').filter(mayHeal),
+    ...warming.map((pod): Gap => ({ pod, cause: 'starting' })),
+  ]
+}
+
+/** Returns how many pods the workload has once these gaps have healed. */
+export function sizeAfter({ ready, wanted, gaps }: Count, healing: readonly Gap[]): number {
+  return Math.min(wanted, ready + healing.filter((gap) => gaps.includes(gap)).length)
+}
+
+/** Returns the pods that may soon show damage that is not from the change. Their eviction would destroy that evidence. */
+export function undecidedPods(count: Count): PodRecord[] {
+  const { past, witnesses, available } = count
+  const mayFail = (pod: PodRecord, { cause }: Gap): boolean =>
+    cause === 'foreign' || past.starting.includes(keyOf(pod.uid)) || !runsAmong(available, pod)
+  return gapsWith(count, 'starting', 'foreign').flatMap((gap) => {
+    const { pod } = gap
+    return pod && mayBecomeWitness(pod, count) && !witnesses.includes(pod) && mayFail(pod, gap) ? pod : []
+  })
 }
 
 /** True if the change of this node may begin. For a whole workload it always may, because the drain sets the pace. */
-export function maySpare(demand: Demand, maxUnavailable: MaxUnavailable): boolean {
-  const disturbed = disturbedPods(demand)
-  return demand.pods === 0 || disturbed === 0 || disturbed + demand.pods <= limitOf(demand, maxUnavailable)
-}
-
-/** Returns how many pods a workload without a disruption budget can lose at the same time. */
-export function podsAtOnce(before: Replicas, now: Replicas, limit: MaxUnavailable): number {
-  const share = (percent: number): number => Math.floor(((now.wanted - missingPods(before)) * percent) / 100)
-  return Math.max(1, 'count' in limit ? limit.count : share(limit.percent))
-}
-
-function disturbedPods({ id, before, now, leaving, nodesInProgress, budget, isEvicted }: Demand): number {
-  // A DaemonSet needs no pod on a node that is out of service.
-  if (isDaemonSet(id)) return Math.max(0, lostPods(before, now) - nodesInProgress)
-  const missing = Math.max(0, missingPods(now) - missingPods(before))
+export function maySpare(count: Count, demand: Demand, { budgets, maxUnavailable }: WorkloadLimits): boolean {
+  const { node, ahead, isEvicted, hasWaited } = demand
+  if (!hasWaited && undecidedPods(count).some(({ nodeName }) => nodeName === node)) return false
+  const budget = budgetOf(count, budgets)
+  const gaps = gapsInLimit(count).filter(({ cause }) => !hasWaited || cause === 'needsNode')
   // The API server keeps parallel evictions within a budget. Without a drain, only noderoll can do this.
-  return budget !== null && isEvicted ? missing : missing + leaving
+  const isGuarded = isDaemonSet(count.id) || (budget !== undefined && isEvicted)
+  const leaving = isGuarded ? 0 : count.available.filter(({ nodeName }) => ahead.has(nodeName ?? '')).length
+  const own = count.available.filter(({ nodeName }) => nodeName === node).length
+  const [disturbed, size] = [gaps.length + leaving, sizeAfter(count, gaps)]
+  const ofBudget = budget && budget.expectedPods - budget.desiredHealthy - (count.wanted - size)
+  return own === 0 || disturbed === 0 || disturbed + own <= (ofBudget ?? podsAtOnce(size, maxUnavailable))
 }
 
-function limitOf({ before, now, budget }: Demand, limit: MaxUnavailable): number {
-  if (budget !== null) return budget.expectedPods - budget.desiredHealthy - missingPods(before)
-  return podsAtOnce(before, now, limit)
+/** True if no node may begin. `back` is set if the rollout has disturbed the workload, and its nodes are all back. */
+export function holdsRollout(judged: Judged, back: OpenWorkload | undefined): boolean {
+  const { id, verdict, ready, gaps, past, around } = judged
+  if (verdict !== 'recovering') return verdict === 'harmed'
+  if (gaps.every(({ pod }) => pod === null)) return ready === 0 && !isOfOperator(id) && (!!back || !past.evicted)
+  // Some node is always in progress, so a pod without room would never count as failing.
+  const isOverdue = ({ pod }: Gap): boolean => pod?.nodeName === null && failingSeconds(pod) >= around.timeoutSeconds
+  return back !== undefined && (ready === 0 || back.inPlace === true || gapsWith(judged, 'needsNode').some(isOverdue))
+}
+
+/** True once the evicted pods are back, or are missing for another reason. */
+export function hasRecovered(count: Count): boolean {
+  return count.ready >= (count.past.evicted?.ready ?? count.wanted) || !has(count, 'starting', 'needsNode', 'blamed')
+}
+
+/** Returns what must return after the change of a node. */
+export function beforeEviction(count: Count): Disturbed {
+  const { id, wanted, workload, available, around } = count
+  const template = available[0] && { template: templateOf(available[0]) }
+  const ready = sizeAfter(count, gapsInLimit(count))
+  return { id, ready, wanted, revision: workload.revision, atMs: around.nowMs, ...template }
 }

@@ -4,7 +4,8 @@ import { isLeft, reachedBy } from '../change/reach.js'
 import { isBeingDeleted } from '../model/machine.js'
 import { type Member, nameOf, type PooledMachine } from '../model/member.js'
 import { whyNotReady } from '../safety/health.js'
-import type { Changes } from './ledger.js'
+import type { RolloutSpec } from '../spec.js'
+import type { Changes, OpenWorkload } from './ledger.js'
 
 export interface ChangedNode {
   readonly member: Member
@@ -43,6 +44,17 @@ export function reachedNodes(members: readonly Member[], changes: readonly Chang
 
 export function sinceByName(changed: readonly ChangedNode[]): Map<string, number> {
   return new Map(changed.map(({ member, sinceMs }) => [nameOf(member), sinceMs]))
+}
+
+/** True if a slow start has just changed the first node of a pool without a drain. Its own pods must prove the change. */
+export function isFirstInPlace(
+  changed: readonly ChangedNode[],
+  open: readonly OpenWorkload[],
+  { slowStart }: Pick<RolloutSpec, 'slowStart'>,
+): boolean {
+  const pools = changed.map(({ member }) => member.pool)
+  const isAlone = (pool: string): boolean => pools.indexOf(pool) === pools.lastIndexOf(pool)
+  return !!slowStart && open.some(({ inPlace }) => inPlace) && pools.slice(-1).some(isAlone)
 }
 
 /** A node that another tool takes down, such as an autoscaler, proves nothing and is not broken. */

@@ -6,25 +6,20 @@ export interface WorkloadState extends Replicas {
   readonly atMs: number
   /** The template of the pods that the rollout was about to evict. */
   readonly template?: string | undefined
-  /** Where it was broken: the keys of the pods that were not Ready, and of their nodes. */
+  /** Only version 0.5.0 sets these two fields, and its workers need them. */
   readonly brokenAt?: readonly string[] | undefined
-  /** Set for a loss that came long after the change had disturbed the workload, or after its proof. */
   readonly cameLater?: true | undefined
 }
 
 /** A workload as it was before the rollout disturbed it. */
 export interface Disturbed extends WorkloadState {
   readonly id: WorkloadId
-  /** A worse state that the change has not caused. It is stored, because the evidence ends with the unchanged nodes. */
+  /** Only from version 0.5.0: a worse state that the change has not caused. */
   readonly excused?: WorkloadState | undefined
-  /** Set if it was whole again after its eviction. It is not stored. */
-  readonly hadRecovered?: true
 }
 
 /** A workload that has not been seen whole since the rollout disturbed it. */
 export interface OpenWorkload extends Disturbed {
-  /** Since when noderoll expects the recovery. Missing until the first of its nodes is back in service. */
-  readonly dueSinceMs?: number
   /** True if noderoll changed a node of the workload without a drain. */
   readonly inPlace?: true
 }
@@ -34,7 +29,7 @@ export interface Changes {
   readonly nodes: readonly (readonly [name: string, sinceMs: number])[]
 }
 
-/** What a rollout needs to pace its nodes. It survives a continue-as-new. The open change has the baselines. */
+/** What a rollout needs to pace its nodes. It survives a continue-as-new. */
 export interface Ledger {
   readonly open: readonly OpenWorkload[]
   readonly changes: Changes
@@ -54,10 +49,12 @@ const LATEST_NODES = 100
 export interface Disturbance {
   /** The earlier replicas of the workloads of the nodes in progress. */
   readonly inProgress: Readonly<Record<WorkloadId, readonly [ready: number, wanted: number]>>
-  /** Workloads whose nodes are all back in service, or whose recovery is overdue. */
+  /** Workloads whose nodes are all back in service. */
   readonly due: readonly OpenWorkload[]
   /** Nodes in progress whose pods may still be Ready. */
   readonly occupied: readonly string[]
+  /** How long the rollout has waited for workloads since it began a node. Older versions do not set this field. */
+  readonly waitedSeconds?: number
 }
 
 /** The workloads that the change of some nodes disturbs. */
@@ -69,28 +66,33 @@ export interface Disturbs {
 /** What the choice of the next nodes has found out. */
 export interface WorkloadNews extends Disturbs {
   readonly recovered: readonly WorkloadId[]
-  /** The baselines of workloads that had recovered, and have lost pods again. */
+  /** Only from older versions: workloads that had recovered, and have lost pods again. */
   readonly relapsed?: readonly Disturbed[]
-  /** Overdue workloads of which no pod is stuck: later nodes keep disturbing them. */
+  /** Always empty. The workflows of older versions need the field. */
   readonly progressing: readonly WorkloadId[]
   /** The workloads that keep all nodes from starting. Empty while a node is in progress. */
   readonly awaited: readonly WorkloadId[]
 }
 
-export function disturbanceOf(
-  { open }: Ledger,
-  inProgress: ReadonlySet<WorkloadId>,
-  overdueBeforeMs: number,
-): Omit<Disturbance, 'occupied'> {
+export function disturbanceOf({ open }: Ledger, inProgress: ReadonlySet<WorkloadId>): Omit<Disturbance, 'occupied'> {
   const busy = open.filter(({ id }) => inProgress.has(id))
   return {
     inProgress: Object.fromEntries(busy.map(({ id, ready, wanted }) => [id, [ready, wanted]])),
-    due: open.filter((one) => !inProgress.has(one.id) || isOverdue(one, overdueBeforeMs)),
+    due: open.filter((one) => !inProgress.has(one.id)),
   }
 }
 
-export function isOverdue({ dueSinceMs }: OpenWorkload, overdueBeforeMs: number): boolean {
-  return dueSinceMs !== undefined && dueSinceMs < overdueBeforeMs
+/** A choice gets only the numbers of the workloads in progress. The open changes have the rest. */
+export function openWorkloadsOf(
+  { inProgress, due }: Disturbance,
+  changes: readonly { readonly workloads: readonly Disturbed[] }[],
+  nowMs: number,
+): Disturbed[] {
+  const noted = new Map([...changes.flatMap(({ workloads }) => workloads), ...due].map((one) => [one.id, one]))
+  const busy = Object.entries(inProgress).map(([id, [ready, wanted]]) => {
+    return { id, revision: '', atMs: nowMs, ...noted.get(id), ready, wanted }
+  })
+  return [...busy, ...due.filter(({ id }) => !(id in inProgress))]
 }
 
 /** An open workload keeps its earlier state. Otherwise, the harm of one node would count as normal for the next. */

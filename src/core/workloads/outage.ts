@@ -2,7 +2,7 @@ import { selectsPod as isUnderBudget } from '../drain/disruption-budgets.js'
 import { selectsPod } from '../drain/filters.js'
 import type { BudgetRecord, PodRecord } from '../pods.js'
 import type { WorkloadPolicy } from '../spec.js'
-import { podsAtOnce } from './allowance.js'
+import { podsAtOnce } from './workload.js'
 
 export interface Guards {
   readonly budgets: readonly BudgetRecord[]
@@ -20,8 +20,7 @@ export function guardOf(serving: readonly PodRecord[], { budgets, workloads }: G
     return Math.max(0, budget.currentHealthy - serving.length) < budget.desiredHealthy ? 'budget' : null
   const { recovery, skip, maxUnavailable } = workloads
   if (recovery === 'ignore' || serving.some((pod) => skip.some((selector) => selectsPod(selector, pod)))) return null
-  const replicas = { ready: serving.length, wanted: serving.length }
-  return podsAtOnce(replicas, replicas, maxUnavailable) < serving.length && !shareAClaim(serving) ? 'pace' : null
+  return podsAtOnce(serving.length, maxUnavailable) < serving.length && !shareAClaim(serving) ? 'pace' : null
 }
 
 /** True if `drain.startFirst: auto` moves these pods. A budget for a single pod would only block the drain. */

@@ -1,4 +1,6 @@
+import { keyOf } from '../change/machine-key.js'
 import { type Finding, warning } from '../findings/finding.js'
+import type { MaxUnavailable } from '../model/pool.js'
 import { type LabelSelector, type PodRecord, podName } from '../pods.js'
 import type { RolloutSpec, WorkloadPolicy } from '../spec.js'
 
@@ -11,8 +13,8 @@ export interface Replicas {
 }
 
 export interface Workload extends Replicas {
-  /** The pods that have been Ready for `minReadySeconds`. */
-  readonly available: number
+  /** By the worker's clock. Missing for the workload of an operator. */
+  readonly createdAtMs?: number
   readonly minReadySeconds: number
   /** Changes with the pod template. Empty if noderoll cannot read the template. */
   readonly revision: string
@@ -38,7 +40,7 @@ export function workloadPolicy(spec: Pick<RolloutSpec, 'workloads'>): WorkloadPo
   return spec.workloads ?? DEFAULT_POLICY
 }
 
-/** noderoll reads the status of these kinds. For other kinds, it counts the pods. */
+/** noderoll can read how many pods these kinds want. */
 export const APPS_KINDS: readonly string[] = ['Deployment', 'StatefulSet', 'ReplicaSet', 'DaemonSet']
 
 /** Returns null for a pod that no controller keeps running, such as a static pod or the pod of a Job. */
@@ -64,21 +66,28 @@ export function isDaemonSet(id: WorkloadId): boolean {
   return partsOf(id).kind === 'DaemonSet'
 }
 
+export function isOfOperator(id: WorkloadId): boolean {
+  return !APPS_KINDS.includes(partsOf(id).kind)
+}
+
+/** A ReplicaSet does not wait for the end of a terminating pod. */
+export function isReplacedAtOnce(id: WorkloadId): boolean {
+  return ['Deployment', 'ReplicaSet'].includes(partsOf(id).kind)
+}
+
+/** Empty if the controller does not label its pods with their template. */
+export function templateOf({ labels }: PodRecord): string {
+  return keyOf(
+    labels['pod-template-hash'] ?? labels['rollouts-pod-template-hash'] ?? labels['controller-revision-hash'] ?? '',
+  )
+}
+
 export function isFinished({ phase }: PodRecord): boolean {
   return phase === 'Succeeded' || phase === 'Failed'
 }
 
 export function isServing(pod: PodRecord): boolean {
   return pod.ready && !pod.terminating
-}
-
-export function isAvailable(pod: PodRecord, { minReadySeconds }: Pick<Workload, 'minReadySeconds'>): boolean {
-  return isServing(pod) && (minReadySeconds === 0 || (pod.readySeconds ?? 0) >= minReadySeconds)
-}
-
-/** Returns the replicas of a workload as if its pods were Ready only after `minReadySeconds`. */
-export function availableReplicas({ available, wanted }: Pick<Workload, 'available' | 'wanted'>): Replicas {
-  return { ready: available, wanted }
 }
 
 export function byWorkload(pods: readonly PodRecord[]): Map<WorkloadId, PodRecord[]> {
@@ -93,27 +102,22 @@ export function byWorkload(pods: readonly PodRecord[]): Map<WorkloadId, PodRecor
   return groups
 }
 
-/** Like `byWorkload`, but a workload of which only failed pods are left, such as a crashed virtual machine, keeps one. */
-export function byWorkloadOrRemains(pods: readonly PodRecord[]): Map<WorkloadId, PodRecord[]> {
-  const groups = byWorkload(pods)
-  for (const pod of pods) {
-    const id = pod.phase === 'Failed' && !pod.terminating ? workloadOf(pod) : null
-    if (id !== null && !groups.has(id)) groups.set(id, [pod])
-  }
-  return groups
+/** Returns how many Ready pods a workload must have. Pods that were not Ready before, or were scaled away, do not count. */
+export function expectedPods(before: Replicas, wanted: number): number {
+  return Math.max(0, Math.min(before.ready, wanted - missingPods(before)))
 }
 
-/** Returns how many Ready pods a workload has lost. Pods that were not Ready before, or were scaled away, do not count. */
 export function lostPods(before: Replicas, now: Replicas): number {
-  return Math.max(0, Math.min(before.ready, now.wanted - missingPods(before)) - now.ready)
+  return Math.max(0, expectedPods(before, now.wanted) - now.ready)
+}
+
+/** Returns how many of its pods a workload without a disruption budget can lose at the same time. */
+export function podsAtOnce(pods: number, limit: MaxUnavailable): number {
+  return Math.max(1, 'count' in limit ? limit.count : Math.floor((pods * limit.percent) / 100))
 }
 
 export function missingPods({ ready, wanted }: Replicas): number {
   return Math.max(0, wanted - ready)
-}
-
-export function sayReplicas(id: WorkloadId, { ready, wanted }: Replicas): string {
-  return `${id} has ${ready} of ${wanted} pods Ready`
 }
 
 /** Example: `pod shop/web-1 on w-1 has not started (ContainerCreating)`. */
@@ -121,11 +125,11 @@ export function sayUnready(pod: PodRecord): string {
   const reason = pod.whyNotReady ?? pod.phase
   if (pod.nodeName === null) return `pod ${podName(pod)} has no node (${reason})`
   if (pod.terminating) return `pod ${podName(pod)} on ${pod.nodeName} is terminating`
+  if (pod.ready) {
+    const why = pod.crash ? `keeps crashing (${pod.crash.count} restarts)` : 'is not available yet (minReadySeconds)'
+    return `pod ${podName(pod)} on ${pod.nodeName} is Ready, but ${why}`
+  }
   return `pod ${podName(pod)} on ${pod.nodeName} ${pod.hasStarted ? 'is not Ready' : 'has not started'} (${reason})`
-}
-
-export function sayUnavailable(id: WorkloadId, { available, wanted }: Pick<Workload, 'available' | 'wanted'>): string {
-  return `${id} has ${available} of ${wanted} pods available`
 }
 
 export function uncheckedKind(id: WorkloadId): Finding {

@@ -14,6 +14,7 @@ import { NodeCache } from './nodes/node-cache.js'
 import { nodeEventCall } from './nodes/node-event.js'
 import { listBudgets } from './pods/budgets.js'
 import { deletePod, evict } from './pods/eviction.js'
+import { PodCache } from './pods/pod-cache.js'
 import { podMoves } from './pods/pod-moves.js'
 import { podRecord, readPod, type WirePod } from './pods/pod-record.js'
 import { CLAIM, readAttachment, readVolume } from './pods/volume-record.js'
@@ -27,12 +28,13 @@ const IDENTIFIED = z.object({ metadata: METADATA.extend({ uid: z.string().min(1)
 const LIST_PODS_EVERY_SECONDS = 20
 
 export interface KubernetesCluster extends Cluster {
-  /** Stops the background watch that `recentNodes` uses. The next call that needs this watch starts it again. */
+  /** Stops the background watches of the nodes and the pods. The next call that needs one starts it again. */
   close(): void
 }
 
 export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
   const nodes = new NodeCache(api)
+  const pods = new PodCache(api)
   // All drains in this process share one watch of volume attachments, because the API cannot filter them by node.
   const attachments = new Mirror<AttachmentRecord, AttachmentRecord>(api, {
     what: 'the volume attachments',
@@ -42,7 +44,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     made: (one) => one,
   })
   return {
-    ...kubernetesWorkloads(api),
+    ...kubernetesWorkloads(api, pods),
     identity: async (signal) => {
       const call = { doing: 'read the identity of the cluster', path: '/api/v1/namespaces/kube-system' }
       return (await get(api, call, IDENTIFIED, signal)).metadata.uid
@@ -50,8 +52,12 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     isAllowed: (permission, signal) => isAllowed(api, permission, signal),
     nodes: (signal) => nodes.now(signal),
     recentNodes: (signal) => nodes.recent(signal),
+    nodesSince: (resourceVersion, signal) => nodes.since(resourceVersion, signal),
     watchRecentNodes: (onChange) => nodes.onChange(onChange),
-    close: () => nodes.close(),
+    close: () => {
+      nodes.close()
+      pods.close()
+    },
     node: (name, signal) => nodes.one(name, signal),
     patchNode: (name, resourceVersion, change, signal) => nodes.patch(name, resourceVersion, change, signal),
     watchNode: (name, onChange) => {

@@ -1,27 +1,30 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import { partsOf } from '../../core/workloads/workload.js'
+import { missingPods, partsOf, type Replicas, type WorkloadId } from '../../core/workloads/workload.js'
+import { PortError } from '../../ports/errors.js'
 import type { Workloads } from '../../ports/workloads.js'
 import type { KubernetesApi } from './client/api.js'
 import { objectPath } from './client/call.js'
 import { isForbiddenByRules, oneLine } from './client/errors.js'
 import { labelSelector, SELECTOR, selectorText } from './client/label-selector.js'
-import { Mirror } from './client/mirror.js'
-import { LIST, objectIn, PAGE } from './client/objects.js'
+import { LIST, list, METADATA, objectIn, PAGE, understood } from './client/objects.js'
+import type { PodCache } from './pods/pod-cache.js'
 import { NEEDS, podNeeds } from './pods/pod-needs.js'
 import { podRecord, readPod } from './pods/pod-record.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
 const WORKLOAD = z.object({
-  metadata: z.object({ uid: TEXT, deletionTimestamp: TEXT, ownerReferences: z.array(z.unknown()).nullish() }),
+  metadata: METADATA.extend({
+    creationTimestamp: TEXT,
+    deletionTimestamp: TEXT,
+    ownerReferences: z.array(z.unknown()).nullish(),
+  }),
   spec: z.object({ replicas: COUNT, minReadySeconds: COUNT, selector: SELECTOR, template: z.unknown() }),
   status: z
     .object({
       readyReplicas: COUNT,
-      availableReplicas: COUNT,
       numberReady: COUNT,
-      numberAvailable: COUNT,
       desiredNumberScheduled: COUNT,
       currentNumberScheduled: COUNT,
       updatedNumberScheduled: COUNT,
@@ -31,10 +34,9 @@ const WORKLOAD = z.object({
 })
 const TEMPLATE = z.object({ spec: NEEDS })
 
-/** In case the watch has missed a change. */
-const LIST_PODS_EVERY_SECONDS = 60
+const LISTED_KINDS = ['Deployment', 'StatefulSet', 'DaemonSet']
 
-export function kubernetesWorkloads(api: KubernetesApi): Workloads {
+export function kubernetesWorkloads(api: KubernetesApi, pods: PodCache): Workloads {
   return {
     workload: async (id, signal) => {
       const { kind, namespace, name } = partsOf(id)
@@ -46,13 +48,12 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
       if (metadata.deletionTimestamp) return 'gone'
       const template = TEMPLATE.safeParse(spec.template).data
       const failure = status?.conditions?.find((one) => one.type === 'ReplicaFailure' && one.status === 'True')
-      const ready = status?.readyReplicas ?? status?.numberReady ?? 0
-      const minReadySeconds = spec.minReadySeconds ?? 0
+      const ageMs = (answer.dateMs ?? Date.now()) - Date.parse(metadata.creationTimestamp ?? '')
       return {
-        ready,
-        available: minReadySeconds === 0 ? ready : (status?.availableReplicas ?? status?.numberAvailable ?? 0),
-        minReadySeconds,
-        wanted: spec.replicas ?? status?.desiredNumberScheduled ?? 0,
+        ...replicasOf({ spec, status }),
+        // Both times have whole seconds. In doubt, the workload is the older one.
+        createdAtMs: Date.now() - ageMs - 1000 || 0,
+        minReadySeconds: spec.minReadySeconds ?? 0,
         // `metadata.generation` would also change each time that an autoscaler sets the replicas.
         revision: createHash('sha256')
           .update(JSON.stringify([metadata.uid, spec.template]))
@@ -65,15 +66,16 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
         ...(metadata.ownerReferences?.length ? { hasOwner: true } : {}),
       }
     },
-    keepPods: (namespace, selector, onChange) =>
-      new Mirror(api, {
-        what: `the pods of namespace ${namespace}`,
-        path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods`,
-        query: { labelSelector: selectorText(selector) },
-        read: readPod,
-        made: podRecord,
-        beginsEverySeconds: LIST_PODS_EVERY_SECONDS,
-      }).open(onChange),
+    allPods: (freshness, signal) => pods.read(freshness, signal),
+    watchAllPods: (onChange) => pods.onChange(onChange),
+    incompleteWorkloads: async (signal) => {
+      try {
+        return (await Promise.all(LISTED_KINDS.map((kind) => listIncomplete(api, kind, signal)))).flat()
+      } catch (error) {
+        if (error instanceof PortError && error.notAllowed) return 'forbidden'
+        throw error
+      }
+    },
     searchPods: async ({ namespace, selector, mostPods }, see, signal) => {
       const doing = `list the pods of ${namespace === null ? 'the cluster' : `namespace ${namespace}`}`
       const path = `/api/v1${namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`}/pods`
@@ -88,4 +90,20 @@ export function kubernetesWorkloads(api: KubernetesApi): Workloads {
       return false
     },
   }
+}
+
+function replicasOf({ spec, status }: Omit<z.infer<typeof WORKLOAD>, 'metadata'>): Replicas {
+  return {
+    ready: status?.readyReplicas ?? status?.numberReady ?? 0,
+    wanted: spec.replicas ?? status?.desiredNumberScheduled ?? 0,
+  }
+}
+
+async function listIncomplete(api: KubernetesApi, kind: string, signal: AbortSignal): Promise<WorkloadId[]> {
+  const call = { doing: `list the ${kind}s`, path: `/apis/apps/v1/${kind.toLowerCase()}s` }
+  const idIfIncomplete = (item: unknown): WorkloadId[] => {
+    const { metadata, ...counts } = understood(item, WORKLOAD, call.doing)
+    return missingPods(replicasOf(counts)) > 0 ? [`${kind} ${metadata.namespace}/${metadata.name}`] : []
+  }
+  return (await list(api, call, idIfIncomplete, signal)).items.flat()
 }

@@ -43,23 +43,28 @@ export async function evictPods(node: RollingNode, part: Part): Promise<Drained 
   const settled = { ...drainPolicy, loadBalancerSettleSeconds: 0 }
   const policy = part === 'tied' ? settled : drainPolicy
   const limitSeconds = Math.max(0, Math.min(policy.timeoutSeconds, node.secondsLeft))
-  const pace = paceOf(node, node.areWorkloadsChecked && part === 'movable' ? 'checked' : 'unchecked')
+  const pace = paceOf(node)
   const input: DrainJob = { ...job, policy, limitSeconds, ...(pace && { pace }), ...PARTS[part] }
   let round = await evictRound(node, input)
   // Only the first round has seen all pods.
   const { beforeDeletion } = round.output
   // A slow pace is no fault. The time limits start again for as long as successors become available.
   while (round.output.isUnfinished && pace !== undefined) {
-    round = await evictRound(node, { ...input, policy: settled, pace: { ...pace, start: 'continued' } })
+    round = await evictRound(node, { ...input, policy: settled })
   }
   node.spend(round.workedSeconds)
   if (!round.output.hasTiedPods) node.enter('drained')
   return { ...round.output, ...(beforeDeletion && { beforeDeletion }) }
 }
 
-function paceOf({ name, rollout: { spec, workloads } }: RollingNode, start: Pace['start']): Pace | undefined {
+function paceOf({ name, rollout: { spec, workloads } }: RollingNode): Pace | undefined {
   if (!workloads.isOn) return undefined
-  return { policy: workloadPolicy(spec), baselines: workloads.evictedFrom(name), sinceMs: Date.now(), start }
+  return {
+    policy: workloadPolicy(spec),
+    baselines: workloads.evictedFrom(name),
+    sinceMs: Date.now(),
+    start: 'continued',
+  }
 }
 
 async function evictRound(node: RollingNode, input: DrainJob): Promise<{ output: Drained; workedSeconds: number }> {

@@ -39,8 +39,6 @@ export class RollingNode {
   spare: VerifyJob | undefined
   /** The last verification that the Node has passed. Null until then, and for a machine without a Node. */
   passed: { readonly check: VerifyJob; readonly node: VerifiedNode } | null = null
-  /** True if the choice of this node has checked its workloads, and that was only a moment before its drain. */
-  areWorkloadsChecked = false
   /** True once the open change lists the machine. */
   isNoted = false
   /** Identifies this turn of the node for its hooks. Null until its cordon, and without hooks. */
@@ -89,11 +87,9 @@ export class RollingNode {
     this.workloadsReadAtMs = Date.now()
   }
 
-  /** Returns false if the last reading of its workloads is too old for the drain. */
-  relyOnLastReading(): boolean {
-    const isFresh = Date.now() - this.workloadsReadAtMs < FRESH_MS
-    this.areWorkloadsChecked = isFresh && !this.job.node.surge
-    return isFresh
+  /** False if the last reading of its workloads is too old for the drain. */
+  get knowsItsWorkloads(): boolean {
+    return Date.now() - this.workloadsReadAtMs < FRESH_MS
   }
 
   tried(trial: Trial): void {

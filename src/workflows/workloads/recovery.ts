@@ -11,7 +11,7 @@ import { type Rollout, Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { noteUnfitNodes } from './note-unfit-nodes.js'
 
-/** Stores the baselines of a cordoned node. Reads them again if the node has waited since its choice, as for a spare. */
+/** Stores the workloads of a cordoned node. Reads them again if the node has waited since its choice, as for a spare. */
 export async function noteWorkloads(node: RollingNode): Promise<void> {
   const { name, job, rollout, chosenAtMs } = node
   const { spec, workloads } = rollout
@@ -19,7 +19,7 @@ export async function noteWorkloads(node: RollingNode): Promise<void> {
   if (job.node.surge) workloads.changed(job, chosenAtMs)
   if (!workloads.isOn || !takesDown(job.node) || !node.hasNode) return
   const read = () => asStepOf(name, 'drain', step('readWorkloads', { summary: name }, { spec, nodeName: name }))
-  if (!node.relyOnLastReading()) workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
+  if (!node.knowsItsWorkloads) workloads.disturb(await rollout.whileAdmitted('takeDown', read), job.node.pool)
   if (rollout.change.pending.some(({ kind }) => kind === 'disturbed')) await writeAhead(node)
 }
 
@@ -73,14 +73,16 @@ export async function explainBlockedDrain(
 export async function awaitRecovery(rollout: Rollout, ids: readonly WorkloadId[]): Promise<void> {
   const { cluster, workloads } = rollout
   await failRolloutOnError(rollout, async () => {
-    await rollout.whileAdmitted('begin', () => waitFor(rollout, cluster, { kind: 'beforeNode' }, workloads.open(ids)))
+    const occasion = { kind: 'beforeNode', awaited: ids } as const
+    const answer = await rollout.whileAdmitted('begin', () => waitFor(rollout, cluster, occasion, workloads.open(ids)))
+    workloads.waited(answer.waitedSeconds)
     workloads.recovered(ids)
     // The next choice must not wait again for a workload that this wait has excused.
     await asStepOf(cluster, 'recovery', rollout.storeChange())
   })
 }
 
-/** Throws `StepFailed` if a node that the change has touched, or a workload that it has disturbed, is broken. */
+/** Throws `StepFailed` if a node that the change has touched, or any workload, is worse than it may be. */
 export async function confirmWorkloads(rollout: Rollout): Promise<void> {
   await waitFor(rollout, rollout.cluster, { kind: 'atEnd' }, rollout.change.known.ledger.open)
 }
@@ -92,8 +94,8 @@ export async function waitFor(
   occasion: Occasion,
   disturbed: readonly Disturbed[],
 ): Promise<Exclude<Recovery, { readonly kind: 'broken' }>> {
-  const names = disturbed.map(({ id }) => id)
-  const summary = occasion.kind === 'atEnd' ? 'all changed nodes and disturbed workloads' : sayNames(names, 1)
+  const names = (occasion.kind === 'beforeNode' && occasion.awaited) || disturbed.map(({ id }) => id)
+  const summary = occasion.kind === 'atEnd' ? 'the changed nodes and all workloads' : sayNames(names, 1)
   const options = { summary, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
   const waiting = step('awaitWorkloads', options, workloads.recoveryJob(occasion, disturbed))
   const answer = await asStepOf(subject, 'recovery', waiting)

@@ -13,6 +13,9 @@ import {
 import { isDaemonSet, type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
 import type { RolloutState } from '../state/rollout-state.js'
 
+/** As a share of `workloads.timeout`. */
+const LEAST_WAIT = 0.05
+
 /** Keeps the ledger of a rollout up to date: which workloads its nodes disturb, and which nodes it has changed. */
 export class WorkloadTracker {
   readonly isOn: boolean
@@ -23,6 +26,7 @@ export class WorkloadTracker {
   /** The workloads of the nodes that are in progress or in quarantine. */
   private readonly byNode = new Map<string, readonly WorkloadId[]>()
   private readonly emptied = new Set<string>()
+  private waitedSeconds = 0
 
   constructor(spec: () => RolloutSpec, state: RolloutState) {
     this.spec = spec
@@ -33,10 +37,10 @@ export class WorkloadTracker {
   /** The input for the choice of the next nodes. */
   get disturbance(): Disturbance | undefined {
     if (!this.isOn) return undefined
-    const overdueBeforeMs = Date.now() - workloadPolicy(this.spec()).timeoutSeconds * 1000
     return {
-      ...disturbanceOf(this.state.change.known.ledger, new Set([...this.byNode.values()].flat()), overdueBeforeMs),
+      ...disturbanceOf(this.state.change.known.ledger, new Set([...this.byNode.values()].flat())),
       occupied: [...this.byNode.keys()].filter((name) => !this.emptied.has(name)),
+      waitedSeconds: this.waitedSeconds,
     }
   }
 
@@ -45,9 +49,7 @@ export class WorkloadTracker {
     if (news === undefined) return
     const held = new Set([...this.byNode.values()].flat())
     this.recovered(news.recovered.filter((id) => !held.has(id)))
-    const [{ change }, atMs] = [this.state, Date.now()]
-    change.observe({ kind: 'progressed', ids: news.progressing, atMs })
-    change.observe({ kind: 'relapsed', workloads: (news.relapsed ?? []).map((one) => ({ ...one, dueSinceMs: atMs })) })
+    this.state.change.observe({ kind: 'relapsed', workloads: news.relapsed ?? [] })
     if (pool === undefined) this.state.display.warn(news.warnings)
     else this.disturb(news, pool)
   }
@@ -59,6 +61,7 @@ export class WorkloadTracker {
         workloads.map(({ id }) => id),
       )
       this.emptied.delete(name)
+      this.waitedSeconds = 0
     }
     const { change } = this.state
     const { ledger } = change.known
@@ -73,7 +76,13 @@ export class WorkloadTracker {
     this.state.change.observe({ kind: 'recovered', ids })
   }
 
+  /** Each wait counts for a least time, so that many short ones also reach their limit. */
+  waited(seconds = 0): void {
+    this.waitedSeconds += Math.max(seconds, workloadPolicy(this.spec()).timeoutSeconds * LEAST_WAIT)
+  }
+
   drained(name: string): void {
+    this.waitedSeconds = 0
     this.emptied.add(name)
   }
 
@@ -100,7 +109,7 @@ export class WorkloadTracker {
     if (this.state.fleet.view.quarantined?.some((one) => one.name === name)) return
     this.byNode.delete(name)
     this.emptied.delete(name)
-    this.state.change.observe({ kind: 'due', ids, atMs: Date.now(), inPlace: node.keepsPods === true })
+    if (node.keepsPods) this.state.change.observe({ kind: 'keptPods', ids })
   }
 
   open(ids: readonly WorkloadId[]): Disturbed[] {

@@ -277,6 +277,8 @@ export class RolloutBed {
       machineTimeout: '30s',
       releaseTimeout: '60s',
       ...changes,
+      // A twentieth of this time is the proof, which each rollout with workloads pays twice.
+      workloads: { timeout: '20s', ...changes.workloads },
     }
   }
 

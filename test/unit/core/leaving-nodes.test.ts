@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { leavingNodes } from '../../../src/core/leaving-nodes.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
-import { wantedWithoutLeaving } from '../../../src/core/workloads/leaving-pods.js'
 import { aMachine, aNode, someMarks } from '../../support/builders.js'
 
 const DELETED = { marks: someMarks({ acting: { act: 'delete', at: '', rollout: '', token: '' } }) }
@@ -22,13 +21,5 @@ describe('a Node of a deleted machine', () => {
     const node = aNode(name, facts)
 
     expect(leavingNodes([node], [aMachine('w-1')], [{ providerIdPrefix: 'sim://w-' }])).toEqual(isLeaving ? [node] : [])
-  })
-
-  it.each([
-    ['the status counts its pod', { ready: 3, wanted: 4 }, 0, 3],
-    ['the status counts its pod, and a broken pod elsewhere', { ready: 2, wanted: 4 }, 1, 3],
-    ['the status counts only a broken pod elsewhere', { ready: 2, wanted: 3 }, 1, 3],
-  ])('VMSS-13 hides no other loss of a DaemonSet: %s', (_, replicas, unready, wanted) => {
-    expect(wantedWithoutLeaving(replicas, 1, unready)).toBe(wanted)
   })
 })

@@ -14,6 +14,8 @@ export interface Watched {
   readonly query: Readonly<Record<string, string>>
   /** The watch calls `begin` again at this interval, because events can be lost without an error. */
   readonly beginsEverySeconds?: number
+  /** The length of one request, after which the watch continues where it was. */
+  readonly endsAfterSeconds?: number
 }
 
 /** The API server ends each watch after this time. `beginsEverySeconds` replaces this default. */
@@ -43,6 +45,8 @@ export interface Follower {
   begin(signal: AbortSignal): Promise<string>
   /** Receives each new event, also bookmarks. If this method throws, the watch calls `begin` again. */
   tell(event: WatchEvent): void
+  /** The API server has ended a request as planned, so the connection still works. */
+  ended?(): void
 }
 
 /** Passes every event of a collection to `follower`, until `close` is called. Reconnects after every error. */
@@ -89,7 +93,7 @@ export class Watch implements Watching {
   async #connect(connection: AbortController): Promise<void> {
     const { signal } = connection
     const { beginsEverySeconds } = this.#watched
-    const endsAfterSeconds = beginsEverySeconds ?? SERVER_ENDS_AFTER_SECONDS
+    const endsAfterSeconds = beginsEverySeconds ?? this.#watched.endsAfterSeconds ?? SERVER_ENDS_AFTER_SECONDS
     const silence = setTimeout(() => connection.abort(), endsAfterSeconds * 1000 + GRACE_MS)
     try {
       if (beginsEverySeconds !== undefined) this.#position = null
@@ -102,6 +106,7 @@ export class Watch implements Watching {
         silence.refresh()
         this.#tell(line)
       }
+      if (!signal.aborted) this.#follower.ended?.()
     } finally {
       clearTimeout(silence)
     }

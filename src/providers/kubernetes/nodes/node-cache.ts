@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeChange, NodeRecord } from '../../../core/model/node.js'
 import { RECENT_SECONDS } from '../../../ports/cluster.js'
 import { unlessAborted } from '../../../ports/deadline.js'
@@ -13,6 +14,7 @@ import { nodePath, patchNode } from './nodes.js'
 const PATH = '/api/v1/nodes'
 /** Time until an unused watch is stopped. A watch is expensive: it receives every status report of every kubelet. */
 const IDLE_MS = 300_000
+const CATCH_UP_MS = 2_000
 const BEAT_MS = 2_000
 /** If `#beat` has not run for this time, the process was paused, and the cached nodes may be out of date. */
 const PAUSED_MS = 10_000
@@ -42,6 +44,17 @@ export class NodeCache {
     this.#keepWatching()
     if (this.#isFresh()) return this.#content.records()
     return await unlessAborted(this.#refresh(), signal)
+  }
+
+  /** Waits until the watch has reached this version. Lists the nodes if that takes too long. */
+  async since(resourceVersion: string, signal: AbortSignal): Promise<NodeRecord[]> {
+    this.#keepWatching()
+    const untilMs = performance.now() + CATCH_UP_MS
+    while (!((this.#content.position ?? 0) >= Number(resourceVersion))) {
+      if (performance.now() > untilMs) return await this.now(signal)
+      await unlessAborted(sleep(2), signal)
+    }
+    return this.#content.records()
   }
 
   /** Lists all nodes from the API server. The result includes every change made before the call. */

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { CLAIMS_MARK } from '../../../core/drain/claims.js'
 import { EXCLUDE_KEY } from '../../../core/goals/selection.js'
 import { SPARE_MARK } from '../../../core/groups/spare-mark.js'
 import { ADDED_ANNOTATIONS } from '../../../core/marks/additions.js'
@@ -6,6 +7,7 @@ import { CANARY_MARK } from '../../../core/marks/canary.js'
 import type { Size } from '../../../core/model/machine.js'
 import type { NodeRecord, Readiness } from '../../../core/model/node.js'
 import { METADATA, understood } from '../client/objects.js'
+import { json } from '../records/record-data.js'
 import { isBlank } from './boot-ids.js'
 import { parseMarks } from './mark-data.js'
 import { withNotices } from './notice-data.js'
@@ -13,6 +15,7 @@ import { otherToolAt } from './other-tools.js'
 
 const TEXT = z.string().nullish()
 const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
+const CLAIMS = json(z.record(z.string(), z.array(z.string())))
 const CONDITION = z.object({ type: z.string(), status: z.string(), lastTransitionTime: TEXT, message: TEXT })
 
 /** The fields of a Node that noderoll reads. `nodeRecord` treats missing fields as unknown. */
@@ -101,6 +104,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     busyWith: otherToolAt(taints, annotations),
     ...((annotations[EXCLUDE_KEY] ?? 'false').toLowerCase() === 'false' ? {} : { isExcluded: true as const }),
     marks: parseMarks(annotations),
+    ...(CLAIMS_MARK in annotations && { claims: CLAIMS.safeParse(annotations[CLAIMS_MARK]).data ?? {} }),
   }
   return withNotices(plain, { conditions: status?.conditions ?? [], taints, annotations })
 }

@@ -84,7 +84,7 @@ const WORKLOAD_STATE = z.object({
   brokenAt: TEXTS.optional(),
   cameLater: z.literal(true).optional(),
 })
-const BASELINE = z.object({ id: z.string(), ...WORKLOAD_STATE.shape, excused: WORKLOAD_STATE.optional() })
+const DISTURBED = z.object({ id: z.string(), ...WORKLOAD_STATE.shape, excused: WORKLOAD_STATE.optional() })
 const SHARED_OFFER = z.object({
   offer: OFFER.pick({ offering: true, resources: true, staticPods: true }).extend({ taints: TEXTS.optional() }),
   machines: TEXTS,
@@ -131,7 +131,9 @@ export const CHANGE: z.ZodType<Change> = z.object({
   touched: TEXTS,
   groups: TEXTS,
   before: TEXTS,
-  workloads: z.array(BASELINE),
+  touchedAt: z.string().optional(),
+  baseline: z.string().optional(),
+  workloads: z.array(DISTURBED),
   offers: z.array(SHARED_OFFER).optional(),
   hasRunPod: z.boolean(),
   hasHarmed: z.literal(true).optional(),

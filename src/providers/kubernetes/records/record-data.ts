@@ -51,6 +51,14 @@ const REBOOT = z.object({
   others: TEXTS,
   replaces: TEXTS.optional(),
 })
+const BASELINE = z.object({
+  at: z.string(),
+  nodes: z.number(),
+  broken: z.record(z.string(), z.tuple([z.number(), z.number()])),
+  lastKey: z.string().optional(),
+  starting: TEXTS,
+  excuses: z.record(z.string(), TEXTS),
+})
 const FORCED = z.object({ at: z.string(), pod: z.string(), node: z.string() })
 
 /** Schema for a text that contains JSON of the given shape. */
@@ -86,6 +94,7 @@ const DATA = z.object({
   bootstrap: json(z.record(z.string(), z.object({ hash: z.string(), old: TEXTS }))).optional(),
   changes: json(z.array(CHANGE)).optional(),
   closedChanges: json(z.array(CHANGE)).optional(),
+  baselines: json(z.array(BASELINE)).optional(),
   deadMachines: json(TEXTS).optional(),
   unverified: json(TEXTS).optional(),
   peers: json(z.record(z.string(), OFFER)).optional(),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type Evicted, needingMachine } from '../../../../src/core/drain/evicted.js'
+import { needingMachine } from '../../../../src/core/drain/evicted.js'
 import { whyKeepsPods } from '../../../../src/core/drain/foreign-cordon.js'
 import { groupOf } from '../../../../src/core/drain/order.js'
 import { mayStoreFor, tiedPods, withVolumes } from '../../../../src/core/drain/ties.js'
@@ -101,17 +101,17 @@ it.each<[string, Partial<PodRecord>, Parameters<typeof whyKeepsPods>[2], boolean
   expect(whyKeepsPods([aPod(pod)], [aNode('w-2')], spec) !== null).toBe(isSkipped)
 })
 
-const down = (id: string, pod: Partial<PodRecord>): Evicted => ({
+const down = (id: string, pod: Partial<PodRecord>) => ({
   id,
-  now: { ready: 0, wanted: 1 },
-  unready: [aPod({ ready: false, ...pod })],
+  ready: 0,
+  gaps: [{ pod: aPod({ ready: false, ...pod }), cause: 'blamed' as const }],
 })
 const PENDING = { nodeName: null, hasStarted: false, whyNotReady: 'Unschedulable' }
 
-it.each<[string, Evicted[], boolean, string[]]>([
+it.each<[string, ReturnType<typeof down>[], boolean, string[]]>([
   ['crashes', [down('web', {})], true, ['web']],
-  ['has another Ready pod', [{ ...down('web', {}), now: { ready: 1, wanted: 2 } }], true, []],
-  ['was scaled to 0', [{ id: 'web', now: { ready: 0, wanted: 0 }, unready: [] }], true, []],
+  ['has another Ready pod', [{ ...down('web', {}), ready: 1 }], true, []],
+  ['was scaled to 0', [{ id: 'web', ready: 0, gaps: [] }], true, []],
   ['does not fit on the spare', [down('web', PENDING)], true, ['web']],
   ['has no room without a spare', [down('web', PENDING)], false, []],
   ['may only lack a tied pod', [down('web', {}), down('tied', PENDING)], true, []],

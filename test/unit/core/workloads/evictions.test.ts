@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withBaselines } from '../../../../src/core/workloads/baselines.js'
+import { withEvictions } from '../../../../src/core/workloads/evictions.js'
 
 const first = { id: 'Deployment shop/web', ready: 3, wanted: 3, revision: '1', atMs: 1 }
 
@@ -11,8 +11,8 @@ it.each([
   ['follows', 'a scale-down', { ready: 1, wanted: 1 }],
   ['follows', 'an update', { revision: '2' }],
   ['keeps', 'an update with a lost pod', { ready: 2, revision: '2' }],
-])('a baseline: %s, after %s', (verb, _, change) => {
+])('the note of an evicted workload: %s, after %s', (verb, _, change) => {
   const now = { ...first, ...change, atMs: 2 }
 
-  expect(withBaselines([first], [now])).toEqual([verb === 'keeps' ? first : now])
+  expect(withEvictions([first], [now])).toEqual([verb === 'keeps' ? first : now])
 })

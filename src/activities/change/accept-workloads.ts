@@ -1,0 +1,24 @@
+import type { Change } from '../../core/change/change.js'
+import type { Baseline } from '../../core/model/baseline.js'
+import type { ClusterRecord } from '../../core/record.js'
+import { afterAcceptance, baselineOf, emptyBaseline, withFirstLook } from '../../core/workloads/baseline.js'
+import { isShaky } from '../../core/workloads/waiting.js'
+import type { WorkloadId } from '../../core/workloads/workload.js'
+import type { Step } from '../run/define-step.js'
+import { judgeAll } from '../workloads/stored-baseline.js'
+
+/** Finds the workloads that are worse than before the failed changes. In the new baseline, that damage is old. */
+export async function acceptWorkloads(
+  step: Step,
+  record: ClusterRecord,
+  failed: readonly Change[],
+): Promise<{ readonly harmed: WorkloadId[]; readonly baseline: Baseline | null }> {
+  const stored = baselineOf(record, failed)
+  const noted = new Set(failed.flatMap(({ workloads }) => workloads.map(({ id }) => id)))
+  if (stored === null && noted.size === 0) return { harmed: [], baseline: null }
+  // The change of an older version knows only its disturbed workloads. The next rollout takes its baseline.
+  const before = stored ?? withFirstLook(emptyBaseline(new Date().toISOString(), 0), [], failed)
+  const { judged } = await judgeAll(step, before, {})
+  const harmed = judged.filter((one) => (one.gaps.length > 0 || isShaky(one)) && (stored !== null || noted.has(one.id)))
+  return { harmed: harmed.map(({ id }) => id), baseline: stored && afterAcceptance(stored, harmed) }
+}

@@ -1,0 +1,72 @@
+import { isDeepStrictEqual } from 'node:util'
+import { claimsChange, withClaims } from '../../core/drain/claims.js'
+import type { Turn } from '../../core/drain/pace.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { PodRecord } from '../../core/pods.js'
+import type { WorkloadId } from '../../core/workloads/workload.js'
+import { changeNode } from '../node/change-node.js'
+import type { Step } from '../run/define-step.js'
+import { pause } from '../run/wait.js'
+
+export type Turns = ReadonlyMap<WorkloadId, Turn>
+
+/** Two drains that have seen each other both give way. A random pause lets one of them go first. */
+const LONGEST_PAUSE_MS = 200
+
+/** Lets one drain evict only pods that all other drains know of (core/drain/claims.ts). */
+export class ClaimedTurns {
+  readonly #step: Step
+  /** The UIDs of the pods whose eviction may be on its way. They stay claimed, even if they must wait again. */
+  readonly #granted = new Set<string>()
+
+  constructor(step: Step) {
+    this.#step = step
+  }
+
+  /** `due` has pods of one node. `decide` counts with the claims of the given nodes. */
+  async take(
+    due: ReadonlyMap<WorkloadId, readonly PodRecord[]>,
+    decide: (nodes: readonly NodeRecord[]) => Promise<Turns>,
+  ): Promise<Turns> {
+    const [{ cluster }, { signal }] = [this.#step.connections, this.#step.attempt]
+    const nodes = await cluster.recentNodes(signal)
+    const name = [...due.values()][0]?.[0]?.nodeName
+    const proposed = await decide(nodes)
+    const node = await this.#claim(name ?? '', nodes.find((one) => one.name === name) ?? null, due, proposed)
+    const added = podsOf(proposed).filter(({ uid }) => !this.#granted.has(uid))
+    if (added.length === 0) return proposed
+
+    const counted = await decide(node === null ? nodes : await cluster.nodesSince(node.resourceVersion, signal))
+    const agreed = new Set(podsOf(counted))
+    for (const pod of added) if (agreed.has(pod)) this.#granted.add(pod.uid)
+    const isGranted = ({ uid }: PodRecord): boolean => this.#granted.has(uid)
+    if (!added.every(isGranted)) {
+      await this.#claim(name ?? '', node, due, new Map())
+      await pause(Math.random() * LONGEST_PAUSE_MS, signal)
+      // The count is too old after this pause. The next one finds the granted pods again.
+      return new Map([...counted].map(([id, { why }]) => [id, { next: [], why }]))
+    }
+    return new Map([...counted].map(([id, { next, why }]) => [id, { next: next.filter(isGranted), why }]))
+  }
+
+  async #claim(
+    name: string,
+    known: NodeRecord | null,
+    due: ReadonlyMap<WorkloadId, readonly PodRecord[]>,
+    turns: Turns,
+  ): Promise<NodeRecord | null> {
+    const next = new Set(podsOf(turns))
+    const isWanted = (pod: PodRecord): boolean => next.has(pod) || this.#granted.has(pod.uid)
+    const wanted = new Map([...due].map(([id, pods]) => [id, pods.filter(isWanted)]))
+    const decide = ({ claims = {} }: NodeRecord): { readonly change: ReturnType<typeof claimsChange> | null } => {
+      const now = withClaims(claims, [...due.values()].flat(), wanted)
+      return { change: isDeepStrictEqual(now, claims) ? null : claimsChange(now) }
+    }
+    if (known !== null && decide(known).change === null) return known
+    return (await changeNode(this.#step, name, decide, known))?.node ?? null
+  }
+}
+
+function podsOf(turns: Turns): PodRecord[] {
+  return [...turns.values()].flatMap(({ next }) => next)
+}

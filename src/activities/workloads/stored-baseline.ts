@@ -1,0 +1,92 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Change } from '../../core/change/change.js'
+import { isOwn, withEvents } from '../../core/change/events.js'
+import type { Baseline } from '../../core/model/baseline.js'
+import type { ClusterRecord } from '../../core/record.js'
+import { afterLook, afterRest, emptyBaseline, withBaseline, withFirstLook } from '../../core/workloads/baseline.js'
+import { gapsWith, type Judged, sayLack } from '../../core/workloads/judgement.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
+import { memoryOf } from '../../core/workloads/scope.js'
+import { type Surroundings, surroundingsOf } from '../../core/workloads/surroundings.js'
+import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
+import { updateRecord } from '../cluster/update-record.js'
+import type { Step } from '../run/define-step.js'
+import { type Survey, surveyOf } from './survey.js'
+import { WorkloadReader } from './workload-reader.js'
+
+/** Judges all troubled workloads from fresh lists. It skips none, because the next spec may skip others. */
+export async function judgeAll(
+  step: Step,
+  baseline: Baseline,
+  known: Partial<Surroundings>,
+): Promise<{ readonly judged: Judged[]; readonly nodes: number }> {
+  const [{ cluster }, { signal }] = [step.connections, step.attempt]
+  const [pods, nodes] = await Promise.all([cluster.allPods('now', signal), cluster.recentNodes(signal)])
+  const around = { ...surroundingsOf(nodes, timingOf(DEFAULT_POLICY), Date.now()), ...known }
+  const memory = memoryOf(baseline, [], [], {})
+  const survey = surveyOf({ step, spec: {}, reader: new WorkloadReader(step), pods, memory, around })
+  return { judged: await survey.withAll([]), nodes: around.living.size }
+}
+
+/** Stores what is broken now, for the changes of the running rollout. */
+export async function takeBaseline(
+  step: Step,
+  changes: readonly Change[],
+  known: Partial<Surroundings>,
+): Promise<Baseline> {
+  const empty = emptyBaseline(new Date().toISOString(), 0)
+  const { judged, nodes } = await judgeAll(step, empty, known)
+  return storeBaseline(step, changes, withFirstLook({ ...empty, nodes }, judged, changes))
+}
+
+/** Returns a warning for each workload whose damage becomes old. */
+export async function renewBaseline(
+  step: Step,
+  changes: readonly Change[],
+  old: Baseline,
+  known: Partial<Surroundings>,
+): Promise<string[]> {
+  const { judged, nodes } = await judgeAll(step, old, known)
+  await storeBaseline(step, changes, afterRest({ ...old, nodes, at: new Date().toISOString() }, judged))
+  return judged.flatMap((one) => {
+    const gaps = gapsWith(one, 'foreign')
+    return gaps.length === 0
+      ? []
+      : `${sayLack(one, gaps)}. This is old damage, because no machine has changed for a day`
+  })
+}
+
+export async function storeBaseline(step: Step, changes: readonly Change[], baseline: Baseline): Promise<Baseline> {
+  await updateRecord(step, (record) => withBaseline(record, baseline, (one) => isOwn(one, changes[0]?.rollout ?? '')))
+  return baseline
+}
+
+/** Stores what a look has shown about the baseline, and returns the result. Most looks show nothing new. */
+export async function learnFrom({ step, memory }: Survey, judged: readonly Judged[]): Promise<Baseline | null> {
+  const { baseline } = memory
+  if (baseline === null || isDeepStrictEqual(afterLook(baseline, judged), baseline)) return baseline
+  const storedIn = ({ baselines }: ClusterRecord): Baseline | undefined =>
+    baselines?.find(({ at }) => at === baseline.at)
+  const record = await updateRecord(step, (found) => {
+    const stored = storedIn(found)
+    return stored ? withBaseline(found, afterLook(stored, judged), () => false) : found
+  })
+  return storedIn(record) ?? afterLook(baseline, judged)
+}
+
+/** A retry must demand these pods too, although its worker has never seen them Ready. */
+export async function noteHarmed(step: Step, changes: readonly Change[], harmed: readonly Judged[]): Promise<void> {
+  const change = changes.find(({ touched }) => touched.length > 0)
+  const workloads = harmed
+    .filter(({ past }) => past.hasBaseline && past.evicted === undefined)
+    .map((one) => {
+      const ready = one.ready + gapsWith(one, 'foreign', 'blamed').length
+      return { id: one.id, ready, wanted: one.wanted, revision: one.workload.revision, atMs: one.past.sinceMs }
+    })
+  if (change === undefined || workloads.length === 0) return
+  const events = [{ kind: 'disturbed' as const, pool: change.pool, workloads }]
+  await updateRecord(step, (record) => ({
+    ...record,
+    changes: withEvents(record.changes ?? [], events, change.rollout ?? ''),
+  }))
+}

@@ -1,0 +1,48 @@
+// A drain claims pods on its own Node, reads the claims of all others, and only then evicts. Of two drains that do
+// this at the same time, at least one sees the other (docs/adr/0029).
+import { keyOf } from '../change/machine-key.js'
+import type { Claims } from '../model/marks.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../pods.js'
+import type { WorkloadId } from '../workloads/workload.js'
+
+export const CLAIMS_MARK = 'noderoll.io/evicting'
+
+/** The keys of the claimed pods of one workload, by node. */
+export type ClaimsByNode = ReadonlyMap<string, readonly string[]>
+
+/** A claim stays until its node returns to service, because another worker can see an eviction late. */
+export function claimsOn(nodes: readonly NodeRecord[], id: WorkloadId): ClaimsByNode {
+  const key = keyOf(id)
+  const claiming = nodes.filter(
+    ({ claims, unschedulable, marks }) => claims?.[key] && unschedulable && marks.acting?.act !== 'delete',
+  )
+  return new Map(claiming.map(({ name, claims }) => [name, claims?.[key] ?? []]))
+}
+
+/** A node can claim only its own pods. */
+export function isClaimed({ nodeName, uid }: PodRecord, claims: ClaimsByNode): boolean {
+  return claims.get(nodeName ?? '')?.includes(keyOf(uid)) ?? false
+}
+
+/** Claims the pods in `wanted`, and gives up the claims on all other pods in `present`. */
+export function withClaims(
+  claims: Claims,
+  present: readonly PodRecord[],
+  wanted: ReadonlyMap<WorkloadId, readonly PodRecord[]>,
+): Claims {
+  const open = new Set(present.map(({ uid }) => keyOf(uid)))
+  const next = new Map(Object.entries(claims).map(([key, pods]) => [key, pods.filter((pod) => !open.has(pod))]))
+  for (const [id, pods] of wanted)
+    next.set(keyOf(id), [...(next.get(keyOf(id)) ?? []), ...pods.map(({ uid }) => keyOf(uid))])
+  return Object.fromEntries([...next].flatMap(([key, pods]) => (pods.length === 0 ? [] : [[key, pods.sort()]])))
+}
+
+export function claimsChange(claims: Claims): NodeChange {
+  return { annotations: { [CLAIMS_MARK]: Object.keys(claims).length === 0 ? null : JSON.stringify(claims) } }
+}
+
+/** For the patch that ends a cordon. */
+export function withoutClaims({ claims }: Pick<NodeRecord, 'claims'>): Record<string, null> {
+  return claims === undefined ? {} : { [CLAIMS_MARK]: null }
+}

@@ -1,0 +1,101 @@
+// The one count of a workload (docs/adr/0041). Its pods decide; its controller says only how many it wants.
+import { keyOf } from '../change/machine-key.js'
+import type { PodRecord } from '../pods.js'
+import { type Gap, type Lack, withCauses } from './causes.js'
+import type { Past } from './past.js'
+import { failingSeconds, isAvailable, isLooping, isStarting, ROUNDING_SECONDS } from './pod-health.js'
+import type { Surroundings } from './surroundings.js'
+import {
+  expectedPods,
+  isDaemonSet,
+  isFinished,
+  isOfOperator,
+  isReplacedAtOnce,
+  type Replicas,
+  type Workload,
+  type WorkloadId,
+} from './workload.js'
+
+/** One workload, as a check has read it. */
+export interface Subject {
+  readonly id: WorkloadId
+  readonly workload: Workload
+  readonly pods: readonly PodRecord[]
+  readonly past: Past
+}
+
+/** `ready` counts only the available pods. */
+export interface Count extends Subject, Replicas {
+  readonly around: Surroundings
+  readonly available: readonly PodRecord[]
+  /** What the baseline demands. */
+  readonly expected: number
+  /** One for each expected pod that is not available. */
+  readonly gaps: readonly Gap[]
+  /** Old damage, and the extra pods of an update. */
+  readonly oldGaps: readonly Gap[]
+  /** These newly fail without the change, and so excuse the other pods of their template. */
+  readonly witnesses: readonly PodRecord[]
+  /** These were starting when the change opened, and have never become Ready. */
+  readonly neverStarted: readonly PodRecord[]
+}
+
+/** Only for the order of old damage: a crash loop does not report when it began. */
+const SECONDS_PER_CRASH = 60
+
+export function countOf(subject: Subject, around: Surroundings): Count {
+  const present = presentPods(subject)
+  const available = present.filter((pod) => isAvailable(pod, around))
+  const unavailable = present.filter((pod) => !isAvailable(pod, around))
+  const [ready, wanted] = [available.length, wantedOf(subject, present, around)]
+
+  const { before = { ready: wanted, wanted } } = subject.past
+  const neverStarted = unavailable.filter((pod) => hasNeverStarted(pod, subject.past, around))
+  const demanded = before === 'asItIs' ? Math.min(ready, wanted) : expectedPods(before, wanted)
+  const expected = Math.max(0, demanded - neverStarted.length)
+
+  const lacks = oldestFirst(unavailable, Math.max(0, wanted - present.length), around)
+  const firstLost = lacks.length - Math.max(0, expected - ready)
+  const sorted = {
+    old: lacks.slice(0, firstLost),
+    lost: lacks.slice(firstLost),
+    sinceBaseline: lacks.slice(wanted - expected),
+  }
+  const counted = { ...subject, around, available, ready, wanted, expected, neverStarted }
+  return { ...counted, ...withCauses(counted, sorted) }
+}
+
+/** If only failed pods of an operator are left, such as a crashed virtual machine, one of them counts. */
+function presentPods({ id, pods }: Subject): PodRecord[] {
+  const present = pods.filter((pod) => !isFinished(pod) && !(pod.terminating && isReplacedAtOnce(id)))
+  if (present.length > 0 || !isOfOperator(id)) return present
+  return pods.filter(({ phase, terminating }) => phase === 'Failed' && !terminating).slice(0, 1)
+}
+
+function wantedOf({ id, workload, past }: Subject, present: readonly PodRecord[], around: Surroundings): number {
+  // The number of an operator's pods falls with each eviction, so only the count before it shows how many it wants.
+  if (isOfOperator(id)) return Math.max(present.filter((pod) => !pod.terminating).length, past.evicted?.wanted ?? 0)
+  if (!isDaemonSet(id)) return workload.wanted
+  // The status leaves out a pod whose node was tainted later, and can count nodes that are gone.
+  const nodes = new Set(present.map(({ nodeName, name }) => nodeName ?? name))
+  return Math.max(nodes.size, Math.min(workload.wanted, around.living.size))
+}
+
+function hasNeverStarted(pod: PodRecord, { starting, sinceMs }: Past, around: Surroundings): boolean {
+  if (pod.ready || isStarting(pod, around) || !starting.includes(keyOf(pod.uid))) return false
+  return failingSeconds(pod) + 2 * ROUNDING_SECONDS >= (around.nowMs - sinceMs) / 1000
+}
+
+/** The baseline has only numbers, because damage moves with its pod. The longest failures count as the old ones. */
+function oldestFirst(pods: readonly PodRecord[], uncreated: number, around: Surroundings): Lack[] {
+  const secondsOf = (pod: PodRecord): number =>
+    isLooping(pod, around)
+      ? Math.min(pod.ageSeconds ?? 0, (pod.crash?.count ?? 0) * SECONDS_PER_CRASH)
+      : failingSeconds(pod)
+  const sorted = [...pods].sort((a, b) => secondsOf(b) - secondsOf(a))
+  return [
+    ...sorted.filter((pod) => !isStarting(pod, around)),
+    ...Array<Lack>(uncreated).fill(null),
+    ...sorted.filter((pod) => isStarting(pod, around)),
+  ]
+}

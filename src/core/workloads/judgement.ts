@@ -1,0 +1,113 @@
+// The one judgement of a workload (docs/adr/0041).
+import { selectsPod } from '../drain/disruption-budgets.js'
+import type { MaxUnavailable } from '../model/pool.js'
+import type { BudgetRecord } from '../pods.js'
+import { sayReasons } from '../progress.js'
+import { type Cause, type Gap, runsAmong } from './causes.js'
+import type { Count } from './count.js'
+import { isLooping } from './pod-health.js'
+import { isOfOperator, podsAtOnce, sayUnready } from './workload.js'
+
+/**
+ * - `whole`: the rollout goes on.
+ * - `recovering`: it goes on within the limit of the workload. The last check waits.
+ * - `harmed`: no node begins, and the rollout fails after `workloads.timeout`.
+ * - `tolerated`: it warns, and keeps within the limit.
+ */
+export type Verdict = 'whole' | 'recovering' | 'harmed' | 'tolerated'
+
+export interface Judged extends Count {
+  readonly verdict: Verdict
+  readonly why: string
+}
+
+export interface WorkloadLimits {
+  readonly maxUnavailable: MaxUnavailable
+  readonly budgets: readonly BudgetRecord[]
+}
+
+interface Row {
+  readonly verdict: Verdict
+  fits(count: Count, limits: WorkloadLimits): boolean
+  remark?(count: Count): string | false
+}
+
+const NAMED_PODS = 3
+export const NEW_TEMPLATE = 'Its pod template has changed meanwhile; if the new version is the cause, roll it back'
+const STUCK_UPDATE = 'Its update is stuck, and each node that restarts would get the failing version; roll it back'
+const ANY_CAUSE =
+  'The change may not be the cause, but a changed node can break pods elsewhere, for example through DNS'
+
+/** The first row that fits decides. */
+const TABLE: readonly Row[] = [
+  { verdict: 'whole', fits: ({ gaps }) => gaps.every(({ cause }) => cause === 'scaled') },
+  { verdict: 'harmed', fits: (count) => has(count, 'blamed'), remark: (count) => isUpdated(count) && NEW_TEMPLATE },
+  { verdict: 'harmed', fits: spreadsBadUpdate, remark: () => STUCK_UPDATE },
+  { verdict: 'harmed', fits: isOutage, remark: () => ANY_CAUSE },
+  { verdict: 'recovering', fits: (count) => has(count, 'starting', 'needsNode') },
+  { verdict: 'tolerated', fits: (count) => has(count, 'foreign'), remark: () => 'It also fails without the change' },
+  { verdict: 'tolerated', fits: (count) => has(count, 'optional'), remark: sayOptional },
+  { verdict: 'tolerated', fits: ({ ready }) => ready === 0, remark: () => 'Its node is down' },
+]
+
+export function judge(count: Count, limits: WorkloadLimits): Judged {
+  const row = TABLE.find(({ fits }) => fits(count, limits))
+  const named = has(count, 'blamed') ? gapsWith(count, 'blamed') : count.gaps
+  const why = [sayLack(count, named), row?.remark?.(count)].filter(Boolean).join('. ')
+  return { ...count, verdict: row?.verdict ?? 'whole', why }
+}
+
+export function gapsWith({ gaps }: Count, ...causes: readonly Cause[]): Gap[] {
+  return gaps.filter(({ cause }) => causes.includes(cause))
+}
+
+export function has(count: Count, ...causes: readonly Cause[]): boolean {
+  return gapsWith(count, ...causes).length > 0
+}
+
+export function failsOnChanged(count: Count): boolean {
+  return gapsWith(count, 'blamed').some(({ pod }) => count.around.changed.has(pod?.nodeName ?? ''))
+}
+
+export function budgetOf({ pods }: Count, budgets: readonly BudgetRecord[]): BudgetRecord | undefined {
+  return budgets.find((budget) => pods.some((pod) => selectsPod(budget, pod)))
+}
+
+/** True if the workload has lost all its pods, or more than both its budget and the spec allow. */
+function isOutage(count: Count, { maxUnavailable, budgets }: WorkloadLimits): boolean {
+  const { past, ready, expected, around } = count
+  if (!past.hasBaseline) return false
+  const failing = gapsWith(count, 'foreign')
+  // A workload that is younger than the baseline can lose only what it had. A crash loop is Ready now and then.
+  const had = failing.every(({ pod }) => pod && isLooping(pod, around)) ? 0 : past.mostReady
+  const lost = past.isNew ? Math.min(failing.length, had - ready) : failing.length
+  if (lost <= 0) return false
+  const budget = budgetOf(count, budgets)
+  const ofBudget = budget === undefined ? 0 : budget.expectedPods - budget.desiredHealthy
+  const isDown = ready === 0 && !has(count, 'starting', 'needsNode')
+  return isDown || lost > Math.max(ofBudget, podsAtOnce(expected, maxUnavailable))
+}
+
+/** The controller of a DaemonSet updates each pod that is not Ready, whatever its maxUnavailable is. */
+function spreadsBadUpdate({ workload, available, witnesses }: Count): boolean {
+  return workload.isUpdating === true && available.length > 0 && witnesses.some((pod) => !runsAmong(available, pod))
+}
+
+function isUpdated(count: Count): boolean {
+  const { workload, past, available } = count
+  if (past.evicted !== undefined && past.evicted.revision !== workload.revision) return true
+  return available.length > 0 && gapsWith(count, 'blamed').some(({ pod }) => pod && !runsAmong(available, pod))
+}
+
+function sayOptional({ id }: Count): string {
+  return isOfOperator(id) ? 'Check that its operator wants no more pods' : 'Pods with a negative priority stop nothing'
+}
+
+export function sayLack(count: Count, gaps: readonly Gap[]): string {
+  return `${count.id} has ${count.ready} of ${count.wanted} pods Ready: ${sayGaps(count, gaps)}`
+}
+
+export function sayGaps({ workload }: Count, gaps: readonly Gap[]): string {
+  const reasons = gaps.flatMap(({ pod }) => (pod ? sayUnready(pod) : []))
+  return sayReasons(reasons, NAMED_PODS) || (workload.whyNoPods ?? 'its controller has not created a new pod')
+}

@@ -1,0 +1,52 @@
+import type { Change } from '../change/change.js'
+import { reachOf } from '../change/reach.js'
+import { isDeletedByNoderoll } from '../leaving-nodes.js'
+import { isMarked } from '../model/marks.js'
+import type { ClusterNodes } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
+import { faultsOf } from '../safety/faults.js'
+import type { Timing } from './pod-health.js'
+
+/** The nodes and the time, as all workloads of one check share them. */
+export interface Surroundings extends Timing {
+  readonly nowMs: number
+  readonly living: ReadonlySet<string>
+  /** The nodes that run with the change, each with a time before its change. */
+  readonly changed: ReadonlyMap<string, number>
+  /** The healthy nodes that the change has not reached. */
+  readonly unchanged: ReadonlySet<string>
+  readonly inProgress: ReadonlySet<string>
+  /** How many living nodes the cluster has lost since the baseline. */
+  readonly lostNodes: number
+  /** How long this check has waited. */
+  readonly waitedSeconds: number
+}
+
+/** Returns the surroundings of a check that knows of no change. */
+export function surroundingsOf(nodes: readonly NodeRecord[], timing: Timing, nowMs: number): Surroundings {
+  const living = new Set(nodes.filter(isLiving).map(({ name }) => name))
+  const none = { changed: new Map<string, number>(), unchanged: new Set<string>(), inProgress: new Set<string>() }
+  return { ...timing, ...none, nowMs, living, lostNodes: 0, waitedSeconds: 0 }
+}
+
+/** The checks of the nodes answer for a changed node that has died. */
+function isLiving(node: NodeRecord): boolean {
+  return node.ready === 'ready' && !node.busyWith && node.noticeMark === undefined && !isDeletedByNoderoll(node)
+}
+
+/** Returns the healthy nodes that these changes have not reached. A pod on a broken node says nothing about a change. */
+export function unchangedNodes({ members, outsiders }: ClusterNodes, changes: readonly Change[]): Set<string> {
+  const reaches = changes.map(reachOf)
+  const reached = new Set(members.flatMap(({ machine, node }) => (reaches.some((of) => of(machine)) ? node?.name : [])))
+  const nodes = [...members.flatMap(({ node }) => node ?? []), ...outsiders].filter(
+    (node) =>
+      !reached.has(node.name) &&
+      !isMarked(node.marks) &&
+      faultsOf({ node, machine: null }, { before: { taints: [] } }, ['taint']).length === 0,
+  )
+  return new Set(nodes.map(({ name }) => name))
+}
+
+export function isLate({ waitedSeconds, timeoutSeconds }: Surroundings): boolean {
+  return waitedSeconds >= timeoutSeconds
+}

@@ -1,0 +1,141 @@
+// What judged workloads mean for a wait: it goes on, ends, or fails.
+
+import { mayLackOthers, needingMachine } from '../drain/evicted.js'
+import { skipRemedies } from '../remedies/for-workloads.js'
+import type { Harm } from '../steering/state.js'
+import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
+import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
+import { mayCrashAgain } from './pod-health.js'
+import { isLate, type Surroundings } from './surroundings.js'
+import { isDaemonSet, type WorkloadId } from './workload.js'
+
+export type Occasion =
+  /** These workloads keep the next node from starting. Older versions name only disturbed ones, beside the occasion. */
+  | { readonly kind: 'beforeNode'; readonly awaited?: readonly WorkloadId[] }
+  /** No new pod has proven a changed node of this pool yet. */
+  | { readonly kind: 'beforeChange'; readonly pool: string }
+  /** Each workload needs a Ready pod, unless that pod must wait for the deletion, as those of `tied` do. */
+  | { readonly kind: 'beforeDeletion'; readonly tied: readonly WorkloadId[]; readonly hasSpare: boolean }
+  /** Also checks the nodes of the open changes. */
+  | { readonly kind: 'atEnd' }
+
+/** What one look passes on to the next. The times count from the start of the wait. */
+export interface Wait {
+  /** This list only shrinks, because some pod of a busy cluster is always starting. */
+  readonly awaited: readonly WorkloadId[]
+  /** The workloads that have shown a fault, each with the time until which it must show no other. */
+  readonly doubted: ReadonlyMap<WorkloadId, number>
+  /** Null until the awaited workloads have recovered. */
+  readonly proofEndsAt: number | null
+}
+
+export interface Look {
+  readonly occasion: Occasion
+  readonly around: Surroundings
+  readonly judged: readonly Judged[]
+  /** True if the cluster must stay well for `proofSeconds`. */
+  readonly needsProof: boolean
+}
+
+export type Outcome =
+  | { readonly kind: 'waits'; readonly why: readonly string[] }
+  | { readonly kind: 'fails'; readonly harmed: readonly Judged[] }
+  | { readonly kind: 'passes' }
+  /** A workload is down until a node in progress is back, so a longer wait would prolong its outage. */
+  | { readonly kind: 'hurries' }
+
+/** A proof that has begun late may run this long past the time limit. */
+const OVERTIME_SECONDS = 60
+
+export function newWait(awaited: readonly WorkloadId[]): Wait {
+  return { awaited, doubted: new Map(), proofEndsAt: null }
+}
+
+export function afterWaiting(before: Wait, look: Look): { readonly wait: Wait; readonly outcome: Outcome } {
+  const { occasion, around, judged, needsProof } = look
+  const { waitedSeconds: now, proofSeconds, timeoutSeconds } = around
+  const isHurried = occasion.kind !== 'beforeNode' && judged.some(isDownForNode)
+  const mayExcuse = (one: Judged): boolean => isHurried && mayLackOthers(one)
+  const harmed = judged.filter((one) => one.verdict === 'harmed' && !mayExcuse(one))
+  const own = judged.filter(({ id }) => before.awaited.includes(id))
+  const lagging = laggingAmong(own, look).filter((one) => !mayExcuse(one) && !harmed.includes(one))
+
+  const overdue = [...harmed, ...lagging.filter((one) => occasion.kind === 'beforeDeletion' || has(one, 'needsNode'))]
+  if (isLate(around) && overdue.length > 0) return { wait: before, outcome: { kind: 'fails', harmed: overdue } }
+  const open = [...harmed, ...(isLate(around) ? [] : lagging)]
+  if (isHurried && open.length === 0) return { wait: before, outcome: { kind: 'hurries' } }
+
+  const wait: Wait = {
+    awaited: own.filter((one) => open.includes(one) || !hasRecovered(one) || one.ready === 0).map(({ id }) => id),
+    doubted: doubtsAfter(before, look),
+    proofEndsAt: before.proofEndsAt ?? (open.length === 0 && needsProof ? now + proofSeconds : null),
+  }
+  const proofs = [
+    ...[...wait.doubted].flatMap(([id, until]) =>
+      now <= until ? `${id} has had a fault, and must stay available` : [],
+    ),
+    ...(now < (wait.proofEndsAt ?? 0) ? [`the workloads must stay available for ${proofSeconds} s`] : []),
+  ]
+  const why = open.length > 0 ? open.map(sayOpen) : now < timeoutSeconds + OVERTIME_SECONDS ? proofs : []
+  return { wait, outcome: why.length > 0 ? { kind: 'waits', why } : { kind: 'passes' } }
+}
+
+function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] {
+  switch (occasion.kind) {
+    case 'beforeNode':
+      return awaited.filter((one) => {
+        // Without a baseline, the rollout repairs the very nodes for which these pods wait.
+        const gaps = gapsInLimit(one).filter(({ cause }) => one.past.hasBaseline || cause !== 'needsNode')
+        return gaps.length + undecidedPods(one).length > 0
+      })
+    case 'beforeDeletion':
+      return needingMachine(awaited, occasion.tied, occasion.hasSpare)
+    case 'beforeChange':
+      return awaited.filter((one) => has(one, 'starting') && !hasRecovered(one))
+    case 'atEnd':
+      return awaited.filter((one) => has(one, 'starting'))
+  }
+}
+
+/** After the time of the proof, no further workload begins its own. In a large cluster, some pod always has a hiccup. */
+function doubtsAfter({ doubted, proofEndsAt }: Wait, { judged, around, needsProof }: Look): Wait['doubted'] {
+  const { waitedSeconds: now, proofSeconds } = around
+  const isOpen = now <= (proofEndsAt ?? now)
+  const doubts = new Map(doubted)
+  for (const one of judged) {
+    const until = doubted.get(one.id)
+    if (until === undefined && !isOpen) continue
+    if (one.verdict === 'harmed') doubts.set(one.id, now + proofSeconds)
+    else if ((needsProof || until !== undefined) && isShaky(one)) doubts.set(one.id, Math.max(now, until ?? 0))
+  }
+  return doubts
+}
+
+/** Returns what one workload shows against a soak. A crash on a changed node keeps the soak open until it is decided. */
+export function harmInSoak(judged: Judged): Harm[] {
+  const { id, verdict, why, available, around } = judged
+  if (verdict === 'harmed')
+    return [{ id, why, ...(failsOnChanged(judged) ? { failsOnChanged: true } : { remedies: skipRemedies([judged]) }) }]
+  const crashed = available.find((pod) => around.changed.has(pod.nodeName ?? '') && mayCrashAgain(pod, around))
+  if (crashed === undefined || !isShaky(judged)) return []
+  return [{ id, why: `a pod of ${id} has crashed on ${crashed.nodeName}`, failsOnChanged: true }]
+}
+
+/** True if a needed pod has just crashed or turned unready. Only time tells a single fault from a lasting one. */
+export function isShaky(judged: Judged): boolean {
+  const { available, expected, ready, around } = judged
+  const crashed = available.filter((pod) => mayCrashAgain(pod, around)).length
+  return (
+    (crashed > 0 && ready - crashed < expected) ||
+    gapsWith(judged, 'starting').some(({ pod }) => pod && !pod.terminating && mayCrashAgain(pod, around)) ||
+    undecidedPods(judged).some(({ hasFailed }) => hasFailed)
+  )
+}
+
+function isDownForNode(judged: Judged): boolean {
+  return judged.ready === 0 && has(judged, 'needsNode') && !has(judged, 'starting', 'blamed') && !isDaemonSet(judged.id)
+}
+
+function sayOpen(judged: Judged): string {
+  return judged.gaps.length > 0 ? judged.why : sayLack(judged, [...gapsInLimit(judged), ...judged.oldGaps])
+}

@@ -1,0 +1,100 @@
+import type { WorkloadId } from '../../../core/workloads/workload.js'
+import { unlessAborted } from '../../../ports/deadline.js'
+import type { Watching } from '../../../ports/watching.js'
+import type { ClusterPods } from '../../../ports/workloads.js'
+import type { KubernetesApi } from '../client/api.js'
+import { list } from '../client/objects.js'
+import { Watch, type WatchEvent } from '../client/watch.js'
+import { indexedPod, PodIndex } from './pod-index.js'
+
+const WATCHED = { what: 'the pods of the cluster', path: '/api/v1/pods', query: {}, endsAfterSeconds: 10 }
+/** The API server ends each request of the watch in time. A longer silence means that the connection is broken. */
+const SILENT_MS = (WATCHED.endsAfterSeconds + 5) * 1000
+/** Time until an unused watch is stopped. It outlasts the change of one node. */
+const IDLE_MS = 900_000
+/** The header `Date` has whole seconds, and a large response takes time. A smaller difference is no wrong clock. */
+const LEAST_SKEW_MS = 2_000
+
+/** Follows all pods with one watch, so that the cost of a check does not grow with the cluster. */
+export class PodCache {
+  readonly #api: KubernetesApi
+  readonly #listeners = new Set<{ onChange(id: WorkloadId): void }>()
+  #index = new PodIndex()
+  #watch: Watch | null = null
+  #listing: Promise<void> | null = null
+  #open = new AbortController()
+  #heardAtMs = Number.NEGATIVE_INFINITY
+  #skewMs = 0
+  #idle: NodeJS.Timeout | undefined
+
+  constructor(api: KubernetesApi) {
+    this.#api = api
+  }
+
+  async read(freshness: 'now' | 'recent', signal: AbortSignal): Promise<ClusterPods> {
+    signal.throwIfAborted()
+    clearTimeout(this.#idle)
+    this.#idle = setTimeout(() => this.close(), IDLE_MS).unref()
+    if (freshness === 'now' || Date.now() - this.#heardAtMs > SILENT_MS) {
+      // All waiting callers share one list, so no caller can cancel it.
+      this.#listing ??= this.#listAndWatch(this.#open.signal).finally(() => {
+        this.#listing = null
+      })
+      await unlessAborted(this.#listing, signal)
+    }
+    return this.#index.view(() => Math.floor((Date.now() + this.#skewMs) / 1000) * 1000)
+  }
+
+  onChange(onChange: (id: WorkloadId) => void): Watching {
+    const listener = { onChange }
+    this.#listeners.add(listener)
+    return { close: () => this.#listeners.delete(listener) }
+  }
+
+  /** The next `read` begins again. */
+  close(): void {
+    clearTimeout(this.#idle)
+    this.#open.abort()
+    this.#open = new AbortController()
+    this.#stopWatching()
+    this.#index = new PodIndex()
+  }
+
+  #stopWatching(): void {
+    this.#watch?.close()
+    this.#watch = null
+    this.#heardAtMs = Number.NEGATIVE_INFINITY
+  }
+
+  async #listAndWatch(signal: AbortSignal): Promise<void> {
+    this.#stopWatching()
+    const call = { doing: `list ${WATCHED.what}`, path: WATCHED.path }
+    const { items, resourceVersion, dateMs } = await list(this.#api, call, indexedPod, signal)
+    signal.throwIfAborted()
+    const skewMs = (dateMs ?? Date.now()) - Date.now()
+    this.#skewMs = Math.abs(skewMs) < LEAST_SKEW_MS ? 0 : skewMs
+    this.#index.replaceAll(items)
+    this.#heardAtMs = Date.now()
+    let begins = 0
+    this.#watch = new Watch(this.#api, WATCHED, {
+      // After lost events, the next reader lists the pods again.
+      begin: async () => {
+        if (begins++ > 0) this.#stopWatching()
+        return resourceVersion ?? ''
+      },
+      tell: (event) => this.#tell(event),
+      ended: () => {
+        this.#heardAtMs = Date.now()
+      },
+    })
+  }
+
+  #tell({ type, object }: WatchEvent): void {
+    this.#heardAtMs = Date.now()
+    if (type === 'BOOKMARK') return
+    const pod = indexedPod(object)
+    if (type === 'DELETED') this.#index.remove(pod.uid)
+    else this.#index.update(pod)
+    if (pod.id !== null) for (const listener of this.#listeners) listener.onChange(pod.id)
+  }
+}

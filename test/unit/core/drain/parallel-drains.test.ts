@@ -1,0 +1,70 @@
+import fc from 'fast-check'
+import { afterEach, expect, it, vi } from 'vitest'
+import type { DrainOwner } from '../../../../src/activities/drain/drain-owner.js'
+import { pacer } from '../../../../src/activities/drain/pacer.js'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
+import { PortError } from '../../../../src/ports/errors.js'
+import { DRAIN_POLICY } from '../../../support/builders.js'
+import { DRAINED, KINDS, PodModel, sleep } from './pod-model.js'
+
+const DRAIN = fc.record({
+  beginsMs: fc.constantFrom(0, 0, 30, 2_000, 2_600),
+  lagMs: fc.constantFrom(0, 20, 300),
+  /** How long the workers of its first attempts live. */
+  lives: fc.array(fc.integer({ min: 50, max: 4_000 }), { maxLength: 2 }),
+})
+const STORY = fc.record({
+  id: fc.constantFrom(...(Object.keys(KINDS) as (keyof typeof KINDS)[])),
+  places: fc.array(fc.constantFrom(...DRAINED), { minLength: 2, maxLength: 9 }),
+  drains: fc.tuple(DRAIN, DRAIN, DRAIN),
+  isDeployed: fc.boolean(),
+  dice: fc.infiniteStream(fc.noBias(fc.nat(99))),
+})
+
+afterEach(() => {
+  vi.useRealTimers()
+  vi.restoreAllMocks()
+})
+
+async function drain(model: PodModel, node: string, plan: { beginsMs: number; lagMs: number; lives: number[] }) {
+  await sleep(1_000 + plan.beginsMs)
+  model.changeNode(node, { unschedulable: true })
+  const pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs: Date.now() }
+  for (const lifeMs of [...plan.lives, 600_000]) {
+    const diesAtMs = Date.now() + lifeMs
+    const job = { policy: DRAIN_POLICY, limitSeconds: 900, pace }
+    const pacing = pacer(model.workerStep(plan.lagMs, diesAtMs), job, {} as DrainOwner, () => undefined)
+    try {
+      while (Date.now() < diesAtMs && model.pods.some(({ nodeName }) => nodeName === node)) {
+        const due = model.podsSeen(plan.lagMs).filter(({ nodeName }) => nodeName === node)
+        const waiting = await pacing.hold(due)
+        for (const { uid } of due) if (!waiting.has(uid)) setTimeout(() => model.evict(uid), model.delay())
+        await sleep(250)
+      }
+    } catch (error) {
+      if (!(error instanceof PortError)) throw error
+    }
+    pacing.close()
+    await sleep(1_000)
+  }
+}
+
+it('keeps a workload within its limit in each order of three drains, lost workers and a deploy', async () => {
+  vi.useFakeTimers()
+  const property = fc.asyncProperty(STORY, async ({ id, places, drains, isDeployed, dice }) => {
+    const roll = (): number => dice.next().value
+    vi.spyOn(Math, 'random').mockImplementation(() => roll() / 100)
+    const model = new PodModel(id, places, roll)
+
+    const all = Promise.all([
+      isDeployed && model.deploy(),
+      ...drains.map((plan, at) => drain(model, `w-${at + 1}`, plan)),
+    ])
+    while (vi.getTimerCount() > 0) await vi.advanceTimersByTimeAsync(60_000)
+    await all
+
+    expect(model.pods.map(({ nodeName }) => nodeName)).toEqual(places.map(() => 'w-4'))
+    expect(places.length - model.fewest).toBeLessThanOrEqual(places.length < 8 ? 1 : 2)
+  })
+  await fc.assert(property, { numRuns: 100, endOnFailure: true })
+})

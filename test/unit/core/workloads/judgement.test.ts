@@ -1,0 +1,178 @@
+import { describe, expect, it } from 'vitest'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { skipRemedies } from '../../../../src/core/remedies/for-workloads.js'
+import { unchangedNodes } from '../../../../src/core/workloads/surroundings.js'
+import { aNode } from '../../../support/builders.js'
+import {
+  AGENT,
+  BUSY,
+  budgetFor,
+  DB,
+  EVICTED,
+  fails,
+  judged,
+  LATE,
+  LOOPS,
+  OPERATED,
+  on,
+  PENDING,
+  type Pod,
+  RESTARTED,
+  type Situation,
+  starts,
+  V2,
+} from './situations.js'
+
+type Row = [string, Pod[], Situation]
+const ONE_BROKEN = { before: { ready: 3, wanted: 4 } }
+const OLD = { unreadySeconds: 8_000 }
+const SUCCESSOR = { ageSeconds: 590 }
+const UPDATED = { workload: { revision: 'b' }, past: EVICTED }
+
+const TABLE: Record<string, Row[]> = {
+  whole: [
+    ['is as broken as before, now on a changed node', [fails('new-1')], { past: ONE_BROKEN }],
+    ['was in a crash loop before', [on('new-1', LOOPS)], { past: ONE_BROKEN }],
+    [
+      'never ran, and has grown',
+      [fails('new-1'), fails('new-2')],
+      { wanted: 2, past: { before: { ready: 0, wanted: 1 } } },
+    ],
+    [
+      'was starting at the baseline, and has never run',
+      [fails('old-1', { unreadySeconds: 620 })],
+      { past: { starting: ['uid-0'] } },
+    ],
+    ['has restarted once', [on('new-1', RESTARTED)], {}],
+    ['crashes once a day', [on('new-1', { crash: { count: 30, ranSeconds: 86_400, upSeconds: 5 } })], {}],
+    ['has left its crash loop', [on('new-1', { crash: { count: 3, ranSeconds: 10, upSeconds: 60 } })], {}],
+    [
+      'has grown beyond the room of the cluster',
+      [PENDING, PENDING, PENDING],
+      { wanted: 7, past: { ...EVICTED, mostReady: 4 } },
+    ],
+    ['was scaled to zero', [], { wanted: 0, past: EVICTED }],
+    ['keeps its old pods beside a bad deploy', [fails('new-1', V2)], { ready: 4 }],
+    ['has pods on a dead node', [fails('dead'), fails('dead')], {}],
+    ['has lost its room with a spot node', [PENDING, PENDING], { around: { lostNodes: 1 } }],
+    ['is new, and has no room', [PENDING], { wanted: 1, past: { isNew: true, mostReady: 0 } }],
+    [
+      'is broken while its nodes are being repaired',
+      [fails('new-1')],
+      { past: { hasBaseline: false, before: 'asItIs' } },
+    ],
+    ['VMSS-13 is a DaemonSet with a pod on a deleted machine', [fails('dead')], { id: AGENT }],
+  ],
+  recovering: [
+    ['starts a pod on a changed node', [starts('new-1')], {}],
+    ['has a pod that the scheduler has not seen', [{ ...PENDING, whyNotReady: null }], {}],
+    ['has no room while a node is away', [PENDING], { past: EVICTED, around: BUSY }],
+    [
+      'has a pod that waits for one without room',
+      [PENDING],
+      { id: DB, ready: 2, past: EVICTED, around: { ...BUSY, ...LATE } },
+    ],
+    ['is a DaemonSet with a pod on a node in progress', [fails('busy')], { id: AGENT, around: BUSY }],
+    ['is a DaemonSet that has crashed in a boot', [on('new-1', LOOPS)], { id: AGENT }],
+    [
+      'still gets a version that runs on changed nodes',
+      [starts('new-1', V2), on('new-2', V2)],
+      { ...UPDATED, around: LATE },
+    ],
+    ['waits for its operator', [], { id: OPERATED, ready: 3, past: EVICTED }],
+  ],
+  harmed: [
+    ['fails on a changed node', [fails('new-1')], {}],
+    ['is Ready between two crashes there', [on('new-1', LOOPS)], {}],
+    ['is a DaemonSet in a crash loop', [on('new-1', LOOPS)], { id: AGENT, around: LATE }],
+    ['is past its time to start there', [on('new-1', { ready: false, ageSeconds: 301 })], {}],
+    ['is new, and fails only there', [fails('new-1')], { past: { isNew: true, mostReady: 3 } }],
+    ['has lost its only pod on an unchanged node', [fails('old-1')], { wanted: 1, budgets: budgetFor(0, 1) }],
+    ['has lost half of its pods on unchanged nodes', [fails('old-1'), fails('old-1')], {}],
+    ['has lost them one by one', [fails('old-1'), fails('old-1')], { past: { excuses: ['web-0'] } }],
+    ['is new, has run, and is down', [fails('old-1')], { wanted: 1, past: { isNew: true } }],
+    [
+      'was starting at the baseline, has run, and is down',
+      [fails('old-1')],
+      { wanted: 1, past: { starting: ['uid-0'] } },
+    ],
+    ['was preempted', [PENDING, PENDING], {}],
+    [
+      'has no pod, because a webhook is down',
+      [],
+      { ready: 0, workload: { whyNoPods: 'webhook' }, past: { mostReady: 0 } },
+    ],
+    ['fails on both with different templates', [fails('new-1'), fails('old-1', V2)], { wanted: 8 }],
+    ['is only starting on the unchanged node', [fails('new-1'), starts('old-1')], { wanted: 8 }],
+    ['has only a hiccup there', [fails('new-1'), fails('old-1', { unreadySeconds: 5 })], { wanted: 8 }],
+    ['VMSS-13 also fails on a dead node', [fails('new-1'), fails('dead')], { id: AGENT }],
+    ['has only old damage on the unchanged node', [fails('new-1'), fails('old-1', OLD)], { past: ONE_BROKEN }],
+    ['does not start again after its eviction', [fails('old-1', SUCCESSOR)], { past: EVICTED }],
+    ['is restarted after that failure', [fails('old-1', V2)], { ...UPDATED, past: { ...EVICTED, hasFailed: true } }],
+    ['has no room although all nodes are back', [PENDING], { past: EVICTED }],
+    ['gets no successor', [], { ready: 3, past: EVICTED, around: LATE }],
+    [
+      'still gets a version that runs only on unchanged nodes',
+      [starts('new-1', V2), on('old-1', V2)],
+      { around: LATE },
+    ],
+    ['is a DaemonSet whose update is stuck', [fails('old-1', V2)], { id: AGENT, workload: { isUpdating: true } }],
+    ['was excused for a template that now runs', [fails('new-1')], { past: { excuses: ['v1'] } }],
+    ['is a crashed virtual machine', [fails('new-1', { phase: 'Failed' })], { id: OPERATED, ready: 0 }],
+  ],
+  tolerated: [
+    ['fails on one unchanged node', [fails('old-1')], {}],
+    ['stays within its budget', [fails('old-1'), fails('old-1')], { budgets: budgetFor(2) }],
+    ['newly fails on both, within its limit', [fails('new-1'), fails('old-1')], { wanted: 8 }],
+    ['fails on both after a deploy', [fails('new-1', V2), fails('old-1', V2)], { ...UPDATED, ready: 3 }],
+    [
+      'has old damage on the changed node, and new damage elsewhere',
+      [fails('new-1', OLD), fails('old-1')],
+      { past: ONE_BROKEN },
+    ],
+    ['has an excused pod that has moved', [fails('new-1')], { id: DB, past: { excuses: ['web-0'] } }],
+    ['has an excused template', [fails('new-1', V2)], { past: { excuses: ['v2'] } }],
+    ['is new, and crashes everywhere', [on('new-1', LOOPS), on('old-1', LOOPS)], { wanted: 2, past: { isNew: true } }],
+    ['is a placeholder', [{ ...PENDING, priority: -10 }], { wanted: 1, past: EVICTED }],
+    ['had its only pod on a dead node', [fails('dead')], { wanted: 1 }],
+    ['gets no pod from its operator', [], { id: OPERATED, ready: 3, past: EVICTED, around: LATE }],
+    [
+      'is a DaemonSet with a pod that its status leaves out',
+      [fails('old-1'), on('new-1'), on('new-2')],
+      { id: AGENT, wanted: 3, ready: 1 },
+    ],
+  ],
+}
+
+describe.each(Object.entries(TABLE))('the verdict is %s for a workload that', (verdict, rows) => {
+  it.each(rows)('%s', (_, pods, situation) => {
+    expect(judged(pods, situation).verdict).toBe(verdict)
+  })
+})
+
+describe('the words for a harmed workload', () => {
+  it('do not blame the change for an outage elsewhere, and offer to skip only that workload', () => {
+    const selector = { matchLabels: { app: 'web' }, matchExpressions: [] }
+    const down = judged([fails('old-1')], { wanted: 1, workload: { selector } })
+
+    expect(down.why).toMatch(/web has 0 of 1 pods Ready: pod shop\/web-0 on old-1 .*may not be the cause/)
+    expect(skipRemedies([down])[0]?.spec).toEqual({
+      workloads: { skip: [{ namespace: 'shop', matchLabels: { app: 'web' } }] },
+    })
+  })
+
+  it('name a crash loop, and do not offer to carry it to all nodes', () => {
+    const looping = judged([on('new-1', LOOPS)])
+
+    expect([looping.why, skipRemedies([looping])]).toEqual([expect.stringContaining('keeps crashing (3 restarts)'), []])
+  })
+})
+
+it.each<[string, Partial<NodeRecord>, boolean]>([
+  ['is healthy', {}, true],
+  ['has a taint of an administrator', { taints: ['gpu:NoSchedule'] }, true],
+  ['is not Ready', { ready: 'notReady' }, false],
+  ['has a full disk', { taints: ['node.kubernetes.io/disk-pressure:NoSchedule'] }, false],
+])('can have a witness on an unchanged node that %s', (_, node, counts) => {
+  expect(unchangedNodes({ members: [], outsiders: [aNode('w-1', node)] }, []).has('w-1')).toBe(counts)
+})

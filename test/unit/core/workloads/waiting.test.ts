@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest'
+import { afterWaiting, harmInSoak, newWait, type Occasion } from '../../../../src/core/workloads/waiting.js'
+import {
+  AROUND,
+  BUSY,
+  DB,
+  EVICTED,
+  fails,
+  judged,
+  LATE,
+  LOOPS,
+  on,
+  PENDING,
+  type Pod,
+  RESTARTED,
+  starts,
+  WEB,
+} from './situations.js'
+
+/** Looks each second. `others` are the pods of a second workload, for which the wait does not begin. */
+function endOf(occasion: Occasion, podsAt: (second: number) => Pod[], othersAt = (_second: number): Pod[] => []) {
+  let wait = newWait([WEB])
+  for (let second = 0; ; second++) {
+    const around = { ...AROUND, ...(occasion.kind === 'beforeChange' && BUSY), waitedSeconds: second }
+    const all = [
+      judged(podsAt(second), { around, past: EVICTED }),
+      judged(othersAt(second), { id: DB, wanted: 1, around }),
+    ]
+    const look = afterWaiting(wait, { occasion, around, judged: all, needsProof: occasion.kind !== 'beforeNode' })
+    if (look.outcome.kind !== 'waits') return [look.outcome.kind, second]
+    wait = look.wait
+  }
+}
+
+const END = { kind: 'atEnd' } as const
+const NODE = { kind: 'beforeNode' } as const
+const CHANGE = { kind: 'beforeChange', pool: 'worker' } as const
+const none = (): Pod[] => []
+const between = (from: number, to: number, pod: Pod) => (second: number) => (second >= from && second < to ? [pod] : [])
+const crashesEvery =
+  (ranSeconds: number, most = Infinity) =>
+  (second: number): Pod[] => {
+    const count = Math.min(most, Math.floor(second / ranSeconds))
+    return count === 0 ? [] : [on('new-1', { crash: { count, ranSeconds, upSeconds: second - count * ranSeconds } })]
+  }
+
+it.each<[string, Parameters<typeof endOf>, string, number]>([
+  ['pays the proof for a calm cluster', [END, none], 'passes', 30],
+  ['begins the proof when the pods have started', [END, between(0, 50, starts('new-1'))], 'passes', 80],
+  ['pays no proof before an ordinary node', [NODE, between(0, 50, starts('new-1'))], 'passes', 50],
+  ['pays it after a fault', [NODE, between(0, 50, fails('new-1'))], 'passes', 80],
+  ['finishes a proof that began late', [END, between(0, 590, starts('new-1'))], 'passes', 620],
+  ['fails a crash loop that is Ready at each look', [END, crashesEvery(25)], 'fails', 600],
+  ['fails it before the second machine', [CHANGE, crashesEvery(25)], 'fails', 600],
+  ['passes a single restart, once the next run is longer', [END, crashesEvery(20, 1)], 'passes', 82],
+  ['sees clients that fail during the proof', [CHANGE, none, between(20, 999, fails('old-1'))], 'fails', 600],
+  ['does not wait for later deploys', [END, none, between(5, 999, starts('old-1'))], 'passes', 30],
+  [
+    'does not prolong the outage of a pod that needs the node',
+    [CHANGE, () => [fails('new-1')], () => [PENDING]],
+    'hurries',
+    0,
+  ],
+])('a wait %s', (_, situation, kind, second) => {
+  expect(endOf(...situation)).toEqual([kind, second])
+})
+
+it.each<[string, Pod[], number]>([
+  ['a crash loop on the canary', [on('new-1', LOOPS)], 1],
+  ['a first crash there', [on('new-1', RESTARTED)], 1],
+  ['a restart elsewhere', [on('old-1', RESTARTED)], 0],
+  ['an outage elsewhere', [fails('old-1'), fails('old-1')], 1],
+  ['a small loss elsewhere', [fails('old-1')], 0],
+])('a soak and %s', (_, pods, harms) => {
+  expect(harmInSoak(judged(pods, { around: LATE }))).toHaveLength(harms)
+})
