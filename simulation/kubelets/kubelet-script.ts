@@ -33,7 +33,18 @@ export interface KubeletScript {
    */
   cannotStartPods: boolean
   /** Pods with one of these values in their label `app` start on this node, but fail their readiness probes. */
+  unreadyApps: readonly string[]
+  /** Pods of these apps crash at each start on this node, before they are Ready. */
   failingApps: readonly string[]
+  /** Pods of these apps become Ready on this node, and crash so many milliseconds after each start. */
+  crashingApps: Readonly<Record<string, number>>
+  /** The first back-off of a crash loop. It scales all later ones. A real kubelet has 10,000. */
+  backOffMs: number
+  /**
+   * The node drops connections from pods on other nodes. Its own pods stay Ready, because their probes come from the
+   * node. Their clients fail (`POD_NEEDS`).
+   */
+  isCutOff: boolean
   /** The kubelet reports DiskPressure. The node stays Ready, and Kubernetes taints it. No pod is evicted. */
   hasDiskPressure: boolean
   /** The version that the kubelet reports. */
@@ -60,7 +71,11 @@ export const NO_ODDITIES: Readonly<KubeletScript> = {
   clockAheadMs: 0,
   cannotReachApiServer: false,
   cannotStartPods: false,
+  unreadyApps: [],
   failingApps: [],
+  crashingApps: {},
+  backOffMs: 100,
+  isCutOff: false,
   hasDiskPressure: false,
   kubeletVersion: 'v1.36.0',
   devices: {},

@@ -120,6 +120,11 @@ export class SimulatedKubelets {
     this.#kubelet(machineName).reboot()
   }
 
+  /** Lets the containers of a pod crash once. Their kubelet restarts them. */
+  crashOnce(podName: string): void {
+    this.#pods.crashOnce(podName)
+  }
+
   /** Lets the kubelets report the ids and the boots of the hosts with their names. Resolves when their Nodes do. */
   async runOn(hosts: readonly KubeletHost[]): Promise<void> {
     const own = hosts.filter(({ name }) => this.#kubelets.has(name))

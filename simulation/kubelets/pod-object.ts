@@ -1,5 +1,6 @@
 import type { SimulatedMachine } from '../cloud/cloud-state.js'
 import type { KubeObject } from '../kube-api.js'
+import type { ContainerReport } from './container.js'
 
 export interface PodObject extends KubeObject {
   readonly spec: {
@@ -11,7 +12,7 @@ export interface PodObject extends KubeObject {
     readonly phase?: string
     readonly podIP?: string
     readonly startTime?: string
-    readonly containerStatuses?: readonly { readonly state?: { readonly waiting?: object } }[]
+    readonly containerStatuses?: readonly { readonly state?: ContainerReport['state'] }[]
     readonly conditions?: readonly { readonly type: string; readonly status: string }[]
   }
 }
@@ -29,11 +30,22 @@ export function hasScript(pod: PodObject, key: keyof typeof POD_SCRIPT): boolean
   return value !== undefined && value !== 'false'
 }
 
-/** The annotations for how long the containers of a pod need to start and to stop. */
+/**
+ * The annotation that names an app which the pod's readiness probe calls. The probe fails if that app has no Ready pod,
+ * or if one of them is out of reach: a Service sends requests to each Ready pod.
+ */
+export const POD_NEEDS = 'simulation.noderoll.io/needs'
+
+/** The annotations for how long the containers of a pod need to start and to stop, and how long they live. */
 export const POD_TIMES = {
   startMs: 'simulation.noderoll.io/start-ms',
   stopMs: 'simulation.noderoll.io/stop-ms',
+  crashAfterMs: 'simulation.noderoll.io/crash-after-ms',
 } as const
+
+export function appOf(pod: PodObject): string {
+  return pod.metadata.labels?.app ?? ''
+}
 
 export function startMsOf(pod: PodObject): number {
   return Number(pod.metadata.annotations?.[POD_TIMES.startMs] ?? 0)
@@ -53,37 +65,41 @@ export function isFinished(pod: PodObject): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed'
 }
 
-/** Builds a merge patch for the status of a pod whose containers run. */
+export interface Readiness {
+  readonly ready: boolean
+  readonly since: string
+}
+
+/** Builds a merge patch for the status of a pod whose containers have started. A crash loop keeps the phase Running. */
 export function runningPatch(
   pod: PodObject,
   machine: SimulatedMachine,
   podIP: string,
-  restarts: number,
-  startedAt: string,
-  ready: boolean = !hasScript(pod, 'neverReady'),
+  report: ContainerReport,
+  { ready, since }: Readiness,
 ): unknown {
+  const startTime = pod.status?.startTime ?? since
   const status = ready ? 'True' : 'False'
   return {
     metadata: { uid: pod.metadata.uid },
     status: {
-      phase: 'Running',
+      phase: report.state.terminated && pod.spec.restartPolicy === 'Never' ? 'Failed' : 'Running',
       hostIP: machine.ip,
       podIP,
       podIPs: [{ ip: podIP }],
-      startTime: pod.status?.startTime ?? startedAt,
+      startTime,
       conditions: ['PodScheduled', 'Initialized', 'ContainersReady', 'Ready'].map((type) => ({
         type,
         status: type.endsWith('Ready') ? status : 'True',
-        lastTransitionTime: startedAt,
+        lastTransitionTime: type.endsWith('Ready') ? since : startTime,
       })),
       containerStatuses: pod.spec.containers.map(({ name, image = 'none' }) => ({
         name,
         image,
         imageID: '',
         ready,
-        started: true,
-        restartCount: restarts,
-        state: { running: { startedAt } },
+        started: report.state.running !== undefined,
+        ...report,
       })),
     },
   }
@@ -94,7 +110,7 @@ export function runningPatch(
  * kubelet, the status does not contain the cause.
  */
 export function creatingPatch(pod: PodObject, restartCount: number, now: string): unknown {
-  if (pod.status?.containerStatuses?.[0]?.state?.waiting !== undefined) return null
+  if (pod.status?.containerStatuses?.[0]?.state?.waiting?.reason === 'ContainerCreating') return null
   const { containers } = pod.spec
   const message = `containers with unready status: [${containers.map(({ name }) => name).join(' ')}]`
   const conditions = [

@@ -1,14 +1,19 @@
 import type { SimulatedMachine } from '../cloud/cloud-state.js'
 import { hasStatus, type KubeApi } from '../kube-api.js'
+import { Container } from './container.js'
 import type { KubeletScript } from './kubelet-script.js'
 import {
+  appOf,
   creatingPatch,
   graceMsOf,
   hasScript,
   isFinished,
   isReady,
   notReadyPatch,
+  POD_NEEDS,
+  POD_TIMES,
   type PodObject,
+  type Readiness,
   runningPatch,
   startMsOf,
 } from './pod-object.js'
@@ -26,7 +31,13 @@ export interface PodsWorld {
 interface Pod {
   object: PodObject
   readonly ip: string
-  restarts: number
+  readonly container: Container
+  /** True if the API server does not have the container's state yet. */
+  mustReport: boolean
+  readiness?: Readiness | undefined
+  /** True if the program could not stay up at the last update. */
+  isDoomed?: boolean
+  runTimer?: NodeJS.Timeout
   /**
    * True if the pod's containers still have to start. The pod's status does not show this: after a restart of the
    * machine, it may still report running containers.
@@ -45,6 +56,8 @@ interface Pod {
 export class Pods {
   readonly #world: PodsWorld
   readonly #pods = new Map<string, Pod>()
+  /** The pods that need another app. */
+  readonly #clients = new Set<Pod>()
   #count = 0
 
   constructor(world: PodsWorld) {
@@ -65,33 +78,47 @@ export class Pods {
       const ip = `10.${244 + ((this.#count >> 16) & 7)}.${(this.#count >> 8) & 255}.${this.#count & 255}`
       const mustStart = object.status?.phase !== 'Running'
       const added: Pod = {
-        ...{ object, ip: object.status?.podIP ?? ip, restarts: 0, mustStart },
+        ...{ object, ip: object.status?.podIP ?? ip, container: new Container(), mustReport: false, mustStart },
         ...{ endsAt: null, endTimer: undefined, ended: false },
         updates: new RetryLoop(() => this.#update(added)),
       }
       pod = added
+      if (!mustStart) pod.container.start()
       this.#pods.set(uid, pod)
     } else {
       pod.object = object
     }
+    if (object.metadata.annotations?.[POD_NEEDS] !== undefined) this.#clients.add(pod)
     pod.updates.wake()
+    this.#wakeClients()
   }
 
   removed(uid: string): void {
     const pod = this.#pods.get(uid)
-    clearTimeout(pod?.endTimer)
-    pod?.updates.close()
-    this.#pods.delete(uid)
+    if (pod === undefined) return
+    this.#forget(pod)
+    this.#wakeClients()
+  }
+
+  crashOnce(name: string): void {
+    for (const pod of this.#pods.values()) {
+      if (pod.object.metadata.name !== name) continue
+      pod.container.crash(this.#world.script(pod.object.spec.nodeName ?? '').backOffMs)
+      pod.mustReport = true
+      pod.updates.wake()
+    }
   }
 
   nodeUp(nodeName: string, restarted: boolean): void {
     for (const pod of this.#podsOn(nodeName)) {
       if (restarted && !isFinished(pod.object)) {
-        pod.restarts += 1
+        pod.container.loseInBoot()
+        pod.readiness = undefined
         pod.mustStart = true
       }
       pod.updates.wake()
     }
+    this.#wakeClients()
   }
 
   /**
@@ -103,10 +130,23 @@ export class Pods {
       clearTimeout(pod.endTimer)
       pod.updates.wake()
     }
+    this.#wakeClients()
   }
 
   close(): void {
-    for (const uid of [...this.#pods.keys()]) this.removed(uid)
+    for (const pod of this.#pods.values()) this.#forget(pod)
+  }
+
+  #forget(pod: Pod): void {
+    clearTimeout(pod.endTimer)
+    clearTimeout(pod.runTimer)
+    pod.updates.close()
+    this.#pods.delete(pod.object.metadata.uid)
+    this.#clients.delete(pod)
+  }
+
+  #wakeClients(): void {
+    for (const client of this.#clients) client.updates.wake()
   }
 
   *#podsOn(nodeName: string): Iterable<Pod> {
@@ -128,7 +168,7 @@ export class Pods {
     const machine = this.#world.machine(nodeName)
     if (machine === undefined) return
     if (!this.#world.isUp(nodeName)) return await this.#machineIsOff(pod)
-    const { cannotReachApiServer, cannotStartPods, failingApps } = this.#world.script(nodeName)
+    const { cannotReachApiServer, cannotStartPods, unreadyApps } = this.#world.script(nodeName)
     if (cannotReachApiServer) return
     if (object.metadata.deletionTimestamp !== undefined) return await this.#end(pod)
     if (isFinished(object)) return
@@ -136,20 +176,39 @@ export class Pods {
     pod.startsAt ??= performance.now() + startMsOf(object)
     const leftMs = pod.startsAt - performance.now()
     if (pod.mustStart && leftMs > 0) return void setTimeout(() => pod.updates.wake(), leftMs + 1).unref()
-    const wantsReady = !hasScript(object, 'neverReady') && !failingApps.includes(object.metadata.labels?.app ?? '')
-    if (!pod.mustStart && isReady(object) === wantsReady) return
-    const patch = runningPatch(object, machine, pod.ip, pod.restarts, new Date().toISOString(), wantsReady)
-    pod.mustStart = false
+    const isUp = runContainer(pod, this.#world.script(nodeName))
+    const isUnready = hasScript(object, 'neverReady') || unreadyApps.includes(appOf(object))
+    await this.#report(pod, machine, isUp && !isUnready && this.#reachesServers(object))
+  }
+
+  async #report(pod: Pod, machine: SimulatedMachine, ready: boolean): Promise<void> {
+    const { object } = pod
+    if (!pod.mustReport && isReady(object) === ready) return
+    // Only a new value gets a new time. Source: Kubernetes, `updateLastTransitionTime` in pkg/kubelet/status.
+    if (pod.readiness?.ready !== ready) pod.readiness = { ready, since: new Date().toISOString() }
+    const patch = runningPatch(object, machine, pod.ip, pod.container.report(), pod.readiness)
+    pod.mustReport = false
     try {
       await this.#world.api.ok('PATCH', `${pathOf(object)}/status`, patch)
     } catch (error) {
-      pod.mustStart = true
+      pod.mustReport = true
       throw error
     }
   }
 
-  async #failToStart({ object, restarts }: Pod): Promise<void> {
-    const patch = creatingPatch(object, restarts, new Date().toISOString())
+  #reachesServers({ metadata, spec }: PodObject): boolean {
+    const app = metadata.annotations?.[POD_NEEDS]
+    if (app === undefined) return true
+    const nodes = [...this.#pods.values()]
+      .filter(({ object }) => appOf(object) === app && isReady(object) && !object.metadata.deletionTimestamp)
+      .map(({ object }) => object.spec.nodeName ?? '')
+    const isInReach = (node: string) =>
+      node === spec.nodeName || (this.#world.isUp(node) && !this.#world.script(node).isCutOff)
+    return nodes.length > 0 && nodes.every(isInReach)
+  }
+
+  async #failToStart({ object, container }: Pod): Promise<void> {
+    const patch = creatingPatch(object, container.report().restartCount, new Date().toISOString())
     if (patch !== null) await this.#world.api.ok('PATCH', `${pathOf(object)}/status`, patch)
   }
 
@@ -182,6 +241,26 @@ export class Pods {
       throw error
     }
   }
+}
+
+/** Starts, crashes or restarts the pod's container if that is due. Returns true if it can answer a probe. */
+function runContainer(pod: Pod, { failingApps, crashingApps, backOffMs }: KubeletScript): boolean {
+  const { object, container } = pod
+  if (!pod.mustStart && !container.isRunning && object.spec.restartPolicy === 'Never') return false
+  const ownMs = Number(object.metadata.annotations?.[POD_TIMES.crashAfterMs] ?? Infinity)
+  const upMs = failingApps.includes(appOf(object)) ? 0 : (crashingApps[appOf(object)] ?? ownMs)
+  // A repair skips the rest of the back-off, which a test would only wait for.
+  const starts = pod.mustStart || (pod.isDoomed === true && upMs === Infinity)
+  const isDue = container.msUntilNext(upMs, backOffMs) <= 0
+  if (starts) container.start()
+  else if (isDue) container.advance(backOffMs)
+  pod.mustReport ||= starts || isDue
+  pod.mustStart = false
+  pod.isDoomed = upMs < Infinity
+  clearTimeout(pod.runTimer)
+  const nextMs = Math.max(0, container.msUntilNext(upMs, backOffMs))
+  if (nextMs < Infinity) pod.runTimer = setTimeout(() => pod.updates.wake(), nextMs + 1).unref()
+  return container.isRunning && upMs > 0
 }
 
 function pathOf({ metadata }: PodObject): string {

@@ -4,6 +4,7 @@ import { startSimulatedCluster } from '../../simulation/cluster.js'
 import type { KubeObject } from '../../simulation/kube-api.js'
 import { createWorkloads } from '../../simulation/workloads.js'
 import { cleanCluster } from '../support/kubernetes/clean.js'
+import { clientOf, crashingAfter } from '../support/rollout/pod-faults.js'
 import { type RealControlPlane, realControlPlane } from '../support/run/parts.js'
 import { waitUntil } from '../support/wait.js'
 
@@ -39,7 +40,7 @@ const createPod = (name: string, { node = 'w-1', annotations = {}, finalizers = 
   kubernetes.api.ok('POST', PODS, {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, annotations, finalizers },
+    metadata: { name, labels: { app: name }, annotations, finalizers },
     spec: {
       ...{ nodeName: node, terminationGracePeriodSeconds: graceSeconds },
       containers: [{ name: 'main', image: 'none' }],
@@ -166,6 +167,38 @@ it('pods on a stopped machine are not Ready and do not end until the machine sta
   await untilGone('ends')
 
   expect(back?.status.containerStatuses[0].restartCount).toBe(1)
+  expect(back?.status.containerStatuses[0].lastState.terminated).toMatchObject({ exitCode: 255, reason: 'Unknown' })
+})
+
+it('a pod in a crash loop restarts at once, and then after a growing back-off', async () => {
+  await start()
+  cluster.kubelets.script('w-1', { backOffMs: 1_000 })
+  await createPod('web', { annotations: crashingAfter(700) })
+
+  for (const restartCount of [1, 2]) {
+    await untilRunning('web')
+    const seen = await untilPod('web', 'in a back-off', (one) => one?.status.containerStatuses[0].state.waiting)
+
+    expect(seen.pod?.status.containerStatuses[0]).toMatchObject({
+      ...{ ready: false, restartCount, lastState: { terminated: { exitCode: 1, reason: 'Error' } } },
+      state: { waiting: { reason: 'CrashLoopBackOff', message: expect.stringContaining(`back-off ${restartCount}s`) } },
+    })
+  }
+})
+
+it('a node that is cut off keeps its pods Ready, and their clients on other nodes fail', async () => {
+  await start({ workers: 2 })
+  await createPod('db')
+  await createPod('near', { annotations: clientOf('db') })
+  await createPod('far', { node: 'w-2', annotations: clientOf('db') })
+  await untilRunning('far')
+
+  cluster.kubelets.script('w-1', { isCutOff: true })
+  await untilPod('far', 'not Ready', (seen) => seen !== null && !isReady(seen))
+  expect((await kubernetes.api.list(PODS)).filter(isReady).map(({ metadata }) => metadata.name)).toEqual(['db', 'near'])
+
+  cluster.kubelets.script('w-1', { isCutOff: false })
+  await untilRunning('far')
 })
 
 it('simulated control plane nodes have mirror pods of the control plane components', async () => {

@@ -51,12 +51,12 @@ export class DaemonSetController implements Controller {
       byNode.set(node, [...(byNode.get(node) ?? []), pod])
     }
     const spec = podSpecOf(set)
-    let desired = 0
+    const places = new Set<string>()
     for (const node of this.#store.list(NODES)) {
       const pods = byNode.get(node.metadata.name) ?? []
       const isPlace = isWanted(spec, node)
       if (isPlace && untolerated(spec, node, ['NoSchedule', 'NoExecute']).length === 0) {
-        desired += 1
+        places.add(node.metadata.name)
         this.#ensureOne(set, spec, node, pods)
       } else if (!isPlace || untolerated(spec, node, ['NoExecute']).length > 0) {
         // Delete pods that do not match the node or do not tolerate a `NoExecute` taint. A `NoSchedule` taint affects
@@ -64,7 +64,7 @@ export class DaemonSetController implements Controller {
         this.#end(pods)
       }
     }
-    this.#writeStatus(set, desired)
+    this.#writeStatus(set, places)
   }
 
   #ensureOne(set: Workload, spec: PodSpec, node: Node, pods: readonly Pod[]): void {
@@ -83,12 +83,24 @@ export class DaemonSetController implements Controller {
     }
   }
 
-  #writeStatus(set: Workload, desired: number): void {
-    const pods = this.#pods.get(set.metadata.uid).filter((pod) => !isTerminating(pod))
+  /**
+   * A pod on a node that was tainted later counts only as misscheduled, even if it is Ready. Source: Kubernetes,
+   * `updateDaemonSetStatus` in pkg/controller/daemon/daemon_controller.go.
+   */
+  #writeStatus(set: Workload, places: ReadonlySet<string>): void {
+    const all = this.#pods
+      .get(set.metadata.uid)
+      .filter((pod) => !isTerminating(pod) && this.#store.find(NODES, '', nodeMeant(pod)))
+    const pods = all.filter((pod) => places.has(nodeMeant(pod)))
+    const desired = places.size
     const scheduled = pods.length
     const ready = pods.filter((pod) => isTrue(pod.status.conditions, 'Ready')).length
     const status: WorkloadStatus = {
-      ...{ currentNumberScheduled: scheduled, numberMisscheduled: 0, desiredNumberScheduled: desired },
+      ...{
+        currentNumberScheduled: scheduled,
+        numberMisscheduled: all.length - scheduled,
+        desiredNumberScheduled: desired,
+      },
       ...{ numberReady: ready, observedGeneration: set.metadata.generation ?? 0 },
       ...(scheduled === 0 ? {} : { updatedNumberScheduled: scheduled }),
       ...(ready === 0 ? {} : { numberAvailable: ready }),
