@@ -21,7 +21,7 @@ export function asIfHealthy({ servers, workloads }: World): World {
       isLeftCordoned: false,
       troubles: [],
     })),
-    workloads: workloads.map((one) => ({ ...one, pods: one.pods.map((pod) => ({ ...pod, isReady: true })) })),
+    workloads: workloads.map((one) => ({ ...one, pods: one.pods.map((pod) => ({ ...pod, state: 'available' })) })),
   }
 }
 
@@ -71,14 +71,26 @@ function missingReplacements(before: World, after: World, excused: ReadonlySet<s
   })
 }
 
+/** Objects to each loss, also to one about which noderoll only warns: a test must name what it breaks itself. */
 function harmedWorkloads(before: World, after: World, excused: ReadonlySet<string>): string[] {
   const earlier = new Map(before.workloads.map((workload) => [titleOf(workload), workload]))
   const fewerServers = Math.max(0, before.servers.length - after.servers.length)
   return after.workloads.flatMap((workload) => {
-    const had = earlier.get(titleOf(workload))?.pods.filter(({ isReady }) => isReady).length ?? 0
+    if (excused.has(workload.name)) return []
+    const was = earlier.get(titleOf(workload))
+    const has = workload.pods.filter(
+      ({ state, node }) => state === 'available' || state === 'unclear' || excused.has(node),
+    ).length
+    if (was === undefined) {
+      const isDown = has === 0 && workload.replicas !== 0 && workload.pods.some(({ state }) => state === 'down')
+      return isDown ? `${titleOf(workload)} is new, and has 0 Ready pods` : []
+    }
+    const runs = (node: string) => before.servers.some(({ name, isReady }) => name === node && isReady)
+    const had = was.pods.filter(
+      ({ state, node }) => state === 'available' || (state === 'starting' && runs(node)),
+    ).length
     const needs = workload.kind === 'DaemonSet' ? had - fewerServers : Math.min(had, workload.replicas ?? had)
-    const has = workload.pods.filter(({ isReady, node }) => isReady || excused.has(node)).length
-    if (has >= needs || excused.has(workload.name)) return []
+    if (has >= needs) return []
     return `${titleOf(workload)} has ${has} Ready pods, and had ${had}`
   })
 }

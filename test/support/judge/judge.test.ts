@@ -3,6 +3,7 @@ import { ScaleSetBed } from '../azure/scale-set-bed.js'
 import { markAsLeft, stopMachine } from '../rollout/batch-nodes.js'
 import { runWorkload } from '../rollout/batch-pods.js'
 import { describeRollout } from '../rollout/describe-rollout.js'
+import { crashingAfter, restartsOf, untilReadyInLoop } from '../rollout/pod-faults.js'
 import { makeNotReady } from '../rollout/story-world.js'
 import { beforeNth, DEPLOYMENTS, serving, setReady } from '../rollout/workloads.js'
 import { waitUntil } from '../wait.js'
@@ -107,6 +108,38 @@ describeRollout('the judge', { keepsWorker: true }, (bed) => {
     expect(await harmOf(() => breakApp('app', 1, 'w-1'))).toEqual([`${kind} default/app has 1 Ready pods, and had 2`])
     expect(await harmOf(async () => undefined)).toEqual([])
     expect(await harmOf(() => breakApp('app'), 'app')).toEqual([])
+  })
+
+  it('notices a crash loop while its pod is Ready, also in a new workload, and accepts an old one', async () => {
+    const { api } = bed.kube
+    const { kubelets } = await bed.startCluster({ workers: 1 })
+    await runWorkload(api, 'Deployment', 'web', { on: {} })
+
+    const harm = await harmOf(async () => {
+      await runWorkload(api, 'Deployment', 'new', { on: {}, annotations: crashingAfter(0), untilReady: false })
+      kubelets.script('w-1', { crashingApps: { web: 2_000 } })
+      await untilReadyInLoop(api, 'web')
+    })
+
+    expect(harm).toEqual([
+      'Deployment default/new is new, and has 0 Ready pods',
+      'Deployment default/web has 0 Ready pods, and had 1',
+    ])
+    expect(await harmOf(() => breakApp('web'))).toEqual([])
+  })
+
+  it('accepts one restart, and the restarts of boots', async () => {
+    const { api } = bed.kube
+    const { kubelets } = await bed.startCluster({ workers: 1 })
+    await runWorkload(api, 'StatefulSet', 'db', { on: {} })
+    const before = await worldOf(bed)
+
+    for (const count of [1, 2, 3]) {
+      if (count === 1) kubelets.crashOnce('db-0')
+      else kubelets.reboot('w-1')
+      await waitUntil(async () => (await serving(api, 'db')).map(restartsOf).includes(count), { for: 'the restart' })
+      expect(harmBetween(before, await worldOf(bed))).toEqual([])
+    }
   })
 
   it('accepts a workload that was scaled down or deleted', async () => {

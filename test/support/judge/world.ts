@@ -1,5 +1,6 @@
 import type { SimulatedMachine } from '../../../simulation/cloud/cloud-state.js'
 import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
+import type { ContainerReport } from '../../../simulation/kubelets/container.js'
 
 /** A machine with its Node. One of the two can be missing. */
 export interface Server {
@@ -19,13 +20,16 @@ export interface Server {
   readonly staticPods: readonly string[]
 }
 
+/** `unclear`: the pod is Ready after several crashes. Times in whole seconds do not show yet if its loop has ended. */
+type PodState = 'available' | 'starting' | 'unclear' | 'down'
+
 export interface Workload {
   readonly kind: string
   readonly namespace: string
   readonly name: string
   /** Null if the workload has no number of replicas, such as a DaemonSet. */
   readonly replicas: number | null
-  readonly pods: { readonly node: string; readonly isReady: boolean }[]
+  readonly pods: { readonly node: string; readonly state: PodState }[]
 }
 
 export interface World {
@@ -42,6 +46,8 @@ interface Owner {
 const APPS = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']
 /** The pods of these owners are not meant to run again. */
 const NO_WORKLOADS = ['Job', 'Node']
+/** A kubelet forgets earlier crashes after a run of this length. */
+const STABLE_MS = 600_000
 
 export async function readWorld(api: KubeApi, machines: readonly SimulatedMachine[], limitMs = 30_000): Promise<World> {
   const signal = AbortSignal.timeout(limitMs)
@@ -140,18 +146,37 @@ function workloadsOf(apps: readonly KubeObject[], pods: readonly KubeObject[]): 
     workloads.set(key, { kind: app.kind ?? '', namespace, name, replicas: app.spec.replicas ?? null, pods: [] })
   }
   for (const pod of pods) {
-    const { namespace = '', deletionTimestamp } = pod.metadata
+    const { namespace = '' } = pod.metadata
     const direct = ownerOf(pod)
     if (direct === undefined || NO_WORKLOADS.includes(direct.kind)) continue
+    // A placeholder exists to lose its room.
+    if (pod.spec.priority < 0) continue
     const above = ownerOf(objects.get(keyOf(direct.kind, namespace, direct.name)))
     const { kind, name } = above?.kind === 'Deployment' ? above : direct
     const key = keyOf(kind, namespace, name)
     if (!APPS.includes(kind) && !workloads.has(key))
       workloads.set(key, { kind, namespace, name, replicas: null, pods: [] })
-    const isReady = deletionTimestamp === undefined && hasReadyCondition(pod)
-    workloads.get(key)?.pods.push({ node: pod.spec.nodeName ?? '', isReady })
+    workloads.get(key)?.pods.push({ node: pod.spec.nodeName ?? '', state: stateOf(pod) })
   }
   return [...workloads.values()]
+}
+
+function stateOf(pod: KubeObject): PodState {
+  const containers: ContainerReport[] = pod.status?.containerStatuses ?? []
+  if (pod.metadata.deletionTimestamp !== undefined) return 'down'
+  if (!hasReadyCondition(pod))
+    return pod.spec.nodeName && pod.status?.phase === 'Pending' && containers.length === 0 ? 'starting' : 'down'
+  const leadMs = Math.min(...containers.map(msBeyondLastCrash))
+  if (leadMs < 1_000) return 'down'
+  return leadMs < 2_000 ? 'unclear' : 'available'
+}
+
+/** Returns by how much the present run has outlived the last one. One restart is no loop, nor is the restart of a boot. */
+function msBeyondLastCrash({ restartCount, state, lastState }: ContainerReport): number {
+  const last = lastState?.terminated
+  if (restartCount < 2 || last === undefined || last.reason.endsWith('Unknown') || !state.running) return Infinity
+  const livedMs = Date.parse(last.finishedAt) - Date.parse(last.startedAt)
+  return livedMs < STABLE_MS ? Date.now() - Date.parse(state.running.startedAt) - livedMs : Infinity
 }
 
 function ownerOf(object: KubeObject | undefined): Owner | undefined {
