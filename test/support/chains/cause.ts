@@ -1,12 +1,14 @@
+import type { KubeObject } from '../../../simulation/kube-api.js'
 import { type KubeletScript, NO_ODDITIES } from '../../../simulation/kubelets/kubelet-script.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import type { Answer, Call } from '../endpoints/receiver.js'
 import { reading } from '../open-change/endpoints.js'
 import { isCordoned, isReady } from '../rollout/batch-nodes.js'
+import { hasCrashedAgain, watchPods } from '../rollout/pod-faults.js'
 import type { RolloutBed } from '../rollout/rollout-bed.js'
 import { serving } from '../rollout/workloads.js'
 import { waitUntil } from '../wait.js'
-import type { ChainPlan, Fault } from './chain-plan.js'
+import { type ChainPlan, type Fault, mainAppOf } from './chain-plan.js'
 import type { ChainPool } from './chain-pool.js'
 
 interface Effect {
@@ -18,11 +20,16 @@ interface Effect {
 
 const QUICK = { timeout: '1s' }
 const NOT_READY = { verify: { ...QUICK, settle: 0 }, preflight: QUICK, workloads: QUICK }
+/** A pod in a crash loop must die before it proves the change. So these faults keep the long `workloads.timeout`. */
+const UP_MS = 200
 const EFFECTS: Partial<Record<Fault, Effect>> = {
   'boots too slowly': { damage: { notReadyMs: 2_500 }, limits: NOT_READY },
   'node is never Ready': { damage: { neverReady: true }, limits: NOT_READY },
   'DaemonSet crashes': { damage: { failingApps: ['agent'] }, limits: NOT_READY },
   'Deployment crashes': { damage: { failingApps: ['web'] }, limits: { workloads: QUICK } },
+  'DaemonSet has a crash loop': { damage: { crashingApps: { agent: UP_MS } } },
+  'Deployment has a crash loop': { damage: { crashingApps: { web: UP_MS } } },
+  'nodes are cut off': { damage: { isCutOff: true }, limits: { workloads: QUICK } },
   'node fails later': { damage: { neverReady: true }, limits: NOT_READY, isLate: true },
   'disk fills later': { damage: { hasDiskPressure: true }, limits: NOT_READY, isLate: true },
   'DaemonSet crashes later': { damage: { failingApps: ['agent'] }, limits: NOT_READY, isLate: true },
@@ -40,6 +47,7 @@ export class Cause {
   readonly #plan: ChainPlan
   readonly #effect: Effect
   readonly #damaged = new Set<string>()
+  readonly #crashingPods: () => KubeObject[]
   #state: 'latent' | 'active' | 'repaired'
 
   constructor(bed: RolloutBed, pool: ChainPool, plan: ChainPlan) {
@@ -47,6 +55,7 @@ export class Cause {
     this.#pool = pool
     this.#plan = plan
     this.#effect = EFFECTS[plan.fault] ?? {}
+    this.#crashingPods = this.#effect.damage?.crashingApps ? watchPods(bed, mainAppOf(plan)) : () => []
     this.#state = this.#effect.isLate ? 'latent' : 'active'
   }
 
@@ -59,6 +68,13 @@ export class Cause {
     const { limits = {} } = this.#effect
     // A new instance may take both limits to become Ready.
     return limits.verify && this.#plan.way.startsWith('replace') ? { ...limits, machineTimeout: '3s' } : limits
+  }
+
+  /** True if a step waits for a crash loop that will not end. */
+  isInVain(wait: string): boolean {
+    if (!this.isInForce || this.isWithdrawn || !wait.includes(`default/${mainAppOf(this.#plan)}`)) return false
+    const loops = (pod: KubeObject) => this.#damaged.has(pod.spec.nodeName) && hasCrashedAgain(pod)
+    return /^(awaitWorkloads|verify)/.test(wait) && this.#crashingPods().some(loops)
   }
 
   answer({ path, body }: Call): Answer {

@@ -18,8 +18,8 @@ const ATTEMPT = fc.record({
   /** If true, the operator releases the Lease of a terminated rollout first. */
   releasesFirst: fc.boolean(),
   /** What other people do after this rollout, and during it, before the step with the number `meanwhileAt`. */
-  afterwards: weighted({ nothing: 3, restart: 3, deploy: 1, scaling: 1, 'weeks pass': 3 }),
-  meanwhile: weighted({ nothing: 3, restart: 1, deploy: 1, scaling: 1 }),
+  afterwards: weighted({ nothing: 3, restart: 3, deploy: 1, scaling: 1, 'one crash': 1, 'weeks pass': 3 }),
+  meanwhile: weighted({ nothing: 3, restart: 1, deploy: 1, scaling: 1, 'one crash': 2 }),
   meanwhileAt: fc.integer({ min: 1, max: 24 }),
 })
 
@@ -28,11 +28,14 @@ const CHAIN = fc.record({
   atOnce: fc.constantFrom(1, 1, 2),
   bootMs: fc.constantFrom(0, 0, 300),
   fault: weighted({
-    none: 8,
+    none: 10,
     'boots too slowly': 1,
     'node is never Ready': 2,
     'DaemonSet crashes': 2,
     'Deployment crashes': 2,
+    'DaemonSet has a crash loop': 1,
+    'Deployment has a crash loop': 2,
+    'nodes are cut off': 2,
     'node fails later': 2,
     'DaemonSet crashes later': 2,
     'disk fills later': 2,
@@ -41,7 +44,15 @@ const CHAIN = fc.record({
   }),
   rules: fc.subarray(['canary soak', 'approval', 'last soak', 'hooks', 'gate'] as const, { maxLength: 3 }),
   life: fc.subarray(
-    ['broken critical pod', 'broken replica', 'dead node', 'local database', 'strict budget'] as const,
+    [
+      'broken critical pod',
+      'broken replica',
+      'dead node',
+      'local database',
+      'strict budget',
+      'old crash loop',
+      'unrelated outage',
+    ] as const,
     { maxLength: 3 },
   ),
   attempts: fc.array(ATTEMPT, { minLength: 2, maxLength: 4 }),
@@ -67,7 +78,21 @@ export function planChain(seed: number, number: number, ways: readonly ChainWay[
   if (plan === undefined || way === undefined) throw new Error(`there is no chain ${number}`)
   const size = plan.life.includes('dead node') ? 4 : plan.size
   const slowStart = Math.floor(number / ways.length) % 2 === 1
-  return { way, ...plan, size, slowStart, rules: [...new Set([...plan.rules, ...(NEEDED_RULES[plan.fault] ?? [])])] }
+  // Beside a bad change, the test could not tell which of the two has stopped a rollout.
+  const life = plan.life.filter((one) => one !== 'unrelated outage' || plan.fault === 'none')
+  return {
+    way,
+    ...plan,
+    life,
+    size,
+    slowStart,
+    rules: [...new Set([...plan.rules, ...(NEEDED_RULES[plan.fault] ?? [])])],
+  }
+}
+
+/** Returns the app with one pod on each node: the Deployment `web`, or the DaemonSet `agent`. */
+export function mainAppOf({ fault }: ChainPlan): 'web' | 'agent' {
+  return fault.startsWith('Deployment') ? 'web' : 'agent'
 }
 
 export function sayPlan({ way, size, atOnce, fault, rules, life, bootMs, slowStart }: ChainPlan): string {

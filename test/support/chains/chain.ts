@@ -6,9 +6,10 @@ import type { World } from '../judge/world.js'
 import { NO_ERRORS } from '../open-change/endpoints.js'
 import { leftOpenBy, outcomeOf, sayEnd } from '../open-change/ends.js'
 import { runWorkload } from '../rollout/batch-pods.js'
+import { waitsWhere } from '../rollout/pod-faults.js'
 import type { RolloutBed } from '../rollout/rollout-bed.js'
 import { Cause } from './cause.js'
-import type { Attempt, ChainPlan } from './chain-plan.js'
+import { type Attempt, type ChainPlan, mainAppOf } from './chain-plan.js'
 import { type ChainPool, startChainPool, type Version } from './chain-pool.js'
 import { Life } from './life.js'
 import { type Attempted, attempt, type Conduct, type Stage } from './operator.js'
@@ -61,6 +62,7 @@ export class Chain {
         this.#look()
         if (this.#meanwhile && --this.#meanwhile.steps === 0)
           await this.#happen(this.#meanwhile.event, ` before ${step}`)
+        await this.#life.beforeStep(step)
         await this.#cause.beforeStep(step)
       },
       onRequest: () => {
@@ -91,7 +93,7 @@ export class Chain {
   }
 
   async #setUp(receiver: Receiver): Promise<void> {
-    const [bed, { size, fault, bootMs }] = [this.#bed, this.#plan]
+    const [bed, { size, bootMs }] = [this.#bed, this.#plan]
     this.#pool = await startChainPool(bed, this.#plan)
     this.#cause = new Cause(bed, this.#pool, this.#plan)
     bed.cluster.cloud.state.delays.bootMs = bootMs
@@ -99,9 +101,10 @@ export class Chain {
     receiver.answer = (call) => this.#cause.answer(call)
     // Each node has one pod, so a crashed pod cannot recover by moving to an old node.
     const everywhere = { on: {}, replicas: size, apart: true }
-    if (fault === 'Deployment crashes') await runWorkload(bed.kube.api, 'Deployment', 'web', everywhere)
+    if (mainAppOf(this.#plan) === 'web') await runWorkload(bed.kube.api, 'Deployment', 'web', everywhere)
     else await runWorkload(bed.kube.api, 'DaemonSet', 'agent', { on: {}, replicas: size })
     await this.#life.begin()
+    bed.expiresAt = waitsWhere((wait) => this.#life.isInVain(wait) || this.#cause.isInVain(wait))
     await bed.startWorker()
     await this.#beginChange()
   }
@@ -236,7 +239,9 @@ export class Chain {
   }
 
   async #run(title: string, spec: RolloutRequest, conduct: Conduct): Promise<Attempted> {
-    const { end, acts } = await attempt(this.#stage, { ...spec, ...this.#life.advised }, conduct)
+    const { advised } = this.#life
+    const workloads = { ...spec.workloads, ...advised.workloads }
+    const { end, acts } = await attempt(this.#stage, { ...spec, ...advised, workloads }, conduct)
     this.#look()
     const isTerminated = acts.some((act) => act.startsWith('terminate'))
     if (acts.includes('approved')) this.#change.approval = isTerminated ? 'unsure' : 'given'
@@ -274,7 +279,8 @@ export class Chain {
   /** Checks the world after "done". With `version`, the whole pool must have this version. */
   async #checkWorld(version: Version | null): Promise<void> {
     const { before, reach } = this.#change
-    for (const harm of harmBetween(before, await worldOf(this.#bed))) this.#violate('false done', harm)
+    for (const harm of harmBetween(before, await worldOf(this.#bed), this.#life.broken))
+      this.#violate('false done', harm)
     const { size } = this.#plan
     const expected = version === 'old' ? size : size - this.#life.staysOld
     if (version !== null && (reach.with(version).length !== expected || reach.machines().length !== size))

@@ -4,13 +4,15 @@ import { outcomeOf, sayEnd } from '../open-change/ends.js'
 import { follow, remediesOf } from '../open-change/remedies.js'
 import { addBudget, PODS, podsOf } from '../rollout/batch-pods.js'
 import { followPods } from '../rollout/placed-pods.js'
+import { clientOf, crashingAfter, restartsOf, untilReadyInLoop } from '../rollout/pod-faults.js'
 import type { RolloutBed, RolloutEnd } from '../rollout/rollout-bed.js'
 import { NEVER_READY, serving, setReady } from '../rollout/workloads.js'
-import type { Attempt, ChainPlan } from './chain-plan.js'
+import { waitUntil } from '../wait.js'
+import { type Attempt, type ChainPlan, mainAppOf } from './chain-plan.js'
 
 /** Something that really needs a person, and the stop that it may cause once. */
 interface Obstacle {
-  readonly type: string
+  readonly types: readonly string[]
   readonly step: string
   readonly reason: string
 }
@@ -21,6 +23,8 @@ export class Life {
   dead: string | undefined
   /** What the operator has added to the spec, because a remedy said so. */
   advised: Partial<RolloutRequest> = {}
+  /** The workloads that other people have broken since the first rollout began. */
+  readonly broken = new Set<string>()
   readonly #bed: RolloutBed
   readonly #plan: ChainPlan
   readonly #ops: Living
@@ -55,10 +59,10 @@ export class Life {
       this.dead = nodes.at(-1) ?? ''
       await ops.die(this.dead)
       // Kubernetes marks the pods of such a node as not Ready.
-      await ops.crash(this.#plan.fault === 'Deployment crashes' ? 'web' : 'agent', this.dead)
-      this.#bed.cluster.kubelets.script(this.dead, { failingApps: ['web', 'agent'] })
+      await ops.crash(mainAppOf(this.#plan), this.dead)
+      this.#bed.cluster.kubelets.script(this.dead, { unreadyApps: ['web', 'agent'] })
       if (!this.#replaces)
-        this.#obstacles.add({ type: 'PreflightFailed', step: 'preflight', reason: `node ${this.dead} is not ready` })
+        this.#obstacles.add({ types: ['PreflightFailed'], step: 'preflight', reason: `node ${this.dead} is not ready` })
     }
     await ops.workload('Deployment', 'api', 2)
     if (life.includes('broken replica')) await this.#addBrokenReplica(nodes[0] ?? '')
@@ -66,9 +70,28 @@ export class Life {
     if (life.includes('strict budget')) {
       await ops.workload('Deployment', 'ledger', 1)
       await addBudget(ops.api, 'ledger', 1)
-      this.#obstacles.add({ type: 'DrainBlocked', step: 'drain', reason: 'budget default/ledger' })
+      this.#obstacles.add({ types: ['DrainBlocked'], step: 'drain', reason: 'budget default/ledger' })
     }
-    this.#shortenWaits()
+    if (life.includes('old crash loop')) {
+      await ops.workload('Deployment', 'leaky', 1, { annotations: crashingAfter(400), untilReady: false })
+      await untilReadyInLoop(ops.api, 'leaky')
+    }
+    if (life.includes('unrelated outage')) {
+      await ops.workload('Deployment', 'relay', 1)
+      await ops.workload('Deployment', 'mail', 1, { annotations: clientOf('relay') })
+    }
+    // With so many clients, a single node that is cut off takes more of them than the limit allows.
+    if (this.#plan.fault === 'nodes are cut off')
+      await ops.workload('Deployment', 'front', 2 * size, { annotations: clientOf('agent') })
+  }
+
+  /** Begins the unrelated outage with the first node. It lasts, so it stops a good change until the spec skips it. */
+  async beforeStep(step: string): Promise<void> {
+    if (step !== 'cordonNodes' || !this.#plan.life.includes('unrelated outage') || this.broken.has('mail')) return
+    this.broken.add('mail')
+    await this.#ops.scale('Deployment', 'relay', 0)
+    await this.#ops.untilStatus('Deployment', 'mail', 0)
+    this.#obstacles.add({ types: ['WorkloadsUnhealthy', 'SoakFailed'], step: 'awaitWorkloads', reason: 'default/mail' })
   }
 
   async happen(event: Attempt['afterwards']): Promise<void> {
@@ -76,13 +99,14 @@ export class Life {
     if (event === 'deploy') await ops.deploy('Deployment', 'api', { version: `${number}` })
     if (event === 'scaling') await ops.scale('Deployment', 'api', 2 + (number % 2))
     if (event === 'weeks pass' && (await this.#bed.record())) await ops.letDaysPass(21)
+    if (event === 'one crash') await this.#crashOnce()
     if (event === 'restart') await this.#restartFailing({ 'kubectl.kubernetes.io/restartedAt': `${number}` })
   }
 
   /** If a real obstacle has stopped the rollout, follows the first remedy that a program can follow, and returns its text. */
   async overcome(end: RolloutEnd): Promise<string | null> {
     const obstacle = [...this.#obstacles].find(
-      ({ type, reason }) => outcomeOf(end) === type && sayEnd(end).includes(reason),
+      ({ types, reason }) => types.includes(outcomeOf(end)) && sayEnd(end).includes(reason),
     )
     const remedy = remediesOf(end).find(
       ({ kind, command, spec }) => (command ?? spec) && kind !== 'undo' && kind !== 'accept',
@@ -90,7 +114,6 @@ export class Life {
     if (obstacle === undefined || remedy === undefined) return null
     this.advised = await follow(this.#bed, remedy, this.advised)
     this.#obstacles.delete(obstacle)
-    this.#shortenWaits()
     return remedy.text
   }
 
@@ -102,9 +125,20 @@ export class Life {
     return true
   }
 
-  #shortenWaits(): void {
-    const waits = [...this.#obstacles].map(({ step, reason }) => `^${step}.*${reason}`)
-    this.#bed.expiresAt = waits.length === 0 ? null : new RegExp(waits.join('|'))
+  /** True if a step waits for an obstacle that only a person can remove. */
+  isInVain(wait: string): boolean {
+    return [...this.#obstacles].some(({ step, reason }) => wait.startsWith(step) && wait.includes(reason))
+  }
+
+  async #crashOnce(): Promise<void> {
+    const pod = (await serving(this.#ops.api, 'api')).find((one) => restartsOf(one) === 0)
+    if (pod === undefined) return
+    const { name } = pod.metadata
+    this.#bed.cluster.kubelets.crashOnce(name)
+    // The step can be the last one, and the judge does not wait for a recovery.
+    const isOver = async () =>
+      (await podsOf(this.#ops.api, 'api')).every((one) => one.metadata.name !== name || restartsOf(one) > 0)
+    await waitUntil(isOver, { for: `the restart of ${name}` })
   }
 
   /** `queue-1` has damaged data, so it fails on each node. */
@@ -131,7 +165,7 @@ export class Life {
   /** The first answer of a team to a failing application. The embedded controllers replace no pod of a DaemonSet. */
   async #restartFailing(annotations: object): Promise<void> {
     const ops = this.#ops
-    if (this.#plan.fault === 'Deployment crashes') return void (await ops.deploy('Deployment', 'web', annotations))
+    if (mainAppOf(this.#plan) === 'web') return void (await ops.deploy('Deployment', 'web', annotations))
     await ops.deploy('DaemonSet', 'agent', annotations)
     const working = (await serving(ops.api, 'agent')).map(({ spec }) => spec.nodeName)
     for (const { spec } of await podsOf(ops.api, 'agent'))
