@@ -3,6 +3,11 @@
 //	app                     waits for SIGTERM, as the sandbox container of a pod
 //	app serve DELAY         answers HTTP requests on port 8080, after DELAY such as 5s
 //	app request NAME=URL... sends requests until SIGTERM, and prints a line of JSON for each
+//
+// With WITHOUT_HOST_SERVICE, a server needs port 8080 of HOST_IP. The value says what it does if that port is closed:
+//
+//	crashes  exits soon after its first answer to /ready
+//	fails    answers each request with an error, except /ready
 package main
 
 import (
@@ -10,6 +15,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"os/signal"
@@ -22,6 +28,7 @@ import (
 const (
 	// A pod gets SIGTERM before every kube-proxy has removed it from its Service.
 	serveAfterSignal = 5 * time.Second
+	crashAfterReady  = 2 * time.Second
 	requestInterval  = 200 * time.Millisecond
 	requestTimeout   = 3 * time.Second
 	longestTraffic   = 2 * time.Hour
@@ -47,13 +54,36 @@ func serve(running context.Context, delayText string) {
 	if err != nil {
 		log.Fatal(err)
 	}
-	http.HandleFunc("/", func(response http.ResponseWriter, _ *http.Request) { response.WriteHeader(http.StatusOK) })
+	fault := faultOnThisHost()
+	http.HandleFunc("/ready", func(http.ResponseWriter, *http.Request) {
+		if fault == "crashes" {
+			time.AfterFunc(crashAfterReady, func() { log.Fatal("the service of the host is missing") })
+		}
+	})
+	http.HandleFunc("/", func(response http.ResponseWriter, _ *http.Request) {
+		if fault == "fails" {
+			response.WriteHeader(http.StatusInternalServerError)
+		}
+	})
 	go func() {
 		time.Sleep(delay)
 		log.Fatal(http.ListenAndServe(":8080", nil))
 	}()
 	<-running.Done()
 	time.Sleep(serveAfterSignal)
+}
+
+func faultOnThisHost() string {
+	fault := os.Getenv("WITHOUT_HOST_SERVICE")
+	if fault == "" {
+		return ""
+	}
+	connection, err := net.Dial("tcp", os.Getenv("HOST_IP")+":8080")
+	if err != nil {
+		return fault
+	}
+	connection.Close()
+	return ""
 }
 
 type outcome struct {

@@ -45,6 +45,10 @@ export abstract class Cluster {
     return service.spec.clusterIP
   }
 
+  serviceOf({ name }: Workload): Promise<KubeObject> {
+    return this.api.ok('GET', `/api/v1/namespaces/default/services/${name}`)
+  }
+
   nodeObjects(): Promise<KubeObject[]> {
     return this.api.list('/api/v1/nodes')
   }
@@ -53,11 +57,16 @@ export abstract class Cluster {
     return this.api.list(`/api/v1/namespaces/default/pods?labelSelector=app=${name}`)
   }
 
-  /** Creates workloads, and waits until their pods are Ready. */
-  async deploy(workloads: readonly Workload[]): Promise<void> {
+  /** Creates workloads for which no method waits, such as broken ones. */
+  async create(workloads: readonly Workload[]): Promise<void> {
     const file = join(this.hosts.folder, 'workloads.json')
     await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: workloads.flatMap(objectsOf) }))
     await this.kubectl('create', '--validate=false', '--filename', file)
+  }
+
+  /** Creates workloads, and waits until their pods are Ready. */
+  async deploy(workloads: readonly Workload[]): Promise<void> {
+    await this.create(workloads)
     this.#workloads.push(...workloads)
     await this.untilWorkloadsRun()
   }

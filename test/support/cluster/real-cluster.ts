@@ -18,7 +18,7 @@ export { isReady, PATIENTLY }
 export const NODES: readonly string[] = ['w-1', 'w-2', 'w-3']
 const CONTROL_PLANE = 'c-1'
 
-/** A control plane and three nodes with a real kubelet, kube-proxy and containerd. See test/cluster/README.md. */
+/** A control plane and nodes with a real kubelet, kube-proxy and containerd. See test/cluster/README.md. */
 export class RealCluster extends Cluster {
   readonly hosts: SimulatedHosts
   readonly cloud: SimulatedCloud
@@ -29,24 +29,29 @@ export class RealCluster extends Cluster {
   readonly credentials: Credentials
   readonly api: KubeApi
 
-  private constructor(hosts: SimulatedHosts, cloud: SimulatedCloud, programs: ClusterPrograms) {
+  private constructor(
+    hosts: SimulatedHosts,
+    cloud: SimulatedCloud,
+    programs: ClusterPrograms,
+    names: readonly string[],
+  ) {
     super()
     this.hosts = hosts
     this.cloud = cloud
     this.programs = programs
     this.controlPlane = hosts.host(CONTROL_PLANE)
     this.client = this.controlPlane
-    this.nodes = NODES.map((name) => hosts.host(name))
-    this.credentials = new Credentials(this.controlPlane.address, NODES)
+    this.nodes = names.map((name) => hosts.host(name))
+    this.credentials = new Credentials(this.controlPlane.address, names)
     this.api = new KubeApi(this.credentials.accessOf(ADMIN))
   }
 
   /** Resolves when all nodes accept pods. */
-  static async start(versions: Upgrade): Promise<RealCluster> {
+  static async start(versions: Upgrade, names: readonly string[] = NODES): Promise<RealCluster> {
     requireIsolation()
     const programs = await ensureClusterPrograms(versions)
-    const hosts = await SimulatedHosts.start([...NODES, CONTROL_PLANE], programs.packages, { kubelets: true })
-    const cluster = new RealCluster(hosts, await startHostCloud(hosts, NODES), programs)
+    const hosts = await SimulatedHosts.start([...names, CONTROL_PLANE], programs.packages, { kubelets: true })
+    const cluster = new RealCluster(hosts, await startHostCloud(hosts, names), programs, names)
     try {
       await cluster.#setUp()
       return cluster
@@ -67,7 +72,7 @@ export class RealCluster extends Cluster {
 
   async untilNodesAcceptPods(): Promise<void> {
     const acceptsPods = (node: KubeObject) => isReady(node) && node.spec.taints === undefined
-    const allAcceptPods = async () => (await this.nodeObjects()).filter(acceptsPods).length === NODES.length
+    const allAcceptPods = async () => (await this.nodeObjects()).filter(acceptsPods).length === this.nodes.length
     await waitUntil(allAcceptPods, { for: 'the nodes', ...PATIENTLY })
   }
 

@@ -1,3 +1,4 @@
+import type { KubeObject } from '../../../simulation/kube-api.js'
 import { waitUntil } from '../wait.js'
 import { type Cluster, PATIENTLY } from './cluster.js'
 import { BIN } from './host-setup.js'
@@ -32,13 +33,27 @@ export class Traffic {
 
 /** Sends five requests a second to each Service while `action` runs. */
 export async function underTraffic<T>(cluster: Cluster, action: () => Promise<T>): Promise<[T, Traffic]> {
+  const services = await cluster.api.list('/api/v1/namespaces/default/services?labelSelector=app')
+  for (const service of services) await untilServiceAnswers(cluster, service)
+  return underTrafficTo(cluster, services, action)
+}
+
+const urlOf = (cluster: Cluster, service: KubeObject): string => `http://${cluster.addressOf(service)}:${PORT}`
+
+export async function untilServiceAnswers(cluster: Cluster, service: KubeObject): Promise<void> {
+  const url = urlOf(cluster, service)
+  const request = () => cluster.client.run(`curl --fail --noproxy '*' --max-time 1 ${url}`)
+  await waitUntil(request, { for: url, ...PATIENTLY })
+}
+
+/** Like `underTraffic`, but begins even if these Services are down. */
+export async function underTrafficTo<T>(
+  cluster: Cluster,
+  services: readonly KubeObject[],
+  action: () => Promise<T>,
+): Promise<[T, Traffic]> {
   const { client } = cluster
-  const targets: string[] = []
-  for (const service of await cluster.api.list('/api/v1/namespaces/default/services?labelSelector=app')) {
-    const url = `http://${cluster.addressOf(service)}:${PORT}`
-    await waitUntil(() => client.run(`curl --fail --noproxy '*' --max-time 1 ${url}`), { for: url, ...PATIENTLY })
-    targets.push(`${service.metadata.name}=${url}`)
-  }
+  const targets = services.map((service) => `${service.metadata.name}=${urlOf(cluster, service)}`)
   await client.run(
     `systemd-run --unit=traffic -p StandardOutput=truncate:${OUTPUT} ${BIN}/app request ${targets.join(' ')}`,
   )

@@ -14,13 +14,20 @@ export interface Workload {
   readonly claim?: string
   /** The address of a Service without which its pods are not Ready. */
   readonly needs?: string
+  /** What a pod does if its node serves nothing on `PORT`: it crashes 2 s after Ready, or stays Ready and fails requests. */
+  readonly withoutHostService?: 'crashes' | 'fails'
+  /** Fields that replace those in the spec of its pods. */
+  readonly pod?: object
+  /** Fields that replace those of its container. */
+  readonly container?: object
 }
 
 export const WEB: Workload = { name: 'web', replicas: 3, startSeconds: 2, minAvailable: 2 }
 export const SINGLE: Workload = { name: 'single', replicas: 1, startSeconds: 5 }
 export const AGENT: Workload = { name: 'agent', replicas: 'everyNode', startSeconds: 0 }
 
-export function objectsOf({ name, replicas, startSeconds, minAvailable, claim, needs }: Workload): object[] {
+export function objectsOf(workload: Workload): object[] {
+  const { name, replicas, startSeconds, minAvailable, claim, needs, withoutHostService } = workload
   const labels = { app: name }
   const selector = { matchLabels: labels }
   const object = (apiVersion: string, kind: string, spec: object) => ({
@@ -34,14 +41,26 @@ export function objectsOf({ name, replicas, startSeconds, minAvailable, claim, n
     image: IMAGE,
     imagePullPolicy: 'Never',
     args: ['serve', `${startSeconds}s`],
-    readinessProbe: { httpGet: { host: needs, port: PORT }, periodSeconds: 1, timeoutSeconds: 5 },
+    readinessProbe: {
+      httpGet: { host: needs, port: PORT, path: needs ? '/' : '/ready' },
+      periodSeconds: 1,
+      timeoutSeconds: 5,
+    },
     ...(needs && { startupProbe: { httpGet: { port: PORT }, periodSeconds: 1, failureThreshold: 120 } }),
     ...(claim && { volumeMounts: [{ name: claim, mountPath: '/data' }] }),
+    env: withoutHostService && [
+      { name: 'WITHOUT_HOST_SERVICE', value: withoutHostService },
+      { name: 'HOST_IP', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } },
+    ],
+    ...workload.container,
   }
   const volumes = claim && [{ name: claim, persistentVolumeClaim: { claimName: claim } }]
   const pods = (spec: object) => ({
     selector,
-    template: { metadata: { labels }, spec: { dnsPolicy: 'Default', containers: [container], volumes, ...spec } },
+    template: {
+      metadata: { labels },
+      spec: { dnsPolicy: 'Default', containers: [container], volumes, ...spec, ...workload.pod },
+    },
   })
   const tolerations = [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }]
   if (replicas === 'everyNode')
