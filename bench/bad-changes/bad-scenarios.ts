@@ -1,0 +1,82 @@
+import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
+import { AGENT, PORT, type Workload } from '../../test/support/cluster/workloads.js'
+import {
+  addFirewall,
+  disableHostService,
+  giveKubeletUnknownFlag,
+  misplaceCniPlugins,
+  startHostService,
+} from './host-faults.js'
+import { type BadChange, LIMIT_SECONDS, NODES, WEB } from './scenario.js'
+
+/** noderoll observes a Ready pod for a twentieth of the limit. The kubelet must report the crash within that time. */
+const CRASH_LIMIT_SECONDS = 100
+
+const QUEUE: Workload = { name: 'queue', replicas: 1, startSeconds: 0, withoutHostService: 'crashes' }
+/** It is not critical, so only the checks of workloads can find its crashes. */
+const LOG_AGENT: Workload = { ...AGENT, withoutHostService: 'crashes', pod: { priorityClassName: undefined } }
+const DB: Workload = { name: 'db', replicas: 1, startSeconds: 0, withoutHostService: 'fails' }
+
+const BAD = { kind: 'bad', limitSeconds: LIMIT_SECONDS } as const
+
+export const BAD_CHANGES: readonly BadChange[] = [
+  { ...BAD, name: 'dead-kubelet', setUp: deployWeb, plantFault: giveKubeletUnknownFlag, victim: WEB },
+  { ...BAD, name: 'stuck-pods', setUp: deployWeb, plantFault: misplaceCniPlugins, victim: WEB },
+  {
+    ...BAD,
+    name: 'crashing-pods',
+    limitSeconds: CRASH_LIMIT_SECONDS,
+    setUp: deployQueue,
+    plantFault: disableHostService,
+    victim: QUEUE,
+  },
+  { ...BAD, name: 'dropped-traffic', setUp: deployShop, plantFault: addFirewall, victim: DB },
+  {
+    ...BAD,
+    name: 'crashing-daemonset',
+    limitSeconds: CRASH_LIMIT_SECONDS,
+    setUp: deployLogAgent,
+    plantFault: disableHostService,
+    victim: LOG_AGENT,
+  },
+  { ...BAD, name: 'useless-service', setUp: deployShop, plantFault: disableHostService, victim: DB },
+]
+
+async function deployWeb(cluster: RealCluster): Promise<Workload[]> {
+  await cluster.deploy([WEB])
+  return [WEB]
+}
+
+async function deployQueue(cluster: RealCluster): Promise<Workload[]> {
+  await startHostService(cluster)
+  await cluster.deploy([WEB])
+  await deployOn(cluster, ['w-2'], QUEUE)
+  return [WEB, QUEUE]
+}
+
+async function deployLogAgent(cluster: RealCluster): Promise<Workload[]> {
+  await startHostService(cluster)
+  await cluster.deploy([WEB, LOG_AGENT])
+  return [WEB, LOG_AGENT]
+}
+
+/** The database moves early. Its clients run on the last nodes, so they fail before any tool evicts them. */
+async function deployShop(cluster: RealCluster): Promise<Workload[]> {
+  await startHostService(cluster)
+  await cluster.deploy([WEB])
+  await deployOn(cluster, ['w-2'], DB)
+  const needs = cluster.addressOf(await cluster.serviceOf(DB))
+  const readinessProbe = { httpGet: { host: needs, port: PORT }, periodSeconds: 1, timeoutSeconds: 1 }
+  const shop: Workload = { name: 'shop', replicas: 2, startSeconds: 0, needs, container: { readinessProbe } }
+  await deployOn(cluster, ['w-3', 'w-4'], shop)
+  return [WEB, DB, shop]
+}
+
+/** Unlike a node selector, a cordon lets the pods move later. */
+async function deployOn(cluster: RealCluster, nodes: readonly string[], workload: Workload): Promise<void> {
+  const others = NODES.filter((name) => !nodes.includes(name))
+  await cluster.kubectl('cordon', ...others)
+  await cluster.deploy([workload])
+  await cluster.kubectl('uncordon', ...others)
+  await cluster.untilNodesAcceptPods()
+}

@@ -1,0 +1,42 @@
+import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
+import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
+import type { Workload } from '../../test/support/cluster/workloads.js'
+
+export const NODES: readonly string[] = ['w-1', 'w-2', 'w-3', 'w-4']
+export const WEB: Workload = { name: 'web', replicas: 4, startSeconds: 2, minAvailable: 3 }
+export const LIMIT_SECONDS = 60
+
+interface Change {
+  readonly name: string
+  /** How long a tool waits for a workload. */
+  readonly limitSeconds: number
+  /** Fills a new cluster. Returns the healthy workloads, which must still work after the change. */
+  readonly setUp: (cluster: RealCluster) => Promise<readonly Workload[]>
+}
+
+export interface BadChange extends Change {
+  readonly kind: 'bad'
+  /** Prepares a fault that begins with the next boot. */
+  readonly plantFault: (host: SimulatedHost) => Promise<unknown>
+  /** A workload that cannot work on a changed node. */
+  readonly victim: Workload
+}
+
+export interface GoodChange extends Change {
+  readonly kind: 'good'
+  /** In the order of `afterReboots`. */
+  readonly events: readonly ClusterEvent[]
+}
+
+/** Something that happens during a rollout, but not because of it. */
+export interface ClusterEvent {
+  readonly afterReboots: number
+  readonly happen: (cluster: RealCluster) => Promise<unknown>
+}
+
+/** A reboot of all nodes. */
+export type Scenario = BadChange | GoodChange
+
+export function changedNodes({ nodes }: RealCluster): string[] {
+  return nodes.filter(({ boots }) => boots > 1).map(({ name }) => name)
+}
