@@ -8,7 +8,7 @@ import type { LastPods } from './last-pods.js'
 import type { Pacer } from './pacer.js'
 import type { Successors } from './successors.js'
 
-interface Guards {
+export interface Guards {
   readonly starting: Successors
   readonly pacing: Pacer
   readonly last: LastPods

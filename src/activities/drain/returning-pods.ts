@@ -5,7 +5,7 @@ import type { NodeRecord } from '../../core/model/node.js'
 import type { Step } from '../run/define-step.js'
 import type { DrainOwner } from './drain-owner.js'
 
-interface ReturningPods {
+export interface ReturningPods {
   /** Call this before the evictions. Returns the node with its current marks. */
   record(left: PodsLeft, node: NodeRecord): Promise<NodeRecord>
   /** Call this if the node was schedulable for a moment, because any pod may have arrived then. */

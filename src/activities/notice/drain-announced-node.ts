@@ -8,7 +8,7 @@ import { graceWithin, hasTimeToWait, isTooLateToDrain, policyForNotice } from '.
 import { cordonForNotice } from '../../core/notices/notice-mark.js'
 import { currentNotice } from '../../core/notices/notice-state.js'
 import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
-import { drain } from '../drain/drain-node.js'
+import { drain } from '../drain/drain.js'
 import type { DrainOwner } from '../drain/drain-owner.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'

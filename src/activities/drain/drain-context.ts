@@ -1,0 +1,19 @@
+import type { RolloutActivities } from '../../api/activities.js'
+import type { Step } from '../run/define-step.js'
+import type { CordonedNode } from './cordoned-node.js'
+import type { DrainOwner } from './drain-owner.js'
+
+export type DrainJob = Parameters<RolloutActivities['drainNode']>[0]
+
+/** The drain of a notice has no batch. */
+export type DrainInput = Pick<DrainJob, 'policy' | 'limitSeconds'> & Partial<DrainJob>
+
+/** What all parts of one drain share. */
+export interface DrainContext {
+  readonly step: Step
+  readonly input: DrainInput
+  readonly owner: DrainOwner
+  readonly node: CordonedNode
+  /** Ends the wait, so that the drain reads and decides again. */
+  wake(): void
+}

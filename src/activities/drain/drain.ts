@@ -1,0 +1,92 @@
+import type { Drained } from '../../api/activities.js'
+import { phaseOf } from '../../core/drain/phase.js'
+import { sayWaits } from '../../core/drain/standing.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { Step } from '../run/define-step.js'
+import { type Seen, waitFor } from '../run/wait.js'
+import { CordonedNode } from './cordoned-node.js'
+import type { DrainContext, DrainInput } from './drain-context.js'
+import type { DrainOwner } from './drain-owner.js'
+import { Evictor } from './evictor.js'
+import { NodePods } from './node-pods.js'
+import { SUCCESSOR_CHECK_MS } from './successors.js'
+
+/** Minimum pause between two checks while many pods are left. A check after each event would need too much CPU time. */
+const LONGEST_REST_SECONDS = 0.05
+/** When few pods are left, the minimum pause is shorter: this time multiplied by the number of pods. */
+const REST_SECONDS_PER_POD = 0.001
+
+/** The message contains what the drain still waits for. */
+class OutOfTime extends Error {}
+
+interface Drain extends DrainContext {
+  readonly pods: NodePods
+  readonly evictor: Evictor
+}
+
+/** Drains a node that `owner` has cordoned. Repeats `advance` after each event, until the node is empty. */
+export async function drain(step: Step, input: DrainInput, found: NodeRecord, owner: DrainOwner): Promise<Drained> {
+  let endWait = (): void => undefined
+  const node = new CordonedNode(step, owner, found, input.isRepeated === true)
+  const context: DrainContext = { step, input, owner, node, wake: () => endWait() }
+  const pods = new NodePods(context)
+  const evictor = new Evictor(context, pods)
+  const parts: Drain = { ...context, pods, evictor }
+  try {
+    return await waitFor(step.attempt, {
+      look: () => advance(parts),
+      watch: (wake) => {
+        endWait = wake
+        return [...pods.watches, node.watch(wake)]
+      },
+      watchesFirst: true,
+      slowestSeconds: input.policy.startFirst === undefined ? 2 : SUCCESSOR_CHECK_MS / 1000,
+      get leastSeconds() {
+        return Math.min(LONGEST_REST_SECONDS, pods.leavingCount * REST_SECONDS_PER_POD)
+      },
+      limit: { seconds: input.limitSeconds, fail: (why) => new OutOfTime(why.join('; ')) },
+    })
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error
+    if (evictor.hasAdvanced() && !owner.unavoidable) return { ...(await resultOf(parts, [])), isUnfinished: true }
+    throw await evictor.blockedFailure(error.message)
+  } finally {
+    await evictor.close()
+  }
+}
+
+/** Reads, decides and evicts once. Returns the result, or the reasons to wait. */
+async function advance(parts: Drain): Promise<Seen<Drained>> {
+  const { input, owner, node, pods, evictor } = parts
+  await node.mustBeMine()
+  const left = await pods.read()
+  const settleSeconds = input.policy.loadBalancerSettleSeconds
+  if (settleSeconds > 0 && parts.step.attempt.sinceScheduledMs() < settleSeconds * 1000)
+    return {
+      why: [
+        `external load balancers have ${settleSeconds} s to stop using ${node.current.name} (drain.loadBalancerSettle)`,
+      ],
+    }
+
+  const { isTied, goesLast } = pods.last
+  const { tiedPods } = input
+  const phase = phaseOf(left, { order: evictor.order, tiedPods, isEarly: owner.isEarly === true, isTied, goesLast })
+  if (phase.kind === 'evict') return { why: await evictor.evict(phase.left) }
+
+  evictor.rest()
+  if (phase.kind === 'keep') return { why: sayWaits(phase.kept.map((pod) => ({ pod, standing: { kind: 'last' } }))) }
+  const why = await pods.whyNotEmpty(left, phase.kept)
+  if (why.length > 0) return { why }
+
+  const hasTiedPods = phase.kept.length > 0
+  return { done: { ...(await resultOf(parts, await pods.warnOfStaying(left))), ...(hasTiedPods && { hasTiedPods }) } }
+}
+
+async function resultOf({ pods, evictor }: Drain, warnings: readonly string[]): Promise<Drained> {
+  const evictions = await evictor.end()
+  return {
+    ...evictions,
+    warnings: [...evictions.warnings, ...warnings],
+    ...(pods.exempt && { beforeDeletion: pods.exempt }),
+  }
+}

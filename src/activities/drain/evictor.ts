@@ -1,0 +1,130 @@
+import type { Drained } from '../../api/activities.js'
+import { failure } from '../../api/failures.js'
+import type { PodsLeft } from '../../core/drain/filters.js'
+import { isOrderStalled, isRefused, ONE_GROUP, orderPatienceSeconds, stallSeconds } from '../../core/drain/order.js'
+import { hasItsTurn, isStuck, type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
+import type { PodRecord } from '../../core/pods.js'
+import type { EvictionOrder } from '../../core/spec.js'
+import { blockedFailure } from './blocked-drain.js'
+import type { DrainContext } from './drain-context.js'
+import { evictions } from './evictions.js'
+import { forcedDeletion } from './forced-deletion.js'
+import { type Guards, nextEvictions } from './next-evictions.js'
+import type { NodePods } from './node-pods.js'
+import { pacer } from './pacer.js'
+import { successors } from './successors.js'
+
+/** Evicts the pods of one drain when their turn has come, and knows why each other pod waits. */
+export class Evictor {
+  readonly #context: DrainContext
+  readonly #pods: NodePods
+  readonly #guards: Guards
+  readonly #requests: ReturnType<typeof evictions>
+  readonly #forced: ReturnType<typeof forcedDeletion>
+  #order: EvictionOrder
+  #standings: readonly PodStanding[] = []
+  #stalledAtMs: number | null = null
+
+  constructor(context: DrainContext, pods: NodePods) {
+    const { step, input, owner, node, wake } = context
+    this.#context = context
+    this.#pods = pods
+    this.#order = input.policy.order
+    this.#requests = evictions(step, input.policy, owner.graceOf, wake)
+    this.#forced = forcedDeletion(step, input.policy)
+    this.#guards = {
+      starting: successors(step, input, () => node.mustBeMine()),
+      pacing: pacer(step, input, owner, wake),
+      last: pods.last,
+    }
+  }
+
+  get order(): EvictionOrder {
+    return this.#order
+  }
+
+  /** True once a pod was evicted after it had waited for its workload. */
+  hasAdvanced(): boolean {
+    return this.#guards.pacing.hasAdvanced()
+  }
+
+  /** Starts the next evictions. Returns the reasons to wait. */
+  async evict(left: PodsLeft): Promise<string[]> {
+    const { node } = this.#context
+    const { now, waiting } = await nextEvictions(left, this.#order, this.#guards)
+    this.#requests.want(now, node.certainUntilMs)
+    const standingOf = (pod: PodRecord): Standing =>
+      waiting.get(pod.uid) ?? (now.includes(pod) ? this.#requests.standingOf(pod) : { kind: 'last' })
+    this.#standings = [
+      ...left.evict.map(({ pod }) => ({ pod, standing: standingOf(pod) })),
+      ...left.wait.map(({ pod, why }) => ({ pod, standing: { kind: 'waits', why } as const })),
+    ]
+    await this.#endStalledOrder()
+    const refused = await this.#forced.forceOne(this.#standings, node.current, (pod) => this.#isStillHeld(pod))
+    const why = [...refused, ...sayWaits(this.#standings)]
+    if (isStuck(this.#standings)) throw failure('DrainBlocked', why.join('; '))
+    return why
+  }
+
+  /** Repeats no eviction until the next call of `evict`. */
+  rest(): void {
+    this.#standings = []
+    this.#requests.want([], 0)
+  }
+
+  /** Waits for the running requests, and returns what the evictions have done. */
+  async end(): Promise<Drained & { readonly warnings: readonly string[] }> {
+    const { starting, pacing, last } = this.#guards
+    const { warnings, budgets } = this.#forced
+    return {
+      evicted: await this.#requests.end(),
+      warnings: [...warnings, ...starting.warnings, ...pacing.warnings, ...last.warnings],
+      ...(budgets.length > 0 && { forcedBudgets: budgets }),
+    }
+  }
+
+  /** Even after a failure, the running requests must end before the next step restores the node. */
+  async close(): Promise<void> {
+    this.#guards.pacing.close()
+    await this.#requests.end()
+  }
+
+  async blockedFailure(why: string): Promise<Error> {
+    const { step, input, owner } = this.#context
+    await this.#requests.end()
+    return blockedFailure(step, {
+      why,
+      policy: input.policy,
+      limitSeconds: input.limitSeconds,
+      unavoidable: owner.unavoidable,
+      standings: this.#standings,
+      obstacles: this.#guards.starting.obstacles,
+      forced: this.#forced.warnings,
+      isTied: this.#guards.last.isTied,
+      isOrderStalled: isOrderStalled(this.#standings),
+    })
+  }
+
+  /** Checks whether a disruption budget still blocks this pod. Throws if the owner has lost the node. */
+  async #isStillHeld(pod: PodRecord): Promise<boolean> {
+    await this.#context.node.confirm()
+    return (await this.#pods.isRunning(pod)) && this.#requests.standingOf(pod).kind === 'held'
+  }
+
+  async #endStalledOrder(): Promise<void> {
+    const { step, input, node, wake } = this.#context
+    const standings = this.#standings
+    const nowMs = step.attempt.sinceScheduledMs()
+    this.#stalledAtMs = isRefused(standings) ? (this.#stalledAtMs ?? nowMs) : null
+    if (this.#stalledAtMs === null) return
+    const seconds = (nowMs - this.#stalledAtMs) / 1000
+    if (seconds >= stallSeconds(input.limitSeconds))
+      this.#guards.last.freeUsersOf(standings.filter(hasItsTurn).map(({ pod }) => pod))
+    if (!isOrderStalled(standings) || seconds < orderPatienceSeconds(this.#order, input.limitSeconds)) return
+    this.#order = ONE_GROUP
+    const message =
+      'The API server keeps refusing to evict the other pods, so noderoll now evicts the critical pods too'
+    await step.connections.cluster.nodeEvent(node.current, 'Normal', 'EvictingCriticalPods', message)
+    wake()
+  }
+}

@@ -1,0 +1,95 @@
+import { failure } from '../../api/failures.js'
+import { type Exempt, exemptOf } from '../../core/drain/evicted.js'
+import type { PodsLeft } from '../../core/drain/filters.js'
+import { podsToLeave, whyDrainIsRefused } from '../../core/drain/phase.js'
+import { sayReturning } from '../../core/drain/returning.js'
+import { type PodRecord, podName } from '../../core/pods.js'
+import { isToDelete } from '../../core/strategies/rules.js'
+import type { Cluster } from '../../ports/cluster.js'
+import type { Watching } from '../../ports/watching.js'
+import type { DrainContext } from './drain-context.js'
+import { LastPods } from './last-pods.js'
+import { podSorter } from './pods-left.js'
+import { whyReturnedAreNeeded } from './returning-pods.js'
+import { volumesLeft } from './volumes-left.js'
+
+/** Reads what is still on the node of one drain: its pods and their volumes. */
+export class NodePods {
+  readonly last: LastPods
+  readonly #context: DrainContext
+  readonly #pods: ReturnType<Cluster['keepPodsOn']>
+  readonly #volumes: ReturnType<typeof volumesLeft> | null
+  readonly #sort: ReturnType<typeof podSorter>
+  #leavingCount = 0
+  #exempt: Exempt | undefined
+
+  constructor(context: DrainContext) {
+    const { step, input, owner, node, wake } = context
+    const { cluster } = step.connections
+    this.#context = context
+    this.last = new LastPods(step, owner)
+    this.#sort = podSorter(cluster, input.policy)
+    // The first drain starts with cached pods, which may not include new pods. If `stopMachine` finds a new pod, the
+    // workflow repeats the drain, which then reads the pods from the API server.
+    this.#pods = cluster.keepPodsOn(node.current.name, wake, input.isRepeated !== true)
+    this.#volumes = input.policy.volumes === 'detach' ? volumesLeft(cluster, node.current.name, wake) : null
+  }
+
+  get watches(): Watching[] {
+    return this.#volumes === null ? [this.#pods] : [this.#pods, this.#volumes]
+  }
+
+  get leavingCount(): number {
+    return this.#leavingCount
+  }
+
+  /** Set if the machine will be deleted. Only the first read has seen all pods. */
+  get exempt(): Exempt | undefined {
+    return this.#exempt
+  }
+
+  /** Throws `DrainRefused` if the drain settings forbid the eviction of a pod. */
+  async read(): Promise<PodsLeft> {
+    const { step, input, owner, node } = this.#context
+    const { signal } = step.attempt
+    const left = await this.#sort(
+      await this.#pods.current(signal),
+      node.current,
+      signal,
+      owner.returningOf(node.current),
+    )
+    const leaving = podsToLeave(left)
+    this.#leavingCount = leaving.length
+    const why = whyDrainIsRefused(left, owner.unavoidable !== undefined)
+    if (why !== null) throw failure('DrainRefused', why)
+    await this.#volumes?.mustBeReadable(signal)
+    await node.recordReturning(left)
+    await this.last.read(leaving, node.current)
+    if (input.node && isToDelete(input.node)) this.#exempt ??= exemptOf(leaving, this.last.isTied)
+    return left
+  }
+
+  async isRunning(pod: PodRecord): Promise<boolean> {
+    const pods = await this.#pods.current(this.#context.step.attempt.signal)
+    return pods.some(({ uid, terminating }) => uid === pod.uid && !terminating)
+  }
+
+  /** Returns the reasons to wait after the last eviction. */
+  async whyNotEmpty(left: PodsLeft, kept: readonly PodRecord[]): Promise<string[]> {
+    const { step } = this.#context
+    const needed = await whyReturnedAreNeeded(step, left)
+    if (needed.length > 0) return needed
+    return (await this.#volumes?.left([...left.stay.map(({ pod }) => pod), ...kept], step.attempt.signal)) ?? []
+  }
+
+  /** Call this only at the end, because these pods may still terminate during the drain. */
+  async warnOfStaying({ givenUp }: PodsLeft): Promise<string[]> {
+    const { step, owner } = this.#context
+    const node = this.#context.node.current
+    const warnings = givenUp.map(
+      ({ pod, why }) => `noderoll did not wait for pod ${podName(pod)} on ${node.name} to terminate: ${why}`,
+    )
+    for (const warning of warnings) await step.connections.cluster.nodeEvent(node, 'Warning', 'NotWaitedFor', warning)
+    return [...warnings, ...Object.keys(owner.returningOf(node) ?? {}).map((one) => sayReturning(one, node.name))]
+  }
+}

@@ -1,0 +1,48 @@
+import type { PodRecord } from '../pods.js'
+import type { EvictionOrder } from '../spec.js'
+import { isDetached } from './detached.js'
+import type { PodsLeft } from './filters.js'
+
+export interface PhaseFacts {
+  readonly order: EvictionOrder
+  /** `later`: a second drain evicts the tied pods. `stay`: no drain does. */
+  readonly tiedPods: 'later' | 'stay' | undefined
+  /** True if an empty node would only wait for its event. */
+  readonly isEarly: boolean
+  isTied(pod: PodRecord): boolean
+  goesLast(pod: PodRecord): boolean
+}
+
+export type DrainPhase =
+  | { readonly kind: 'evict'; readonly left: PodsLeft }
+  /** Only tied pods are left, and their time has not come. */
+  | { readonly kind: 'keep'; readonly kept: readonly PodRecord[] }
+  /** This drain evicts nothing more. */
+  | { readonly kind: 'end'; readonly kept: readonly PodRecord[] }
+
+export function phaseOf(left: PodsLeft, facts: PhaseFacts): DrainPhase {
+  const kept = keptPods(left, facts)
+  const evict = left.evict.filter(({ pod }) => !kept.includes(pod))
+  if (evict.length + left.wait.length > 0) return { kind: 'evict', left: { ...left, evict } }
+  return { kind: kept.length > 0 && facts.isEarly ? 'keep' : 'end', kept }
+}
+
+/** Returns the pods that must be gone before the machine stops. */
+export function podsToLeave({ evict, wait }: Pick<PodsLeft, 'evict' | 'wait'>): PodRecord[] {
+  return [...evict, ...wait].map(({ pod }) => pod)
+}
+
+/** Before an unavoidable event, a refused pod fails the drain only after the other pods have left. */
+export function whyDrainIsRefused(left: PodsLeft, isUnavoidable: boolean): string | null {
+  if (left.refused.length === 0 || (isUnavoidable && podsToLeave(left).length > 0)) return null
+  const advice = `Move or delete these pods, or change the drain settings ${isUnavoidable ? 'of notices' : 'in the spec'}`
+  return `${left.refused.join('; ')}. ${advice}`
+}
+
+function keptPods({ evict, wait }: PodsLeft, { order, tiedPods, isEarly, isTied, goesLast }: PhaseFacts): PodRecord[] {
+  const running = evict.map(({ pod }) => pod)
+  // A pod that has left its ReplicaSet must finish its move in this drain.
+  if (tiedPods === 'stay') return running.filter((pod) => isTied(pod) && !isDetached(pod))
+  const mayKeep = (tiedPods === 'later' || isEarly) && order.by !== 'together' && wait.length === 0
+  return mayKeep && running.every((pod) => goesLast(pod) && !isDetached(pod)) ? running : []
+}
