@@ -43,7 +43,7 @@ rules:
   - apiGroups: ['']
     resources: [persistentvolumes]
     verbs: [list]
-  # A plan advises `drain.loadBalancerSettle` if a Service has a load balancer.
+  # A drain keeps a node in its load balancers while a Service needs it there.
   - apiGroups: ['']
     resources: [services]
     verbs: [list]

@@ -65,8 +65,10 @@ export interface Drained {
   readonly forcedBudgets?: readonly string[]
   /** The time is up, but successors have become available meanwhile. The workflow must continue the drain. */
   readonly isUnfinished?: true
-  /** The drain has left pods that only this node can run. */
+  /** The drain has left pods that only this node can run, or that still need it in its load balancers. */
   readonly hasTiedPods?: true
+  /** The node has been out of its load balancers for `drain.loadBalancerSettle`. */
+  readonly hasSettled?: true
   /** Set if the machine will be deleted. All other workloads must first have a Ready pod. */
   readonly beforeDeletion?: Exempt
 }
@@ -321,6 +323,8 @@ export interface RolloutActivities
       readonly policy: DrainPolicy
       readonly limitSeconds: number
       readonly isRepeated?: true
+      /** From the result of the previous drain of this node. */
+      readonly hasSettled?: true | undefined
       /** Leaves the pods that only this node can run: for a second drain if `drain.order` allows it, or untouched. */
       readonly tiedPods?: 'later' | 'stay'
       /** Missing if the spec ignores workloads, and in rollouts of older noderoll versions. */

@@ -59,7 +59,7 @@ export interface DrainPolicy {
   /** How long noderoll waits for a terminating pod if the kubelet no longer reports the status of the node. */
   readonly unreachableWaitSeconds: number
   readonly volumes: 'detach' | 'ignore'
-  /** Time between the removal of the node from external load balancers and the first eviction. */
+  /** Time between the removal of the node from external load balancers and the evictions or the stop that need it. */
   readonly loadBalancerSettleSeconds: number
   readonly onBlocked: 'stop' | 'quarantine' | 'force'
   readonly quarantineLimit: number

@@ -1,4 +1,5 @@
 import type { Permission } from '../core/access/permissions.js'
+import type { ExternalService } from '../core/drain/routes.js'
 import type { AttachmentRecord, VolumeRecord } from '../core/drain/volumes.js'
 import type { Health } from '../core/model/etcd.js'
 import type { NodeChange, NodeRecord } from '../core/model/node.js'
@@ -84,8 +85,8 @@ export interface Cluster extends Workloads, PodMoves {
   deletePod(pod: PodRecord, tryOnly: boolean, signal: Deadline): Promise<DeletionAnswer>
   /** Returns the PodDisruptionBudgets of a namespace, or of all namespaces if `namespace` is null. */
   budgets(namespace: string | null, signal: Deadline): Promise<BudgetRecord[]>
-  /** Returns `namespace/name` of each Service that has an external load balancer. */
-  balancedServices(signal: Deadline): Promise<string[]>
+  /** Returns the Services of the types `LoadBalancer` and `NodePort`. */
+  externalServices(signal: Deadline): Promise<ExternalService[]>
 
   keepVolumeAttachments(onChange: () => void): Kept<AttachmentRecord>
   volumes(signal: Deadline): Promise<VolumeRecord[]>

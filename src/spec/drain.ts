@@ -100,7 +100,7 @@ export const drain = z.strictObject({
     .describe('detach: wait until the volumes of the evicted pods are detached. ignore: do not wait'),
   loadBalancerSettle: duration(0)
     .prefault(0)
-    .describe('how long to wait before the first eviction, so that load balancers stop using the node'),
+    .describe('how long load balancers need to stop using a node; the drain waits for this time'),
   onBlocked: z
     .enum(['stop', 'quarantine', 'force'])
     .default('stop')

@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { PodSelector } from '../../src/core/spec.js'
 import { NODES, PODS, patient } from '../support/kubernetes/bed.js'
+import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
 import { DrainBed } from '../support/rollout/drain-bed.js'
 import { waitUntil } from '../support/wait.js'
 
@@ -167,16 +168,16 @@ describe('pods that a drain skips or waits for', () => {
 })
 
 describe('the settle time for load balancers', () => {
-  it('CKS-16 starts when the drain is requested, and ends before the first eviction', async () => {
+  it('CKS-16 starts with the label, and ends before the first eviction', async () => {
     await bed.addPod('web')
     const startedAt = Date.now()
     const drain = bed.start({
-      policy: { loadBalancerSettleSeconds: 66 },
+      policy: { loadBalancerSettleSeconds: 6 },
       askedSecondsAgo: 60,
       limitSeconds: 120,
     })
 
-    await drain.untilWaitsFor(/^external load balancers have 66 s to stop using w-1/)
+    await drain.untilWaitsFor(/external load balancers have 6 s to stop using w-1/)
     await drain.end
 
     const [first] = await bed.requests({ subresource: 'eviction' })
@@ -184,10 +185,20 @@ describe('the settle time for load balancers', () => {
     expect(Date.now() - startedAt).toBeLessThan(40_000)
   })
 
+  it('is not needed for the early label of a node that only passes requests on', async () => {
+    await addBalancedService(bed.parts.admin, 'elsewhere', 'Cluster')
+    await bed.addPod('web', { graceSeconds: 30 })
+    bed.start()
+
+    await bed.untilEvicted('web')
+
+    expect(await isExcluded(bed.parts.admin, 'w-1')).toBe(true)
+  })
+
   it('CKS-16 applies even if no pod must be evicted, because DaemonSet pods still serve traffic', async () => {
     const startedAt = Date.now()
 
-    await bed.drain({ policy: { loadBalancerSettleSeconds: 62 }, askedSecondsAgo: 60, limitSeconds: 120 })
+    await bed.drain({ policy: { loadBalancerSettleSeconds: 2 }, askedSecondsAgo: 60, limitSeconds: 120 })
 
     expect(Date.now() - startedAt).toBeGreaterThanOrEqual(1_990)
   })

@@ -1,5 +1,5 @@
 import type { PodsLeft } from '../../core/drain/filters.js'
-import type { NodeRecord } from '../../core/model/node.js'
+import type { NodeChange, NodeRecord } from '../../core/model/node.js'
 import type { Watching } from '../../ports/watching.js'
 import { changeNode, nodeDeleted, unlessRefused } from '../node/change-node.js'
 import type { Step } from '../run/define-step.js'
@@ -62,6 +62,17 @@ export class CordonedNode {
     this.#hasChanged = false
     this.#node = (await this.#owner.confirm()) ?? this.#node
     this.#confirmedAtMs = nowMs
+  }
+
+  /** Takes the node out of its load balancers, or returns it to them. */
+  async setExcluded(exclude: boolean): Promise<void> {
+    const decide = (node: NodeRecord): { change: NodeChange | null } => ({
+      change: this.#owner.exclusion(node, exclude),
+    })
+    if (decide(this.#node).change === null) return
+    const changed = await changeNode(this.#step, this.#node.name, decide, this.#node)
+    if (changed === null) throw nodeDeleted(this.#node.name)
+    this.#node = changed.node
   }
 
   async recordReturning(left: PodsLeft): Promise<void> {

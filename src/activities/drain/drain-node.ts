@@ -2,6 +2,7 @@ import type { Drained } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
 import { lastEvictionsChange, returningOf } from '../../core/drain/returning.js'
 import { cordonAgain } from '../../core/marks/cordon.js'
+import { exclusionForBatch } from '../../core/marks/exclusion.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import { changeNode } from '../node/change-node.js'
@@ -58,6 +59,7 @@ function batchOwner(step: LeaseStep, job: DrainJob): DrainOwner {
   return {
     confirm: () => myNode(step, job),
     cordonAgain: (node) => cordonAgain(node, job.token),
+    exclusion: (node, exclude) => exclusionForBatch(node, job.token, exclude),
     returningOf: ({ marks }) => returningOf(marks.attempt),
     recordReturning: async (node, pods) =>
       (await changeNode(step, node.name, (now) => ({ change: lastEvictionsChange(now, job.token, pods) })))?.node ??

@@ -1,6 +1,6 @@
 import type { Returning } from '../../core/drain/returning.js'
 import type { Transition } from '../../core/marks/transition.js'
-import type { NodeRecord } from '../../core/model/node.js'
+import type { NodeChange, NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/pods.js'
 
 /** The batch of a rollout, or the notice, for which a node is drained. */
@@ -8,6 +8,10 @@ export interface DrainOwner {
   /** Reads the node. Throws if the owner may no longer drain it. */
   confirm(): Promise<NodeRecord | null>
   cordonAgain(node: NodeRecord): Transition
+  /** Returns the change that takes the node out of its load balancers, or returns it to them. */
+  exclusion(node: NodeRecord, exclude: boolean): NodeChange | null
+  /** True once the event is so near that the node must leave its load balancers, whatever still runs on it. */
+  isImminent?(): boolean
   returningOf(node: NodeRecord): Returning
   /** Records that these pods are the last ones to evict of their controllers. Returns the current node. */
   recordReturning(node: NodeRecord, pods: readonly PodRecord[]): Promise<NodeRecord>

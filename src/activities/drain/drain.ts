@@ -4,6 +4,7 @@ import { sayWaits } from '../../core/drain/standing.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
+import { Balancers } from './balancers.js'
 import { CordonedNode } from './cordoned-node.js'
 import type { DrainContext, DrainInput } from './drain-context.js'
 import type { DrainOwner } from './drain-owner.js'
@@ -21,6 +22,7 @@ class OutOfTime extends Error {}
 
 interface Drain extends DrainContext {
   readonly pods: NodePods
+  readonly balancers: Balancers
   readonly evictor: Evictor
 }
 
@@ -30,8 +32,9 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
   const node = new CordonedNode(step, owner, found, input.isRepeated === true)
   const context: DrainContext = { step, input, owner, node, wake: () => endWait() }
   const pods = new NodePods(context)
-  const evictor = new Evictor(context, pods)
-  const parts: Drain = { ...context, pods, evictor }
+  const balancers = new Balancers(context, pods)
+  const evictor = new Evictor(context, pods, balancers)
+  const parts: Drain = { ...context, pods, balancers, evictor }
   try {
     return await waitFor(step.attempt, {
       look: () => advance(parts),
@@ -57,16 +60,9 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
 
 /** Reads, decides and evicts once. Returns the result, or the reasons to wait. */
 async function advance(parts: Drain): Promise<Seen<Drained>> {
-  const { input, owner, node, pods, evictor } = parts
+  const { input, owner, node, pods, balancers, evictor } = parts
   await node.mustBeMine()
   const left = await pods.read()
-  const settleSeconds = input.policy.loadBalancerSettleSeconds
-  if (settleSeconds > 0 && parts.step.attempt.sinceScheduledMs() < settleSeconds * 1000)
-    return {
-      why: [
-        `external load balancers have ${settleSeconds} s to stop using ${node.current.name} (drain.loadBalancerSettle)`,
-      ],
-    }
 
   const { isTied, goesLast } = pods.last
   const { tiedPods } = input
@@ -74,19 +70,24 @@ async function advance(parts: Drain): Promise<Seen<Drained>> {
   if (phase.kind === 'evict') return { why: await evictor.evict(phase.left) }
 
   evictor.rest()
+  await balancers.hold({ group: [], due: [], isLast: phase.kept.length === 0 })
   if (phase.kind === 'keep') return { why: sayWaits(phase.kept.map((pod) => ({ pod, standing: { kind: 'last' } }))) }
   const why = await pods.whyNotEmpty(left, phase.kept)
   if (why.length > 0) return { why }
 
-  const hasTiedPods = phase.kept.length > 0
+  // The workflow waits for the evicted pods before its second drain. A pod that stays must be reachable until then.
+  const hasTiedPods = phase.kept.length > 0 || (tiedPods === 'later' && balancers.needsNode)
+  const settling = hasTiedPods ? [] : await balancers.leave()
+  if (settling.length > 0) return { why: settling }
   return { done: { ...(await resultOf(parts, await pods.warnOfStaying(left))), ...(hasTiedPods && { hasTiedPods }) } }
 }
 
-async function resultOf({ pods, evictor }: Drain, warnings: readonly string[]): Promise<Drained> {
+async function resultOf({ pods, balancers, evictor }: Drain, warnings: readonly string[]): Promise<Drained> {
   const evictions = await evictor.end()
   return {
     ...evictions,
-    warnings: [...evictions.warnings, ...warnings],
+    warnings: [...evictions.warnings, ...balancers.warnings, ...warnings],
+    ...(balancers.hasSettled && { hasSettled: true }),
     ...(pods.exempt && { beforeDeletion: pods.exempt }),
   }
 }

@@ -5,6 +5,7 @@ import { isOrderStalled, isRefused, ONE_GROUP, orderPatienceSeconds, stallSecond
 import { hasItsTurn, isStuck, type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { EvictionOrder } from '../../core/spec.js'
+import type { Balancers } from './balancers.js'
 import { blockedFailure } from './blocked-drain.js'
 import type { DrainContext } from './drain-context.js'
 import { evictions } from './evictions.js'
@@ -25,7 +26,7 @@ export class Evictor {
   #standings: readonly PodStanding[] = []
   #stalledAtMs: number | null = null
 
-  constructor(context: DrainContext, pods: NodePods) {
+  constructor(context: DrainContext, pods: NodePods, balancers: Balancers) {
     const { step, input, owner, node, wake } = context
     this.#context = context
     this.#pods = pods
@@ -36,6 +37,7 @@ export class Evictor {
       starting: successors(step, input, () => node.mustBeMine()),
       pacing: pacer(step, input, owner, wake),
       last: pods.last,
+      balancers,
     }
   }
 

@@ -4,6 +4,7 @@ import type { Standing } from '../../core/drain/standing.js'
 import type { PodRecord } from '../../core/pods.js'
 import type { EvictionOrder } from '../../core/spec.js'
 import { workloadOf } from '../../core/workloads/workload.js'
+import type { Balancers } from './balancers.js'
 import type { LastPods } from './last-pods.js'
 import type { Pacer } from './pacer.js'
 import type { Successors } from './successors.js'
@@ -12,11 +13,12 @@ export interface Guards {
   readonly starting: Successors
   readonly pacing: Pacer
   readonly last: LastPods
+  readonly balancers: Balancers
 }
 
 interface NextEvictions {
   readonly now: readonly PodRecord[]
-  /** By UID, the pods that wait for a successor or for their order. All other pods wait because they go last. */
+  /** By UID, the pods that wait for a successor, a load balancer or their order. All other pods wait because they go last. */
   readonly waiting: ReadonlyMap<string, Standing>
 }
 
@@ -24,7 +26,7 @@ interface NextEvictions {
 export async function nextEvictions(
   left: Pick<PodsLeft, 'evict' | 'wait'>,
   order: EvictionOrder,
-  { starting, pacing, last }: Guards,
+  { starting, pacing, last, balancers }: Guards,
 ): Promise<NextEvictions> {
   const { pods, kept, isLast } = groupOf(left, order, last.goesLast)
   const evictable = new Set(left.evict.map(({ pod }) => pod))
@@ -35,13 +37,17 @@ export async function nextEvictions(
   }
   queue([...evictable].filter((pod) => !due.includes(pod) && !kept.includes(pod)))
 
-  const needed = await starting.start(due)
+  const moving = await starting.start(due)
+  const ready = isLast && moving.size > 0 ? [] : due.filter(({ uid }) => !moving.has(uid))
+  // This wait comes before the pace, whose count must be fresh at the eviction.
+  const needed = new Map([...moving, ...(await balancers.hold({ group: pods, due: ready, isLast }))])
   for (const [uid, why] of needed) waiting.set(uid, { kind: 'waits', why })
-  if (isLast && needed.size > 0) return { now: [], waiting }
+  if (isLast && moving.size > 0) return { now: [], waiting }
 
   // Request these evictions although they will fail: an operator may move its pod only after such a request.
   const refused = isLast ? await last.refused(due) : []
-  if (refused.length > 0) return { now: refused, waiting }
+  if (refused.length > 0 || (isLast && needed.size > 0))
+    return { now: refused.filter(({ uid }) => !needed.has(uid)), waiting }
 
   const paced = await pacing.hold(due.filter(({ uid }) => !needed.has(uid)))
   for (const [uid, standing] of paced) waiting.set(uid, standing)

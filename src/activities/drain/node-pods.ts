@@ -20,6 +20,7 @@ export class NodePods {
   readonly #pods: ReturnType<Cluster['keepPodsOn']>
   readonly #volumes: ReturnType<typeof volumesLeft> | null
   readonly #sort: ReturnType<typeof podSorter>
+  #all: readonly PodRecord[] = []
   #leavingCount = 0
   #exempt: Exempt | undefined
 
@@ -39,6 +40,11 @@ export class NodePods {
     return this.#volumes === null ? [this.#pods] : [this.#pods, this.#volumes]
   }
 
+  /** The pods of the last read. */
+  get all(): readonly PodRecord[] {
+    return this.#all
+  }
+
   get leavingCount(): number {
     return this.#leavingCount
   }
@@ -52,12 +58,8 @@ export class NodePods {
   async read(): Promise<PodsLeft> {
     const { step, input, owner, node } = this.#context
     const { signal } = step.attempt
-    const left = await this.#sort(
-      await this.#pods.current(signal),
-      node.current,
-      signal,
-      owner.returningOf(node.current),
-    )
+    this.#all = await this.#pods.current(signal)
+    const left = await this.#sort(this.#all, node.current, signal, owner.returningOf(node.current))
     const leaving = podsToLeave(left)
     this.#leavingCount = leaving.length
     const why = whyDrainIsRefused(left, owner.unavoidable !== undefined)

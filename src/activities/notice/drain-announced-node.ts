@@ -2,9 +2,16 @@ import { Context } from '@temporalio/activity'
 import { failedOf, failure } from '../../api/failures.js'
 import type { Pace } from '../../core/drain/pace.js'
 import { type Returning, withLastEvictions } from '../../core/drain/returning.js'
+import { exclusionForNotice } from '../../core/marks/exclusion.js'
 import { NOTHING } from '../../core/marks/transition.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { graceWithin, hasTimeToWait, isTooLateToDrain, policyForNotice } from '../../core/notices/notice-drain.js'
+import {
+  graceWithin,
+  hasTimeToWait,
+  isImminent,
+  isTooLateToDrain,
+  policyForNotice,
+} from '../../core/notices/notice-drain.js'
 import { cordonForNotice } from '../../core/notices/notice-mark.js'
 import { currentNotice } from '../../core/notices/notice-state.js'
 import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
@@ -12,7 +19,7 @@ import { drain } from '../drain/drain.js'
 import type { DrainOwner } from '../drain/drain-owner.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
-import { announcedNode, tellOfNotice } from './announced-node.js'
+import { announcedNode, changeAnnouncedNode, tellOfNotice } from './announced-node.js'
 
 class Withdrawn extends Error {}
 
@@ -45,6 +52,8 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
         const change = cordonForNotice(stillAnnounced(node), job.notice, Date.now())
         return change === null ? NOTHING : { kind: 'change', change }
       },
+      exclusion: exclusionForNotice,
+      isImminent: () => isImminent(leftSeconds(), policy.loadBalancerSettleSeconds),
       returningOf: () => returning,
       recordReturning: async (node, pods) => {
         returning = withLastEvictions(returning, pods)
@@ -55,16 +64,20 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
       isEarly: job.notice.isShared === true,
       unavoidable: `the ${job.notice.type} of ${job.nodeName}`,
     }
+    const exclude = (): Promise<unknown> => changeAnnouncedNode(step, job, (node) => exclusionForNotice(node, true))
     try {
       const limitSeconds = attempt.sinceScheduledMs() / 1000 + leftSeconds()
       const listening = { ...step, attempt: { ...attempt, waitsFor } }
       const sinceMs = Context.current().info.scheduledTimestampMs
       const pace: Pace = { policy: DEFAULT_POLICY, baselines: [], sinceMs }
       const { evicted } = await drain(listening, { policy, limitSeconds, pace }, await confirm(), owner)
+      await exclude()
       void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
       return { kind: 'drained', returning }
     } catch (error) {
       if (error instanceof Withdrawn) return { kind: 'withdrawn' }
+      // The event also comes after a failed drain. An error here must not hide that failure.
+      if (!attempt.signal.aborted) await exclude().catch(() => undefined)
       const isDeleted = failedOf(error, 'drain').type === 'NodeChanged' && (await announcedNode(step, job)) === null
       throw isDeleted ? overtaken() : error
     }

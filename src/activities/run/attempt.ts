@@ -17,6 +17,8 @@ export interface HeartbeatDetails {
   /** One sentence for each pod that was deleted despite its disruption budget. */
   readonly forced?: readonly string[]
   readonly forcedBudgets?: readonly string[]
+  /** When the drain took its node out of the load balancers, by the clock of `workedMs`. */
+  readonly excludedAtMs?: number
   readonly waitsFor?: readonly string[]
   readonly lastReport?: WaitReport
   /** How much of the time limit the attempts so far have used. */

@@ -22,11 +22,11 @@ import {
   workloadOf,
   workloadPolicy,
 } from '../../core/workloads/workload.js'
-import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { ReadBudgets } from '../batch/budgets.js'
 import { moveObstacles } from '../drain/move-obstacles.js'
 import { volumeReader } from '../drain/read-volumes.js'
+import { readExternalServices } from '../drain/route-reader.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE } from './workload-reader.js'
 
@@ -78,7 +78,7 @@ export async function readImpact(
     exposed.filter((one) => isToMove(one, read)),
   )
   const drained = nodes.filter(({ name }) => drains.has(name))
-  const services = mayCutOffBalancers(drained, spec.drain) ? await balancedServices(step) : []
+  const services = mayCutOffBalancers(drained, spec.drain) ? await readExternalServices(step) : []
   const returning = new Set(works.filter((work) => !takesDown(work)).map(({ member }) => member.node?.name))
   const withoutSpare = disturbed.filter(({ nodeName }) => drains.get(nodeName ?? '')?.hasSpare === false)
   return {
@@ -90,16 +90,6 @@ export async function readImpact(
     ),
     findTied: () => new Set(tiedPods(withoutSpare, nodes.map(asReturned)).map(({ uid }) => uid)),
     moved: movedPods({ ...read, obstacles }),
-  }
-}
-
-/** Returns null without the permission, which the roles of older versions lack. */
-async function balancedServices({ connections, attempt }: Step): Promise<string[] | null> {
-  try {
-    return await connections.cluster.balancedServices(attempt.signal)
-  } catch (error) {
-    if (portErrorKind(error) !== 'refused') throw error
-    return null
   }
 }
 

@@ -2,6 +2,8 @@ import type { BatchJob } from '../choice/batch.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import { rulesOf } from '../strategies/rules.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS } from './additions.js'
+import { EXCLUDED, isExcluded } from './exclusion.js'
 import { actingAnnotation, attemptAnnotation, MARK_KEYS } from './marks.js'
 import { NOTHING, ownMark, type Transition, type Writer } from './transition.js'
 
@@ -32,7 +34,9 @@ export function writeActing(
     annotations[MARK_KEYS.attempt] = attemptAnnotation({ ...mark, bootId })
     if (marks.bootId !== null) annotations[MARK_KEYS.bootId] = bootId
   }
-  return { kind: 'change', change: { annotations } }
+  // A node whose pods keep running stays in its load balancers. Each other node leaves them now at the latest.
+  const leaves = !job.node.keepsPods && !isExcluded(node) && EXCLUDE_FROM_LOAD_BALANCERS in mark.added.labels
+  return { kind: 'change', change: { annotations, ...(leaves && { labels: EXCLUDED }) } }
 }
 
 /** Removes `noderoll.io/acting` after the provider refused the stop, so that noderoll can restore the node (K1). */

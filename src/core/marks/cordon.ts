@@ -17,7 +17,7 @@ export type Cordon =
   | { readonly kind: 'upToDate' }
   | Refused
 
-/** Cordons a node and adds noderoll's labels and annotations in the same patch (CKS-15). */
+/** Cordons a node and adds noderoll's annotations in the same patch (CKS-15). */
 export function cordon(
   node: NodeRecord,
   machine: Machine,
@@ -69,7 +69,8 @@ export function cordon(
     ...(outSince && { outSince }),
   }
   const written = { ...ownCordonMark(node, bootId), [MARK_KEYS.attempt]: attemptAnnotation(mark) }
-  const change = { labels: values.labels, annotations: { ...values.annotations, ...written } }
+  // A running node stays in its load balancers for now. `added` already names the label that its drain will set.
+  const change = { labels: job.how === 'roll' ? {} : values.labels, annotations: { ...values.annotations, ...written } }
   return {
     kind: 'change',
     baseline,

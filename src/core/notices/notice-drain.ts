@@ -20,6 +20,11 @@ export function isTooLateToDrain(notice: Notice): boolean {
   return notice.phase === 'started' && !removesMachine(notice)
 }
 
+/** True if the node must leave its load balancers now, so that they have stopped using it before the event. */
+export function isImminent(leftSeconds: number, settleSeconds: number): boolean {
+  return leftSeconds < Math.max(HURRY_SECONDS, settleSeconds + SHORTEST_NOTICE_SECONDS)
+}
+
 /** Adapts the configured drain to a notice. It never deletes a pod despite its disruption budget. */
 export function policyForNotice(configured: DrainPolicy, notice: Notice, leftSeconds: number): DrainPolicy {
   const isUrgent = leftSeconds < HURRY_SECONDS

@@ -7,6 +7,7 @@ import { oldDamageOf } from '../offer/offer-of-node.js'
 import type { PodRecord } from '../pods.js'
 import { bothAdded, noticeAnnotation } from './hand-over.js'
 import { LEAD_SECONDS, type MarkedNotice, type Notice, removesMachine } from './notice.js'
+import { drainEndsAtMs, isImminent } from './notice-drain.js'
 
 export function markedNotice({ noticeMark }: NodeRecord, id: string): MarkedNotice | undefined {
   return noticeMark?.notices.find((one) => one.id === id)
@@ -37,7 +38,14 @@ export function cordonForNotice(
     broken: (earlier ?? oldDamageOf(node, pods)).broken,
     added,
   })
-  return { unschedulable: true, labels: values.labels, annotations: { ...values.annotations, ...mark } }
+  // If there is time, the drain decides when the node leaves its load balancers.
+  const leavesNow =
+    isOfRollout || notice.phase === 'started' || isImminent((drainEndsAtMs(notice, nowMs) - nowMs) / 1000, 0)
+  return {
+    unschedulable: true,
+    labels: leavesNow ? values.labels : {},
+    annotations: { ...values.annotations, ...mark },
+  }
 }
 
 /** A rollout writes `noderoll.io/acting` right after it has found the node empty. An old annotation proves nothing. */

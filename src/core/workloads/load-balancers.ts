@@ -1,6 +1,8 @@
+import type { ExternalService } from '../drain/routes.js'
 import { type Finding, impact, note } from '../findings/finding.js'
 import { EXCLUDE_FROM_LOAD_BALANCERS } from '../marks/additions.js'
 import type { NodeRecord } from '../model/node.js'
+import { podName } from '../pods.js'
 import { sayNames } from '../progress.js'
 import type { DrainPolicy } from '../spec.js'
 
@@ -11,6 +13,12 @@ export const BALANCERS_UNCHECKED: Finding = note(
   'Add this rule to its ClusterRole: {apiGroups: [""], resources: [services], verbs: [list]}',
 )
 
+export const ROUTES_UNCHECKED: Finding = {
+  ...BALANCERS_UNCHECKED,
+  reason:
+    'noderoll took nodes out of their load balancers without a check for pods that need them, because it may not list services',
+}
+
 /** True if a load balancer could use one of these nodes, and their drains would not wait for it. */
 export function mayCutOffBalancers(
   drained: readonly NodeRecord[],
@@ -19,8 +27,8 @@ export function mayCutOffBalancers(
   return loadBalancerSettleSeconds === 0 && drained.some(({ labels }) => !(EXCLUDE_FROM_LOAD_BALANCERS in labels))
 }
 
-/** `services` are the names of the Services that have a load balancer. */
-export function settleAdvice(services: readonly string[]): Finding[] {
+export function settleAdvice(external: readonly ExternalService[]): Finding[] {
+  const services = external.filter(({ hasBalancer }) => hasBalancer).map(podName)
   if (services.length === 0) return []
   return [
     impact(

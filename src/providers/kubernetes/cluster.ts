@@ -9,7 +9,7 @@ import { Mirror } from './client/mirror.js'
 import { find, get, list, METADATA } from './client/objects.js'
 import { Watch } from './client/watch.js'
 import { controlPlanePods, etcdReady, readyzAt, serverVersion } from './control-plane.js'
-import { balancedServices } from './load-balancers.js'
+import { externalServices } from './load-balancers.js'
 import { NodeCache } from './nodes/node-cache.js'
 import { nodeEventCall } from './nodes/node-event.js'
 import { listBudgets } from './pods/budgets.js'
@@ -102,7 +102,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),
     budgets: (namespace, signal) => listBudgets(api, namespace, signal),
-    balancedServices: (signal) => balancedServices(api, signal),
+    externalServices: (signal) => externalServices(api, signal),
     keepVolumeAttachments: (onChange) => attachments.open(onChange),
     volumes: async (signal) => {
       const call = { doing: 'list the persistent volumes', path: '/api/v1/persistentvolumes' }

@@ -1,20 +1,36 @@
 import { z } from 'zod'
+import type { ExternalService } from '../../core/drain/routes.js'
 import type { KubernetesApi } from './client/api.js'
 import { list, METADATA, understood } from './client/objects.js'
 
 const SERVICE = z.object({
   metadata: METADATA,
-  spec: z.object({ type: z.string().nullish() }).nullish(),
+  spec: z
+    .object({
+      type: z.string().nullish(),
+      externalTrafficPolicy: z.string().nullish(),
+      selector: z.record(z.string(), z.string()).nullish(),
+    })
+    .nullish(),
   status: z.object({ loadBalancer: z.object({ ingress: z.array(z.unknown()).nullish() }).nullish() }).nullish(),
 })
 
 /** Filters the list itself, because only newer API servers can select Services by their type. */
-export async function balancedServices(api: KubernetesApi, signal: AbortSignal): Promise<string[]> {
+export async function externalServices(api: KubernetesApi, signal: AbortSignal): Promise<ExternalService[]> {
   const doing = 'list the services'
-  const read = (item: unknown): string[] => {
+  const read = (item: unknown): ExternalService[] => {
     const { metadata, spec, status } = understood(item, SERVICE, doing)
-    const hasBalancer = spec?.type === 'LoadBalancer' && status?.loadBalancer?.ingress?.length
-    return hasBalancer ? [`${metadata.namespace}/${metadata.name}`] : []
+    if (spec?.type !== 'LoadBalancer' && spec?.type !== 'NodePort') return []
+    const matchLabels = spec.selector ?? {}
+    return [
+      {
+        namespace: metadata.namespace ?? 'default',
+        name: metadata.name,
+        selector: Object.keys(matchLabels).length === 0 ? null : { matchLabels, matchExpressions: [] },
+        isLocal: spec.externalTrafficPolicy === 'Local',
+        hasBalancer: spec.type === 'LoadBalancer' && Boolean(status?.loadBalancer?.ingress?.length),
+      },
+    ]
   }
   return (await list(api, { doing, path: '/api/v1/services' }, read, signal)).items.flat()
 }

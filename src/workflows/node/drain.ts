@@ -25,9 +25,9 @@ const PARTS = {
 type Part = keyof typeof PARTS
 
 /** Evicts the pods of a node (CKS-16). Returns null if there is no Node, or if its pods can stay during the change. */
-export async function drain(node: RollingNode, part: Part): Promise<Drained | null> {
+export async function drain(node: RollingNode, part: Part, hasSettled?: true): Promise<Drained | null> {
   try {
-    const drained = await evictPods(node, part)
+    const drained = await evictPods(node, part, hasSettled)
     if (drained !== null && !drained.hasTiedPods) node.rollout.workloads.drained(node.name)
     return drained
   } catch (error) {
@@ -37,20 +37,18 @@ export async function drain(node: RollingNode, part: Part): Promise<Drained | nu
 }
 
 /** After a failure, the caller must call `reattachPods`. */
-export async function evictPods(node: RollingNode, part: Part): Promise<Drained | null> {
-  const { job, drainPolicy } = node
+export async function evictPods(node: RollingNode, part: Part, hasSettled?: true): Promise<Drained | null> {
+  const { job, drainPolicy: policy } = node
   if (!isDrained(job.node)) return null
-  const settled = { ...drainPolicy, loadBalancerSettleSeconds: 0 }
-  const policy = part === 'tied' ? settled : drainPolicy
   const limitSeconds = Math.max(0, Math.min(policy.timeoutSeconds, node.secondsLeft))
   const pace = paceOf(node)
-  const input: DrainJob = { ...job, policy, limitSeconds, ...(pace && { pace }), ...PARTS[part] }
+  const input: DrainJob = { ...job, policy, limitSeconds, hasSettled, ...(pace && { pace }), ...PARTS[part] }
   let round = await evictRound(node, input)
   // Only the first round has seen all pods.
   const { beforeDeletion } = round.output
   // A slow pace is no fault. The time limits start again for as long as successors become available.
   while (round.output.isUnfinished && pace !== undefined) {
-    round = await evictRound(node, { ...input, policy: settled })
+    round = await evictRound(node, { ...input, hasSettled: round.output.hasSettled })
   }
   node.spend(round.workedSeconds)
   if (!round.output.hasTiedPods) node.enter('drained')

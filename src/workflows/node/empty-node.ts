@@ -10,7 +10,7 @@ export async function emptyNode(node: RollingNode): Promise<void> {
   const hasRunPods = await awaitEvictedPods(node) // only until a new pod has started on a changed node
   await noteTrial(node, hasRunPods)
   if (moved?.beforeDeletion) await awaitReadyElsewhere(node, moved.beforeDeletion)
-  if (moved?.hasTiedPods) await drain(node, 'tied')
+  if (moved?.hasTiedPods) await drain(node, 'tied', moved.hasSettled)
 }
 
 async function awaitReadyElsewhere({ name, job, rollout }: RollingNode, { tied, unready }: Exempt): Promise<void> {

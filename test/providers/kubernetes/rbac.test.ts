@@ -57,7 +57,7 @@ it('deploy/rbac.yaml grants exactly the permissions that noderoll uses', async (
     await cluster.workload(`${kind} default/web`, patient())
   await cluster.leaseRenewal('w-1', patient())
   await cluster.budgets('default', patient())
-  await cluster.balancedServices(patient())
+  await cluster.externalServices(patient())
   await cluster.volumes(patient())
   await cluster.volumeOfClaim('default', 'data', patient())
   await cluster.etcdReady(patient())

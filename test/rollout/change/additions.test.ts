@@ -43,7 +43,7 @@ describeRollout('labels, annotations and events on a node that is being rolled',
     }
   }
 
-  it('CKS-15, K3 noderoll adds its labels and annotations in the patch that cordons the node, and restores earlier values at the end', async () => {
+  it('CKS-15, K3 noderoll adds its annotations with the cordon and its label before the stop, and restores earlier values at the end', async () => {
     await bed.startCluster({ control: 3, workers: 2 })
     await patchNode(bed, 'w-1', { metadata: { annotations: { [DISRUPT]: 'false', [SCALE_DOWN]: 'true' } } })
     await patchNode(bed, 'w-2', { metadata: { labels: { [EXCLUDE]: 'for-ever' } } })
@@ -64,7 +64,7 @@ describeRollout('labels, annotations and events on a node that is being rolled',
     // and noderoll sends the patch again.
     const [mark, ...later] = (await nodeWrites(bed, position, 'w-1')).filter(({ code }) => code === 200)
     expect(mark?.requestBody).toMatchObject({
-      metadata: { labels: { [EXCLUDE]: '' }, annotations: { [DISRUPT]: 'true' } },
+      metadata: { annotations: { [DISRUPT]: 'true' } },
       spec: { unschedulable: true },
     })
     expect(JSON.parse(mark?.requestBody.metadata.annotations[MARK_KEYS.attempt]).added).toEqual({

@@ -119,12 +119,15 @@ describe('cordoning a node of a batch', () => {
     ['roll', true],
     ['start', true],
     ['return', false],
-  ])('CKS-15 excludes a node from load balancers and autoscaling only if it goes down: %s', (how, excluded) => {
-    const { labels, annotations } = changedBy(aNode('w-1'), cordonOf({ how }))
+  ])(
+    'CKS-15 excludes a node from autoscaling if it goes down, and from load balancers if it is down: %s',
+    (how, excluded) => {
+      const { labels, annotations } = changedBy(aNode('w-1'), cordonOf({ how }))
 
-    expect(EXCLUDE_FROM_LOAD_BALANCERS in labels).toBe(excluded)
-    expect(Object.keys(annotations)).toEqual(excluded ? ADDED_ANNOTATIONS : [])
-  })
+      expect(EXCLUDE_FROM_LOAD_BALANCERS in labels).toBe(how === 'start')
+      expect(Object.keys(annotations)).toEqual(excluded ? ADDED_ANNOTATIONS : [])
+    },
+  )
 
   it.each<[string, Partial<NodeRecord>]>([
     ['it was in service', {}],

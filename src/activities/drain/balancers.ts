@@ -1,0 +1,120 @@
+import { balancerTurn, type EvictionTurn } from '../../core/drain/balancer-turn.js'
+import { refusedByBudgets } from '../../core/drain/disruption-budgets.js'
+import type { Route } from '../../core/drain/routes.js'
+import { sayFinding } from '../../core/findings/finding.js'
+import { isExcluded } from '../../core/marks/exclusion.js'
+import type { PodRecord } from '../../core/pods.js'
+import { ROUTES_UNCHECKED } from '../../core/workloads/load-balancers.js'
+import type { DrainContext } from './drain-context.js'
+import type { NodePods } from './node-pods.js'
+import { RouteReader } from './route-reader.js'
+
+/** If a pod still runs this long after its settle time, something else keeps it running. */
+const EVICTION_MS = 3_000
+const AWAITS_DISCOVERY = 'is kept running until load balancers have found the new pod'
+
+/** Takes the node of one drain out of its external load balancers. The times count from the start of the drain. */
+export class Balancers {
+  readonly #context: DrainContext
+  readonly #pods: NodePods
+  readonly #reader: RouteReader
+  readonly #settleMs: number
+  /** By UID, when the settle time of a pod ended. */
+  readonly #settledAtMs = new Map<string, number>()
+  #excludedAtMs: number | null = null
+  #routes: readonly Route[] = []
+
+  constructor(context: DrainContext, pods: NodePods) {
+    const { step, input, node } = context
+    this.#context = context
+    this.#pods = pods
+    this.#reader = new RouteReader(step, node.current.name)
+    this.#settleMs = this.#isDonor ? 0 : input.policy.loadBalancerSettleSeconds * 1000
+    if (isExcluded(node.current))
+      this.#excludedAtMs = step.attempt.before.excludedAtMs ?? (input.hasSettled ? -this.#settleMs : this.#nowMs)
+  }
+
+  get warnings(): string[] {
+    return this.#reader.isForbidden && this.#settleMs > 0 ? [sayFinding(ROUTES_UNCHECKED)] : []
+  }
+
+  /** True if there is a settle time, and it is over. */
+  get hasSettled(): boolean {
+    return this.#settleMs > 0 && this.#excludedAtMs !== null && this.#nowMs - this.#excludedAtMs >= this.#settleMs
+  }
+
+  /** True if a Service would be unreachable without this node. */
+  get needsNode(): boolean {
+    return this.#routes.some(({ others }) => others !== 'serving')
+  }
+
+  /** Sets or removes the label as this turn needs it. Returns, by UID, why a due pod must not be evicted yet. */
+  async hold(turn: EvictionTurn): Promise<Map<string, string>> {
+    const { owner, node } = this.#context
+    if (await this.#isUnused()) return new Map()
+    this.#routes = owner.isImminent?.() ? [] : await this.#reader.routesTo(this.#pods.all, turn.due)
+    const { exclude, afterSettle, afterDiscovery } = balancerTurn({
+      ...turn,
+      routes: this.#routes,
+      isExcluded: isExcluded(node.current),
+      settles: this.#settleMs > 0,
+      isRefused: await this.#isRefused(turn),
+      overdue: new Set([...this.#settledAtMs].flatMap(([uid, atMs]) => (this.#nowMs - atMs > EVICTION_MS ? uid : []))),
+    })
+    await this.#setExcluded(exclude)
+    const held = new Map(afterDiscovery.filter(this.#mayWait).map(({ uid }) => [uid, AWAITS_DISCOVERY]))
+    const [why] = this.#whyNotSettled()
+    for (const { uid } of afterSettle.filter(this.#mayWait)) {
+      if (why !== undefined) held.set(uid, `is kept running, because ${why}`)
+      else if (!this.#settledAtMs.has(uid)) this.#settledAtMs.set(uid, this.#nowMs)
+    }
+    return held
+  }
+
+  /** Call this when only the stop is left. Returns the reasons to wait. */
+  async leave(): Promise<string[]> {
+    if (!(await this.#isUnused())) await this.#setExcluded(true)
+    return this.#whyNotSettled()
+  }
+
+  get #isDonor(): boolean {
+    return this.#context.input.tiedPods === 'stay'
+  }
+
+  get #nowMs(): number {
+    return this.#context.step.attempt.sinceScheduledMs()
+  }
+
+  /** Each notice has room for one settle time at its start. */
+  readonly #mayWait = (pod: PodRecord): boolean =>
+    this.#nowMs < this.#settleMs || this.#context.owner.mayWait?.(pod) !== false
+
+  /** True if the label can come with the last write before the stop, which saves a request. */
+  async #isUnused(): Promise<boolean> {
+    return this.#settleMs === 0 && !this.#context.owner.isImminent?.() && (await this.#reader.services()).length === 0
+  }
+
+  async #isRefused({ due, isLast }: EvictionTurn): Promise<boolean> {
+    if (!isLast || due.length === 0 || this.#settleMs === 0 || !this.needsNode) return false
+    const { connections, attempt } = this.#context.step
+    return refusedByBudgets(due, await connections.cluster.budgets(null, attempt.signal)).length > 0
+  }
+
+  async #setExcluded(exclude: boolean): Promise<void> {
+    if (this.#isDonor) return
+    const { node, step } = this.#context
+    const wasExcluded = isExcluded(node.current) && this.#excludedAtMs !== null
+    await node.setExcluded(exclude)
+    if (!isExcluded(node.current)) this.#excludedAtMs = null
+    else if (!wasExcluded) {
+      this.#excludedAtMs = this.#nowMs
+      step.attempt.note({ excludedAtMs: this.#excludedAtMs })
+    }
+  }
+
+  #whyNotSettled(): string[] {
+    if (this.#settleMs === 0 || this.hasSettled) return []
+    const { name } = this.#context.node.current
+    return [`external load balancers have ${this.#settleMs / 1000} s to stop using ${name} (drain.loadBalancerSettle)`]
+  }
+}

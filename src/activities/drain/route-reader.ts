@@ -1,0 +1,84 @@
+import {
+  type ExternalService,
+  otherBalancedNodes,
+  othersAmong,
+  type Route,
+  servesFor,
+} from '../../core/drain/routes.js'
+import type { PodRecord } from '../../core/pods.js'
+import { portErrorKind } from '../../ports/errors.js'
+import type { Step } from '../run/define-step.js'
+
+const READ_AGAIN_MS = 2_000
+/** An ingress can have a pod on each node, and one other Ready pod is enough. */
+const MOST_PODS = 100
+
+/** Returns null without the permission, which the roles of older versions lack. */
+export async function readExternalServices({ connections, attempt }: Step): Promise<ExternalService[] | null> {
+  try {
+    return await connections.cluster.externalServices(attempt.signal)
+  } catch (error) {
+    if (portErrorKind(error) !== 'refused') throw error
+    return null
+  }
+}
+
+/** Finds the pods that load balancers reach only through one node. It lists the Services once. */
+export class RouteReader {
+  readonly #step: Step
+  readonly #nodeName: string
+  readonly #others = new Map<ExternalService, Route['others']>()
+  #services: readonly ExternalService[] | null | undefined
+  #otherNodes: ReadonlySet<string> = new Set()
+  #readAtMs = Number.NEGATIVE_INFINITY
+
+  constructor(step: Step, nodeName: string) {
+    this.#step = step
+    this.#nodeName = nodeName
+  }
+
+  get isForbidden(): boolean {
+    return this.#services === null
+  }
+
+  async services(): Promise<readonly ExternalService[]> {
+    if (this.#services === undefined) this.#services = await readExternalServices(this.#step)
+    return this.#services ?? []
+  }
+
+  async routesTo(pods: readonly PodRecord[], due: readonly PodRecord[]): Promise<Route[]> {
+    const routes: Route[] = []
+    for (const service of await this.services()) {
+      const served = pods.filter((pod) => servesFor(service, pod))
+      if (served.length === 0) continue
+      await this.#refresh()
+      if (!service.isLocal && this.#otherNodes.size > 0) continue
+      // A pod is often due because its successor has just become Ready.
+      if (this.#others.get(service) === 'none' && served.some((pod) => due.includes(pod))) this.#others.delete(service)
+      const others = this.#others.get(service) ?? (await this.#readOthers(service))
+      this.#others.set(service, others)
+      routes.push(...served.map((pod) => ({ pod, others })))
+    }
+    return routes
+  }
+
+  async #refresh(): Promise<void> {
+    if (performance.now() - this.#readAtMs < READ_AGAIN_MS) return
+    const { connections, attempt } = this.#step
+    this.#otherNodes = otherBalancedNodes(await connections.cluster.recentNodes(attempt.signal), this.#nodeName)
+    this.#others.clear()
+    this.#readAtMs = performance.now()
+  }
+
+  async #readOthers({ namespace, selector }: ExternalService): Promise<Route['others']> {
+    if (selector === null || this.#otherNodes.size === 0) return 'none'
+    const { connections, attempt } = this.#step
+    const pods: PodRecord[] = []
+    await connections.cluster.searchPods(
+      { namespace, selector, mostPods: MOST_PODS },
+      (pod) => pods.push(pod),
+      attempt.signal,
+    )
+    return othersAmong(pods, this.#otherNodes)
+  }
+}

@@ -1,0 +1,53 @@
+import type { PodRecord } from '../pods.js'
+import type { Route } from './routes.js'
+
+/** Where a drain stands in its order. */
+export interface EvictionTurn {
+  readonly group: readonly PodRecord[]
+  /** The pods of `group` that the drain wants to evict now. */
+  readonly due: readonly PodRecord[]
+  /** True if no pod that can move is left. */
+  readonly isLast: boolean
+}
+
+export interface BalancerFacts extends EvictionTurn {
+  readonly routes: readonly Route[]
+  readonly isExcluded: boolean
+  /** True if the spec has `drain.loadBalancerSettle`. */
+  readonly settles: boolean
+  /** True if a disruption budget would refuse one of the last evictions. */
+  readonly isRefused: boolean
+  /** The UIDs of the pods that have had their settle time, and still run. */
+  readonly overdue: ReadonlySet<string>
+}
+
+export interface BalancerTurn {
+  /** Whether the node must be out of its load balancers now. */
+  readonly exclude: boolean
+  /** The due pods that may go only after the node has been out for the settle time. */
+  readonly afterSettle: readonly PodRecord[]
+  /** The due pods whose successors the load balancers may not have found yet. */
+  readonly afterDiscovery: readonly PodRecord[]
+}
+
+/**
+ * A node stays in its load balancers while they reach a pod only through it. With a settle time, it leaves them before
+ * the eviction of such a pod, and returns if the drain then keeps the last pod of a Service running.
+ */
+export function balancerTurn(facts: BalancerFacts): BalancerTurn {
+  const { routes, group, due, isLast } = facts
+  if (routes.length === 0) return { exclude: true, afterSettle: due, afterDiscovery: [] }
+  const has = (pod: PodRecord, others: Route['others']): boolean =>
+    routes.some((route) => route.pod.uid === pod.uid && route.others === others)
+  const isNeeded = (pod: PodRecord): boolean => has(pod, 'none') || has(pod, 'new')
+  const afterDiscovery = due.filter((pod) => has(pod, 'new'))
+  // Tied pods are down from their eviction on, so the settle time comes first.
+  const isFinal = isLast && !facts.isRefused && afterDiscovery.length === 0
+  const afterSettle = due.filter(
+    (pod) => facts.settles && !facts.overdue.has(pod.uid) && (isFinal || (has(pod, 'serving') && !isNeeded(pod))),
+  )
+  const staying = isLast ? group : routes.map(({ pod }) => pod)
+  const mustLeave = afterSettle.length > 0 && (isFinal || !group.some(isNeeded))
+  const mustReturn = staying.some((pod) => isNeeded(pod) && !pod.terminating)
+  return { exclude: mustLeave || (facts.isExcluded && !mustReturn), afterSettle, afterDiscovery }
+}

@@ -1,0 +1,49 @@
+import { isExcluded } from '../marks/exclusion.js'
+import type { NodeRecord } from '../model/node.js'
+import { type LabelSelector, type PodRecord, selectsLabels } from '../pods.js'
+
+/** A load balancer uses a new pod only after some health checks of its node. */
+const DISCOVERY_SECONDS = 10
+
+/** A Service that gets requests from outside through the nodes. */
+export interface ExternalService {
+  readonly namespace: string
+  readonly name: string
+  readonly selector: LabelSelector | null
+  /** True for `externalTrafficPolicy: Local`: a node passes requests only to its own pods. */
+  readonly isLocal: boolean
+  /** False if Kubernetes knows of no load balancer, as for the type `NodePort`. */
+  readonly hasBalancer: boolean
+}
+
+/** A pod that load balancers reach only through its own node. */
+export interface Route {
+  readonly pod: PodRecord
+  /** The pods of its Service that they can reach without this node. They may not have found `new` ones yet. */
+  readonly others: 'none' | 'new' | 'serving'
+}
+
+/** A terminating pod counts: kube-proxy uses it for as long as it is Ready, if its node has no other. */
+export function servesFor({ namespace, selector }: ExternalService, pod: PodRecord): boolean {
+  return pod.ready && pod.namespace === namespace && selector !== null && selectsLabels(selector, pod.labels)
+}
+
+/** Returns the other nodes that load balancers use, except those that noderoll may remove at any moment. */
+export function otherBalancedNodes(nodes: readonly NodeRecord[], name: string): Set<string> {
+  const isInProgress = ({ marks, noticeMark }: NodeRecord): boolean =>
+    marks.attempt !== null || noticeMark !== undefined
+  const used = nodes.filter(
+    (one) => one.name !== name && one.ready === 'ready' && !isExcluded(one) && !isInProgress(one),
+  )
+  return new Set(used.map((one) => one.name))
+}
+
+export function othersAmong(pods: readonly PodRecord[], otherNodes: ReadonlySet<string>): Route['others'] {
+  const others = pods.filter(
+    ({ ready, terminating, nodeName }) => ready && !terminating && otherNodes.has(nodeName ?? ''),
+  )
+  if (others.length === 0) return 'none'
+  // The clock of a kubelet can be ahead.
+  const isNew = ({ readySeconds }: PodRecord): boolean => Math.abs(readySeconds ?? Infinity) < DISCOVERY_SECONDS
+  return others.every(isNew) ? 'new' : 'serving'
+}

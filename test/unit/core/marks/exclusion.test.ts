@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest'
+import { writeActing } from '../../../../src/core/marks/acting.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as LABEL } from '../../../../src/core/marks/additions.js'
+import { EXCLUDED, exclusionForBatch, exclusionForNotice, isExcluded } from '../../../../src/core/marks/exclusion.js'
+import type { NoticeMark } from '../../../../src/core/model/marks.js'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { aJob, aNode, anAttempt, someMarks } from '../../../support/builders.js'
+import { changedBy } from './changed.js'
+
+const added = { labels: { [LABEL]: null }, annotations: {} }
+const attempt = anAttempt({ added })
+const marks = someMarks({ attempt })
+const noticeMark: NoticeMark = { notices: [{ id: 'e-1', type: 'Reboot' }], ownsCordon: true, taints: [], added }
+
+it.each<[string, Partial<NodeRecord>, boolean, boolean]>([
+  ['a rollout', { marks }, true, false],
+  ['a notice', { noticeMark }, false, true],
+  ['a rollout and a notice', { marks, noticeMark }, false, false],
+  ['another client', { marks: someMarks({ attempt: anAttempt() }) }, false, false],
+])('only its single owner returns a node to the load balancers: the label of %s', (_, fields, byBatch, byNotice) => {
+  const node = aNode('w-1', { labels: EXCLUDED, ...fields })
+
+  expect(exclusionForBatch(node, attempt.token, false) !== null).toBe(byBatch)
+  expect(exclusionForNotice(node, false) !== null).toBe(byNotice)
+})
+
+it.each([
+  ['a drained node leaves', {}, true],
+  ['a node whose pods keep running stays in', { keepsPods: true } as const, false],
+])('right before its change, %s the load balancers', (_, fields, expected) => {
+  const node = aNode('w-1', { marks, unschedulable: true })
+
+  expect(isExcluded(changedBy(node, writeActing(node, aJob(fields), attempt, expected)))).toBe(expected)
+})
