@@ -1,8 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { UPGRADE } from '../scripts/programs/cluster-programs.mjs'
+import { parseArgs } from 'node:util'
+import { ensureHaproxy, UPGRADE } from '../scripts/programs/cluster-programs.mjs'
 import type { Act } from '../simulation/cloud/cloud-state.js'
+import { installRelease } from '../test/compatibility/releases.js'
 import type { Offering } from '../test/support/cluster/host-cloud.js'
 import { allowStartFirst, Installation, resizeTo, type Spec } from '../test/support/cluster/installation.js'
+import { behindBalancer } from '../test/support/cluster/load-balancer.js'
 import { isReady, NODES, PATIENTLY, RealCluster } from '../test/support/cluster/real-cluster.js'
 import { underTraffic } from '../test/support/cluster/traffic.js'
 import type { Workload } from '../test/support/cluster/workloads.js'
@@ -23,10 +26,21 @@ const REPLICATED: readonly Workload[] = [
   { name: 'slow', replicas: 3, startSeconds: SIZE.slowStartSeconds },
 ]
 const WORKLOADS: readonly Workload[] = [...REPLICATED, SINGLE, PAIR]
+const INGRESS: Workload = { name: 'ingress', replicas: 1, startSeconds: SIZE.startSeconds }
+
+const { values: OPTIONS } = parseArgs({
+  options: { tiny: { type: 'boolean' }, 'only-ingress': { type: 'boolean' }, against: { type: 'string' } },
+})
 
 interface Run {
   readonly failures: number
   readonly seconds: number
+}
+
+/** The cluster has no route out, so this must come first. */
+export async function installPrograms(): Promise<void> {
+  await ensureHaproxy()
+  if (OPTIONS.against !== undefined) await installRelease(OPTIONS.against)
 }
 
 /** Restarts the nodes of the real cluster in four ways, and counts the failed requests. See docs/benchmarks.md. */
@@ -35,7 +49,15 @@ export async function measureDisruption(): Promise<void> {
   let noderoll: Installation | undefined
   try {
     noderoll = await Installation.start(cluster, SERVER_DEFAULTS)
-    await compare(cluster, noderoll)
+    await cluster.kubectl('label', 'nodes', ...SIZE.nodes, 'pool=restarted')
+    await allowStartFirst(cluster)
+    if (!OPTIONS['only-ingress']) await compare(cluster, noderoll)
+    const { failures } = await measureIngress('ingress_', cluster, noderoll)
+    if (OPTIONS.against !== undefined) {
+      const earlier = await Installation.startRelease(cluster, await installRelease(OPTIONS.against), SERVER_DEFAULTS)
+      await measureIngress('earlier_ingress_', cluster, earlier).finally(() => earlier.close())
+    }
+    if (failures > 0) throw new Error(`${failures} requests through the load balancer failed`)
   } finally {
     await noderoll?.close()
     await cluster.close()
@@ -43,25 +65,14 @@ export async function measureDisruption(): Promise<void> {
 }
 
 async function compare(cluster: RealCluster, noderoll: Installation): Promise<void> {
-  await cluster.kubectl('label', 'nodes', ...SIZE.nodes, 'pool=restarted')
-  const roll = async (offering: Offering, changes: Partial<Spec> = {}) => {
-    const restarted = { type: 'worker', select: { labels: { pool: 'restarted' } }, offering } as const
-    const { code, output } = await noderoll.roll({ ...resizeTo(offering, cluster), pools: { restarted }, ...changes })
-    console.error(output)
-    const isResized = SIZE.nodes.every((name) => cluster.cloud.machine(name).offering === offering)
-    if (code !== 0 || !isResized) throw new Error(`the rollout did not resize all nodes; its exit code is ${code}`)
-  }
-
   await placeWorkloads(cluster)
   const idle = await measure('control_', cluster, () => sleep(SIZE.controlSeconds * 1000))
   if (idle.failures > 0) throw new Error('requests fail without a rollout; run the benchmark on a less busy machine')
-  await measure('default_', cluster, () => roll('large'))
+  await measure('default_', cluster, () => roll(cluster, noderoll, {}))
 
   await placeWorkloads(cluster)
-  await allowStartFirst(cluster)
-  const { drain, slowStart } = await noderoll.init()
-  if (drain === undefined) throw new Error('noderoll init wrote no drain settings')
-  const ours = await measure('', cluster, () => roll('small', { drain, slowStart }))
+  const settings = await settingsOfInit(noderoll)
+  const ours = await measure('', cluster, () => roll(cluster, noderoll, settings))
 
   await placeWorkloads(cluster)
   await measure('kubectl_', cluster, () => restartWithKubectl(cluster, 'large', []))
@@ -75,13 +86,35 @@ async function compare(cluster: RealCluster, noderoll: Installation): Promise<vo
   if (ours.failures > 0) throw new Error(`${ours.failures} requests failed with the drain settings of noderoll init`)
 }
 
+/** A single pod on the first node gets all its requests through a load balancer. */
+async function measureIngress(prefix: string, cluster: RealCluster, noderoll: Installation): Promise<Run> {
+  await placeOnFirstNode(cluster, [INGRESS])
+  const settings = await settingsOfInit(noderoll)
+  return behindBalancer(cluster, INGRESS, () =>
+    measure(prefix, cluster, () => roll(cluster, noderoll, settings), [INGRESS]),
+  )
+}
+
+async function settingsOfInit(noderoll: Installation): Promise<Partial<Spec>> {
+  const { drain, slowStart } = await noderoll.init()
+  if (drain === undefined) throw new Error('noderoll init wrote no drain settings')
+  return { drain, slowStart }
+}
+
+/** Gives the nodes the offering that they do not have. */
+async function roll(cluster: RealCluster, noderoll: Installation, changes: Partial<Spec>): Promise<void> {
+  const allHave = (wanted: Offering) => SIZE.nodes.every((name) => cluster.cloud.machine(name).offering === wanted)
+  const offering = allHave('large') ? 'small' : 'large'
+  const restarted = { type: 'worker', select: { labels: { pool: 'restarted' } }, offering } as const
+  const { code, output } = await noderoll.roll({ ...resizeTo(offering, cluster), pools: { restarted }, ...changes })
+  console.error(output)
+  if (code !== 0 || !allHave(offering))
+    throw new Error(`the rollout did not resize all nodes; its exit code is ${code}`)
+}
+
 /** Gives each run the same start: one replica on each node, and all pods of `single` and `pair` on the first node. */
 async function placeWorkloads(cluster: RealCluster): Promise<void> {
-  await cluster.deleteWorkloads()
-  await cluster.kubectl('cordon', ...NODES.slice(1))
-  await cluster.deploy([SINGLE, PAIR])
-  await cluster.kubectl('uncordon', ...NODES.slice(1))
-  await cluster.untilNodesAcceptPods()
+  await placeOnFirstNode(cluster, [SINGLE, PAIR])
   await cluster.deploy(REPLICATED)
   for (const workload of REPLICATED) {
     const nodes = new Set((await cluster.podsOf(workload)).map(({ spec }) => spec.nodeName))
@@ -89,8 +122,21 @@ async function placeWorkloads(cluster: RealCluster): Promise<void> {
   }
 }
 
+async function placeOnFirstNode(cluster: RealCluster, workloads: readonly Workload[]): Promise<void> {
+  await cluster.deleteWorkloads()
+  await cluster.kubectl('cordon', ...NODES.slice(1))
+  await cluster.deploy(workloads)
+  await cluster.kubectl('uncordon', ...NODES.slice(1))
+  await cluster.untilNodesAcceptPods()
+}
+
 /** Prints the figures of one run, which lasts until all pods are Ready again. */
-async function measure(prefix: string, cluster: RealCluster, action: () => Promise<void>): Promise<Run> {
+async function measure(
+  prefix: string,
+  cluster: RealCluster,
+  action: () => Promise<void>,
+  workloads: readonly Workload[] = WORKLOADS,
+): Promise<Run> {
   const print = (metric: string, value: number, unit = 'requests') => figure('disruption', prefix + metric, value, unit)
   const [seconds, traffic] = await underTraffic(cluster, async () => {
     const startedAt = performance.now()
@@ -98,10 +144,10 @@ async function measure(prefix: string, cluster: RealCluster, action: () => Promi
     await cluster.untilWorkloadsRun()
     return (performance.now() - startedAt) / 1000
   })
-  for (const workload of WORKLOADS) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
-  const failures = WORKLOADS.flatMap((workload) => traffic.failuresOf(workload)).length
+  for (const workload of workloads) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
+  const failures = workloads.flatMap((workload) => traffic.failuresOf(workload)).length
   print('failed_requests', failures)
-  print('sent_requests', WORKLOADS.flatMap((workload) => traffic.sentTo(workload)).length)
+  print('sent_requests', workloads.flatMap((workload) => traffic.sentTo(workload)).length)
   print('duration', seconds, 's')
   return { failures, seconds }
 }

@@ -48,6 +48,11 @@ export async function ensureClusterPrograms({ from, to }) {
   }
 }
 
+/** Returns the folder with the files of HAProxy, and of the libraries that this machine lacks. */
+export function ensureHaproxy() {
+  return cached('haproxy', (folder) => unpackPackages(['haproxy'], folder, log))
+}
+
 /** @param {readonly string[]} more further Debian packages */
 export function ensureHostPrograms(more) {
   const packages = [...PACKAGES, ...more]

@@ -36,7 +36,7 @@ export function isInHistory(release: Release): Promise<boolean> {
 }
 
 /** Builds a release once, from the git history into the cache, with the packages of its own lock file. */
-export async function installRelease(release: Release): Promise<Installation> {
+export async function installRelease(release: string): Promise<Installation> {
   const fill = async (cwd: string): Promise<void> => {
     console.log(`building the release ${release} once`)
     const archive = join(cwd, 'source.tar')

@@ -42,7 +42,7 @@ export abstract class Cluster {
 
   /** The name or address by which the client calls a Service. */
   addressOf(service: KubeObject): string {
-    return service.spec.clusterIP
+    return service.status?.loadBalancer?.ingress?.[0]?.ip ?? service.spec.clusterIP
   }
 
   serviceOf({ name }: Workload): Promise<KubeObject> {

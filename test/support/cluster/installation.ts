@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import { parse } from 'yaml'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { TEST_ACCESS } from '../rollout/access.js'
+import type { Installation as Build } from '../rollout/command-worker.js'
 import { compile } from '../run/compile.js'
 import { freePort } from '../run/ports.js'
 import { ProcessGroup } from '../run/processes.js'
@@ -35,9 +36,11 @@ let bundle: Promise<BundleAccess> | undefined
 export class Installation {
   readonly #processes = new ProcessGroup('worker')
   readonly #temporal: TemporalServer
-  readonly #compiled: string
+  readonly #compiled: string | null
+  readonly #main: string
 
-  private constructor(temporal: TemporalServer, compiled: string) {
+  private constructor(temporal: TemporalServer, main: string, compiled: string | null) {
+    this.#main = main
     this.#temporal = temporal
     this.#compiled = compiled
   }
@@ -47,8 +50,15 @@ export class Installation {
     const manifests = ['rbac.yaml', 'records.yaml'].map((name) => `--filename=${DEPLOY}${name}`)
     await cluster.kubectl('create', '--validate=false', ...manifests)
     const [temporal, { folder }, { codePath }] = await Promise.all([startTemporal(options), compile(), bundle])
-    const installation = new Installation(temporal, folder)
+    const installation = new Installation(temporal, join(folder, 'src/cli/main.js'), folder)
     await installation.#startWorker(cluster, codePath)
+    return installation
+  }
+
+  /** Starts a build of an earlier commit. It uses the roles that `start` has created. */
+  static async startRelease(cluster: RealCluster, release: Build, options: TemporalOptions): Promise<Installation> {
+    const installation = new Installation(await startTemporal(options), release.command, null)
+    await installation.#startWorker(cluster, release.bundle)
     return installation
   }
 
@@ -82,7 +92,7 @@ export class Installation {
   async close(): Promise<void> {
     await this.#processes.stop()
     await this.#temporal.stop()
-    await rm(this.#compiled, { recursive: true, force: true })
+    if (this.#compiled !== null) await rm(this.#compiled, { recursive: true, force: true })
   }
 
   async #startWorker(cluster: RealCluster, codePath: string): Promise<void> {
@@ -102,10 +112,6 @@ export class Installation {
       },
       ready: async () => void (await waitUntil(isPolling, { for: 'the worker', ...PATIENTLY })),
     })
-  }
-
-  get #main(): string {
-    return join(this.#compiled, 'src/cli/main.js')
   }
 
   get #environment(): NodeJS.ProcessEnv {
