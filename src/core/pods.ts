@@ -106,6 +106,8 @@ export interface BudgetRecord {
   readonly minAvailable?: number | string
   /** Set for `unhealthyPodEvictionPolicy: AlwaysAllow`. */
   readonly allowsUnhealthy?: true
+  /** The object for which a controller has created this budget. */
+  readonly owner?: NonNullable<PodRecord['controller']>
 }
 
 export interface LabelSelector {

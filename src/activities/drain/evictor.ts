@@ -103,7 +103,6 @@ export class Evictor {
       obstacles: this.#guards.starting.obstacles,
       forced: this.#forced.warnings,
       isTied: this.#guards.last.isTied,
-      isOrderStalled: isOrderStalled(this.#standings),
     })
   }
 

@@ -1,14 +1,10 @@
-import type { BudgetRecord, PodRecord } from '../../core/pods.js'
+import type { WaitingBudget } from '../../core/drain/drain-advice.js'
+import type { PodRecord } from '../../core/pods.js'
 import { isFinished } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import { MOST_PODS_OF_WORKLOAD } from './workload-reader.js'
 
 const MOST_NAMED = 3
-
-interface WaitingBudget {
-  readonly budget: BudgetRecord
-  readonly unready: readonly PodRecord[]
-}
 
 /** Reads these disruption budgets (`namespace/name`), with the pods that keep them from allowing an eviction. */
 export async function budgetsWaitFor(

@@ -69,7 +69,7 @@ export async function readImpact(
     missingPermissions(step, spec, disturbed),
   ])
   const exposed = exposedWorkloads({ pods, drains })
-  const budgets = exposed.length > 0 ? await readBudgets() : []
+  const budgets = exposed.length > 0 || disturbed.some(({ runsToEnd }) => runsToEnd) ? await readBudgets() : []
   const { nodes } = facts
   const policies = { policy: spec.drain, workloads: workloadPolicy(spec) }
   const read = { nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }

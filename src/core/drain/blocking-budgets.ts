@@ -6,6 +6,7 @@ import type { DrainPolicy } from '../spec.js'
 import { type BudgetObstacle, budgetObstacle, neverAllows } from './budget-obstacle.js'
 import { isHopeless, selectsPod as isUnderBudget, type NodePods, usersOf } from './disruption-budgets.js'
 import { selectsPod } from './filters.js'
+import { operatorOf, operatorWarnings } from './operator-budgets.js'
 import { startsFirst } from './start-first.js'
 
 export interface PodsToDrain {
@@ -18,6 +19,11 @@ export interface PodsToDrain {
   readonly tied?: ReadonlySet<string>
   /** The pods of the cluster that are not Ready. */
   readonly unready?: readonly PodRecord[]
+}
+
+interface Protection {
+  readonly budget: BudgetRecord
+  readonly users: readonly NodePods[]
 }
 
 /** Finds the disruption budgets that would block the planned drains, however long these wait. */
@@ -37,9 +43,12 @@ export function blockingBudgets(
     users: usersOf(budget, byNamespace.get(budget.namespace) ?? []),
   }))
   const broken = unready.filter((pod) => staysUnready(pod, policy))
-  const hopeless = protects.flatMap(({ budget, users }) => {
+  const findingsOf = ({ budget, users }: Protection): Finding[] => {
+    // Pods that the plan has not read may belong to an operator, so their budget gets no remedy.
     if (users.length === 0)
-      return isComplete || !isHopeless(budget) ? [] : [blocking(budget, 'some nodes', neverAllows(budget, 0))]
+      return isComplete || !isHopeless(budget)
+        ? []
+        : [blocking(budget, 'some nodes', { ...neverAllows(budget, 0), remedies: [] })]
     const own = broken.filter((pod) => isUnderBudget(budget, pod))
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
       const count = pods.filter(({ ready, uid }) => ready && tied?.has(uid)).length
@@ -51,8 +60,22 @@ export function blockingBudgets(
     return worst
       ? [failingAt('budget', blocking(budget, sayNames(blocked.map(({ node }) => node)), worst.obstacle))]
       : []
-  })
-  const findings = [...hopeless, ...overlaps(protects).map((one) => failingAt('budget', one))]
+  }
+  const known: Protection[] = []
+  const operators = new Map<BudgetRecord, string>()
+  const shared = budgetsByPod(protects)
+  for (const one of protects) {
+    const own = one.users.flatMap((user) => user.pods)
+    const operator = operatorOf(one.budget, own)
+    if (operator === null) known.push(one)
+    else if (findingsOf(one).length > 0 || own.some((pod) => shared.get(pod)?.length !== 1))
+      operators.set(one.budget, operator)
+  }
+  const findings = [
+    ...known.flatMap(findingsOf),
+    ...overlaps(known).map((one) => failingAt('budget', one)),
+    ...operatorWarnings(operators),
+  ]
   return policy.onBlocked === 'force' ? withoutPredictions(findings) : findings
 }
 
@@ -72,16 +95,18 @@ function byNode(users: readonly NodePods[]): Map<string, PodRecord[]> {
   return groups
 }
 
-/** The eviction API refuses each pod that several budgets select. Names one pod for each set of budgets. */
-function overlaps(
-  protects: readonly { readonly budget: BudgetRecord; readonly users: readonly NodePods[] }[],
-): Finding[] {
+function budgetsByPod(protects: readonly Protection[]): Map<PodRecord, string[]> {
   const budgetsOf = new Map<PodRecord, string[]>()
   for (const { budget, users } of protects)
     for (const pod of users.flatMap(({ pods }) => pods))
       budgetsOf.set(pod, [...(budgetsOf.get(pod) ?? []), budget.name])
+  return budgetsOf
+}
+
+/** The eviction API refuses each pod that several budgets select. Names one pod for each set of budgets. */
+function overlaps(protects: readonly Protection[]): Finding[] {
   const lines = new Map<string, Finding>()
-  for (const [pod, names] of budgetsOf) {
+  for (const [pod, names] of budgetsByPod(protects)) {
     const key = [pod.namespace, ...names].join()
     if (names.length < 2 || lines.has(key)) continue
     const why = `pod ${podName(pod)} has several disruption budgets (${sayNames(names)}), which blocks every eviction`
@@ -91,7 +116,7 @@ function overlaps(
         'overlappingBudgets',
         podName(pod),
         `noderoll cannot drain ${pod.nodeName}: ${why}`,
-        'Change their selectors, or delete all but one',
+        'Change their selectors, or delete all but the strictest',
       ),
     )
   }

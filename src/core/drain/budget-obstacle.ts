@@ -1,6 +1,7 @@
 import { type BudgetRecord, type PodRecord, podName } from '../pods.js'
 import { counted, sayNames } from '../progress.js'
 import type { Remedy } from '../remedies/remedy.js'
+import { mayHoldData, withDataWarning } from './data-warning.js'
 import { keepsUnhealthy } from './disruption-budgets.js'
 
 /** What the drain of one node needs from a disruption budget. */
@@ -21,8 +22,15 @@ export interface BudgetObstacle {
   readonly remedies: readonly Remedy[]
 }
 
-/** Returns why no wait makes the budget allow this drain, or null if a wait can. */
-export function budgetObstacle({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacle | null {
+/** Returns why no wait makes the budget allow this drain, or null if a wait can. An operator may still lift its budget. */
+export function budgetObstacle(demand: BudgetDemand): BudgetObstacle | null {
+  const obstacle = obstacleOf(demand)
+  return obstacle && demand.pods.some(mayHoldData)
+    ? { ...obstacle, remedies: obstacle.remedies.map(withDataWarning) }
+    : obstacle
+}
+
+function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacle | null {
   const { expectedPods, desiredHealthy } = budget
   if (expectedPods === 0) return null
   const counts = sayCounts(budget)

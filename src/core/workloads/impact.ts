@@ -1,5 +1,7 @@
+import { selectsPod } from '../drain/disruption-budgets.js'
 import { doNotDisruptKey } from '../drain/do-not-disrupt.js'
 import { podVerdict } from '../drain/filters.js'
+import { operatorKind } from '../drain/operator-budgets.js'
 import { type Finding, failingAt, impact } from '../findings/finding.js'
 import { type PodRecord, podName, type Resources } from '../pods.js'
 import { downWorkloads, exposedWorkloads, isToMove, repellingPods, whyNotMoved } from './down-workloads.js'
@@ -81,6 +83,8 @@ function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
   for (const pod of facts.pods.filter(({ nodeName, runsToEnd }) => runsToEnd && facts.drains.has(nodeName ?? ''))) {
     if (!pod.hasStarted || isFinished(pod) || doNotDisruptKey(pod) !== null) continue
     if (podVerdict(pod, facts.policy, facts).kind !== 'evict') continue
+    // An operator can turn off the restarts of a server that never ends. It then protects that pod with a budget.
+    if (operatorKind(pod.controller) !== null && facts.budgets.some((budget) => selectsPod(budget, pod))) continue
     yield impact(
       'jobEnds',
       podName(pod),

@@ -4,8 +4,9 @@ import { labelSelector, SELECTOR } from '../client/label-selector.js'
 import { METADATA, understood } from '../client/objects.js'
 
 const COUNT = z.number().nullish()
+const OWNER = z.object({ apiVersion: z.string(), kind: z.string(), name: z.string() })
 const BUDGET = z.object({
-  metadata: METADATA,
+  metadata: METADATA.extend({ ownerReferences: z.array(OWNER).nullish() }),
   spec: z
     .object({
       selector: SELECTOR.nullish(),
@@ -23,6 +24,7 @@ export function readBudget(item: unknown): BudgetRecord {
   const { metadata, spec, status } = understood(item, BUDGET, 'read the disruption budgets')
   const selector = spec?.selector
   const minAvailable = spec?.minAvailable ?? null
+  const owner = metadata.ownerReferences?.[0]
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,
@@ -32,6 +34,7 @@ export function readBudget(item: unknown): BudgetRecord {
     currentHealthy: status?.currentHealthy ?? 0,
     desiredHealthy: status?.desiredHealthy ?? 0,
     expectedPods: status?.expectedPods ?? 0,
+    ...(owner && { owner }),
     ...(minAvailable !== null && { minAvailable }),
     ...(spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow' && { allowsUnhealthy: true }),
   }

@@ -17,6 +17,8 @@ const SICK = { ...TWIN, ready: false }
 const CRASHING = { ...SICK, ageSeconds: 60, whyNotReady: 'CrashLoopBackOff' }
 const tied = new Set([POD.uid, TWIN.uid])
 const on = (...pods: PodRecord[]) => ({ pods: [{ node: 'w-1', pods }] })
+const OPERATOR = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg' }
+const MANAGED = on({ ...POD, controller: OPERATOR })
 const NEVER = expect.stringMatching(/cannot drain w-1: .*shop\/web never allows an eviction/)
 
 it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unknown[]]>([
@@ -52,6 +54,17 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
   ['needs pods on other nodes', [HOPELESS], { pods: [] }, 0, []],
   ['needs pods that the plan may not have read', [HOPELESS], { pods: [], isComplete: false }, 1, []],
   ['shares a pod with another one', [FINE, { ...FINE, name: 'all' }], {}, 0, [expect.stringContaining('(web, all)')]],
+  ['needs all pods of an operator', [HOPELESS], MANAGED, 1, []],
+  ['can lose a pod of an operator', [FINE], MANAGED, 0, []],
+  ['belongs to an operator, unlike its pods', [{ ...HOPELESS, owner: OPERATOR }], {}, 1, []],
+  ['shares the pod of an operator with another one', [FINE, { ...FINE, name: 'all' }], MANAGED, 1, []],
+  [
+    'needs all its pods, which have volumes',
+    [HOPELESS],
+    on({ ...POD, claims: ['data'] }),
+    1,
+    [expect.stringContaining('only if their data survives')],
+  ],
   ['has a twin in another namespace', [FINE, { ...FINE, namespace: 'test' }], {}, 0, []],
 ])('CKS-16 the plan for a disruption budget that %s', (_, budgets, changes, warnings, failures) => {
   const drained = { pods: [{ node: 'w-1', pods: [POD] }], isComplete: true, moved: new Set<string>(), ...changes }
@@ -60,4 +73,10 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
 
   expect(found.warnings).toHaveLength(warnings)
   expect(found.predictedFailures.map(({ why }) => why)).toEqual(failures)
+})
+
+it('the plan has no remedy for a budget whose pods it has not read', () => {
+  const found = blockingBudgets({ pods: [], isComplete: false, moved: new Set() }, [HOPELESS], DRAIN_POLICY)
+
+  expect(found).toMatchObject([{ remedy: null }])
 })

@@ -1,0 +1,89 @@
+import { type BudgetRecord, type PodRecord, podName } from '../pods.js'
+import { type Remedy, safestFirst } from '../remedies/remedy.js'
+import type { DrainPolicy } from '../spec.js'
+import { sayUnready } from '../workloads/workload.js'
+import { budgetObstacle } from './budget-obstacle.js'
+import { mayHoldData, withDataWarning } from './data-warning.js'
+import { askOperator, operatorOf, sayOperatorDecides } from './operator-budgets.js'
+import { isOrderStalled } from './order.js'
+import type { PodStanding } from './standing.js'
+
+const FOR_SLOW_PODS: readonly Remedy[] = [
+  { kind: 'repair', text: 'find out why the new pods are not available' },
+  { kind: 'wait', text: 'increase drain.timeout, if the pods only start slowly' },
+]
+const AT_ONCE: Remedy = {
+  kind: 'relax',
+  text: 'list the pods in workloads.skip, so that the drain evicts them at once',
+}
+const TOGETHER: Remedy = {
+  kind: 'relax',
+  text: 'set drain.order to together, if these pods wait for a later group',
+  spec: { drain: { order: 'together' } },
+}
+const FOR_SLOW_OPERATOR: Remedy = { kind: 'wait', text: 'increase drain.timeout, if the operator is still moving data' }
+
+export interface WaitingBudget {
+  readonly budget: BudgetRecord
+  readonly unready: readonly PodRecord[]
+}
+
+export interface StoppedDrain {
+  readonly policy: DrainPolicy
+  /** The event of a notice, which sets the time limit. */
+  readonly unavoidable: string | undefined
+  readonly standings: readonly PodStanding[]
+  isTied(pod: PodRecord): boolean
+}
+
+interface Advice {
+  readonly reasons: readonly string[]
+  readonly remedies: readonly Remedy[]
+}
+
+/** Explains a drain that did not end in time. `waiting` has the blocking budgets that noderoll could read. */
+export function drainAdvice(drain: StoppedDrain, waiting: readonly WaitingBudget[]): Advice {
+  const ofBudgets = waiting.map((one) => budgetAdvice(drain, one))
+  const reasons = ofBudgets.flatMap((one) => one.reasons)
+  const remedies = safestFirst([
+    ...ofBudgets.flatMap((one) => one.remedies),
+    ...(isOrderStalled(drain.standings) ? [TOGETHER] : []),
+    ...(drain.unavoidable ? [] : [...forPacedPods(drain), ...toGoOn(drain, waiting)]),
+  ])
+  return { reasons, remedies }
+}
+
+function budgetAdvice(drain: StoppedDrain, { budget, unready }: WaitingBudget): Advice {
+  const pods = heldBy(drain, budget)
+  const reasons =
+    unready.length === 0
+      ? []
+      : [`budget ${podName(budget)} waits because ${unready.slice(0, 3).map(sayUnready).join(', and ')}`]
+  const operator = operatorOf(budget, pods)
+  if (operator !== null) {
+    const remedies = [askOperator(operator), ...(drain.unavoidable ? [] : [FOR_SLOW_OPERATOR])]
+    return { reasons: [sayOperatorDecides(operator, [budget]), ...reasons], remedies }
+  }
+  const tied = pods.filter((pod) => pod.ready && drain.isTied(pod)).length
+  return { reasons, remedies: budgetObstacle({ budget, pods, tied, broken: unready })?.remedies ?? [] }
+}
+
+function forPacedPods({ standings }: StoppedDrain): Remedy[] {
+  const paced = standings.filter(({ standing }) => standing.kind === 'paced').map(({ pod }) => pod)
+  if (paced.length === 0) return []
+  return [...FOR_SLOW_PODS, paced.some(mayHoldData) ? withDataWarning(AT_ONCE) : AT_ONCE]
+}
+
+function toGoOn(drain: StoppedDrain, waiting: readonly WaitingBudget[]): Remedy[] {
+  const isHeld = drain.standings.some(({ standing }) => standing.kind === 'held')
+  // If pods are broken, the next node would only meet the same budget.
+  if (!isHeld || drain.policy.onBlocked !== 'stop' || waiting.some(({ unready }) => unready.length > 0)) return []
+  // Never advise `force`: it applies to all budgets, also to one that protects data on a later node.
+  return [{ kind: 'relax', text: 'set drain.onBlocked to quarantine, so that the other nodes go first' }]
+}
+
+function heldBy({ standings }: StoppedDrain, budget: BudgetRecord): PodRecord[] {
+  return standings.flatMap(({ pod, standing }) =>
+    standing.kind === 'held' && standing.budget === podName(budget) ? [pod] : [],
+  )
+}
