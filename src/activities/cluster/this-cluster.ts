@@ -54,7 +54,7 @@ export function anotherCluster(target: Target, facts: Pick<ClusterFacts, 'record
         'anotherCluster',
         'cluster',
         `the ConfigMap noderoll belongs to another cluster: it contains the identity ${identity}, but the UID of the namespace kube-system is ${facts.identity}`,
-        'correct kubernetes.context in the spec. If the cluster was rebuilt, delete the ConfigMap noderoll',
+        'correct kubernetes.context in the spec. If the cluster was rebuilt, save and delete the ConfigMap noderoll',
       ),
     )
   }

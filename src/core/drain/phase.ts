@@ -35,7 +35,7 @@ export function podsToLeave({ evict, wait }: Pick<PodsLeft, 'evict' | 'wait'>): 
 /** Before an unavoidable event, a refused pod fails the drain only after the other pods have left. */
 export function whyDrainIsRefused(left: PodsLeft, isUnavoidable: boolean): string | null {
   if (left.refused.length === 0 || (isUnavoidable && podsToLeave(left).length > 0)) return null
-  const advice = `Move or delete these pods, or change the drain settings ${isUnavoidable ? 'of notices' : 'in the spec'}`
+  const advice = `An eviction loses the local data of these pods, so save it first. Then delete them, or change the drain settings ${isUnavoidable ? 'of notices' : 'in the spec'}`
   return `${left.refused.join('; ')}. ${advice}`
 }
 

@@ -50,7 +50,7 @@ export function sayReturning(owner: string, node: string): string {
 export function sayProtectedReturn(budget: Pick<PodRecord, 'namespace' | 'name'>): string {
   return (
     `evicted pods have returned to the cordoned node, and budget ${podName(budget)} does not allow their disruption. ` +
-    'Remove their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip'
+    'Remove their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip if that budget protects no data'
   )
 }
 

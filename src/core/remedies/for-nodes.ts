@@ -24,7 +24,7 @@ export function preflightRemedies(batch: Batch, members: readonly Member[]): Rem
   return [
     {
       kind: 'repair',
-      text: `repair ${sayNames(dead)}. If a machine is lost, remove it and its Node (kubectl delete node)`,
+      text: `repair ${sayNames(dead)}. If a machine is lost, save its data, and remove first the machine and then its Node (kubectl delete node)`,
     },
     skip(dead),
     {

@@ -150,6 +150,6 @@ function withoutNode(members: readonly EtcdMember[], expected: readonly string[]
     .filter((m) => !m.learner && !expected.includes(m.name))
     .map(
       (m) =>
-        `etcd member ${m.name} has no control-plane node; remove the member from etcd, or add its node to the cluster again`,
+        `etcd member ${m.name} has no control-plane node; add its node to the cluster again. If its machine no longer exists, save a snapshot and remove the member from etcd`,
     )
 }

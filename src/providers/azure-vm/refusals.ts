@@ -61,7 +61,8 @@ function diskRefusals({ name, rootDiskGiB: has, rootDiskFixed }: Machine, wants:
 function* resizeRefusals(question: Question, has: Size | undefined, wants: Size): Generator<string> {
   const { vm, sizes, diskTypes, allowTempDiskChange } = question
   yield* regionRefusals(wants.name, sizes, vm.location)
-  if (isEphemeral(vm)) yield 'a VM with an ephemeral OS disk cannot be deallocated or resized; replace the VM'
+  if (isEphemeral(vm))
+    yield 'a VM with an ephemeral OS disk cannot be deallocated or resized; move its data and replace the VM'
   const needs = {
     location: vm.location,
     zones: vm.zones ?? [],
@@ -84,7 +85,7 @@ function* groupSizeRefusals(
 ): Generator<string> {
   // An availability set with only one VM accepts all sizes.
   if (set !== null && (set.virtualMachines?.length ?? 0) > 1 && !set.sizes.includes(size.toLowerCase()))
-    yield `availability set ${set.name} does not support ${size} while its other VMs run; choose a size that the set supports, or deallocate all VMs of the set first`
+    yield `availability set ${set.name} does not support ${size} while its other VMs run; choose a size that the set supports, or deallocate all VMs of the set first, which erases their temporary disks`
   const sizes = placement?.intent?.vmSizes ?? []
   if (sizes.length > 0 && !sizes.some((one) => one.toLowerCase() === size.toLowerCase()))
     yield `proximity placement group ${placement?.name} allows only ${sizes.join(', ')}, not ${size}; choose one of the allowed sizes, or add ${size} to intent.vmSizes of the group`
@@ -103,7 +104,7 @@ async function groupRefusals({ machine, vm, wants, groups }: Question, signal: A
     )
   if (isEphemeral(vm))
     found.push(
-      'a VM with an ephemeral OS disk cannot be deallocated, so noderoll cannot change its affinity groups; replace the VM',
+      'a VM with an ephemeral OS disk cannot be deallocated, so noderoll cannot change its affinity groups; move its data and replace the VM',
     )
   return found
 }
@@ -115,7 +116,7 @@ async function groupRefusal(vm: AzureVm, name: string, groups: Groups, signal: A
   if (type === 'proximityplacementgroups' && (await groups.placementGroup(name, signal)) !== null)
     return setRefusal(vm, name, groups, signal)
   if (type === 'availabilitysets' || (!isId && (await groups.availabilitySet(name, signal)) !== null))
-    return `${name} is an availability set, which an existing VM cannot join; list a proximity placement group instead, or replace the VM`
+    return `${name} is an availability set, which an existing VM cannot join; list a proximity placement group instead, or move its data and replace the VM`
   if (type !== 'proximityplacementgroups') return `${name} is not a proximity placement group; correct affinityGroups`
   return !isId && (await groups.hostGroup(name, signal))
     ? `affinity group ${name} is a group of dedicated hosts, which noderoll cannot set; remove it from affinityGroups`

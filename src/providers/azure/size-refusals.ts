@@ -40,7 +40,7 @@ export function* sizeRefusals(needs: SizeNeeds, wants: Size): Generator<string> 
   if (architecture && architecture !== wants.architecture)
     yield `size ${name} is for ${wants.architecture}, but the VM's image is for ${architecture}; choose a size for ${architecture}`
   if (generation && !wants.generations.includes(generation))
-    yield `size ${name} cannot boot a generation ${generation.replace('V', '')} VM; choose another size, or replace the VM`
+    yield `size ${name} cannot boot a generation ${generation.replace('V', '')} VM; choose another size, or move its data and replace the VM`
   if (controller && !wants.diskControllers.includes(controller))
     yield `size ${name} supports only ${wants.diskControllers.join(' and ')} disk controllers, but the VM uses ${controller}; choose another size, or change the disk controller of the VM first`
   if (has !== undefined && has.tempDisk !== wants.tempDisk) {

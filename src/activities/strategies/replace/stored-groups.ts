@@ -143,6 +143,6 @@ function sayLeft(surplus: readonly Member[]): string {
   const names = sayNames(surplus.map(nameOf))
   return (
     `noderoll added ${names}, but the rollout ended before the deletion of an old machine. The next rollout uses ${names} ` +
-    'as a spare. To remove it without a rollout, drain its node, then delete the machine at the provider'
+    'as a spare. To remove it without a rollout, drain its node, move its local volumes, then delete the machine at the provider'
   )
 }

@@ -106,5 +106,5 @@ function unitOf(run: TaskRun): string {
 function whyBusy(output: string): string | null {
   const unit = /^busy (\S+)/.exec(output)?.[1]
   if (unit === undefined) return null
-  return `${STILL_RUNNING}; wait for its end, or end it with: systemctl stop ${printableLine(unit)}`
+  return `${STILL_RUNNING}; wait for its end. A stop can leave packages half installed, so end it only if it hangs: systemctl stop ${printableLine(unit)}`
 }
