@@ -66,7 +66,8 @@ async function advance(parts: Drain): Promise<Seen<Drained>> {
 
   const { isTied, goesLast } = pods.last
   const { tiedPods } = input
-  const phase = phaseOf(left, { order: evictor.order, tiedPods, isEarly: owner.isEarly === true, isTied, goesLast })
+  const { isEarly = false, mayWait = () => true } = owner
+  const phase = phaseOf(left, { order: evictor.order, tiedPods, isEarly, mayWait, isTied, goesLast })
   if (phase.kind === 'evict') return { why: await evictor.evict(phase.left) }
 
   evictor.rest()

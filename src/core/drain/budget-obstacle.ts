@@ -41,16 +41,16 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
   const loosen = loosened(budget, atOnce)
   if (evictsReady && mayLose <= 0) return neverAllows(budget, tied)
   if (tied > 0 && tied + broken.filter(({ nodeName }) => nodeName === null).length > mayLose) {
-    const addNode: Remedy = {
-      kind: 'repair',
-      text: `add or uncordon a node that can run the pods of budget ${podName(budget)}`,
-    }
     const mayMove = pods.every((pod) => pod.claims.length === 0 && !selectsItsHost(pod))
-    const remedies = [...(mayMove ? [addNode] : []), ...skipped(budget), loosen]
+    const remedies = [...(mayMove ? [addNode(budget)] : []), ...skipped(budget), loosen]
     return { code: 'budgetNeedsNode', why: `needs pods that can run on no other node ${counts}`, remedies }
   }
   const keepsUnready = unready.length > 0 && keepsUnhealthy(budget)
   if (!keepsUnready && !(evictsReady && mayLose - broken.length < atOnce)) return null
+  if (!keepsUnready && broken.length > 0 && broken.every(waitsForCordonedNode)) {
+    const remedies = [broken.some(mustSpread) ? honorCordon(budget) : addNode(budget), loosened(budget, pods.length)]
+    return { code: 'budgetNeedsNode', why: `needs pods that wait for a cordoned node ${counts}`, remedies }
+  }
   const names = [...new Set([...broken, ...unready].map(podName))]
   const fix: Remedy = { kind: 'repair', text: `fix the pods that are not Ready (${sayNames(names, 3)})` }
   // If the budget only protects the last Ready pods, it does what its owner wants.
@@ -70,6 +70,24 @@ export function neverAllows(budget: BudgetRecord, tied: number): BudgetObstacle 
     ...(tied > 0 ? skipped(budget) : []),
   ]
   return { code: 'budgetNeverAllows', why: `never allows an eviction ${sayCounts(budget)}`, remedies }
+}
+
+/** Only the message of the scheduler has the reason. */
+function waitsForCordonedNode({ nodeName, whyNotReady }: PodRecord): boolean {
+  return nodeName === null && /were unschedulable|node\.kubernetes\.io\/unschedulable/.test(whyNotReady ?? '')
+}
+
+function mustSpread({ whyNotReady }: PodRecord): boolean {
+  return /topology spread constraints(?! \(missing)/.test(whyNotReady ?? '')
+}
+
+function addNode(budget: BudgetRecord): Remedy {
+  return { kind: 'repair', text: `add or uncordon a node that can run the pods of budget ${podName(budget)}` }
+}
+
+function honorCordon(budget: BudgetRecord): Remedy {
+  const where = `the topologySpreadConstraints of the pods of budget ${podName(budget)}`
+  return { kind: 'repair', text: `set nodeTaintsPolicy: Honor in ${where}, so that they ignore a cordoned node` }
 }
 
 function sayCounts({ expectedPods, currentHealthy, desiredHealthy }: BudgetRecord): string {

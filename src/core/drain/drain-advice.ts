@@ -6,6 +6,7 @@ import { budgetObstacle } from './budget-obstacle.js'
 import { mayHoldData, withDataWarning } from './data-warning.js'
 import { askOperator, operatorOf, sayOperatorDecides } from './operator-budgets.js'
 import { isOrderStalled } from './order.js'
+import { forEndingPods } from './slow-pods.js'
 import type { PodStanding } from './standing.js'
 
 const FOR_SLOW_PODS: readonly Remedy[] = [
@@ -43,12 +44,15 @@ interface Advice {
 
 /** Explains a drain that did not end in time. `waiting` has the blocking budgets that noderoll could read. */
 export function drainAdvice(drain: StoppedDrain, waiting: readonly WaitingBudget[]): Advice {
+  const pods = drain.standings.map(({ pod }) => pod)
   const ofBudgets = waiting.map((one) => budgetAdvice(drain, one))
   const reasons = ofBudgets.flatMap((one) => one.reasons)
   const remedies = safestFirst([
     ...ofBudgets.flatMap((one) => one.remedies),
     ...(isOrderStalled(drain.standings) ? [TOGETHER] : []),
-    ...(drain.unavoidable ? [] : [...forPacedPods(drain), ...toGoOn(drain, waiting)]),
+    ...(drain.unavoidable
+      ? []
+      : [...forEndingPods(pods, drain.policy), ...forPacedPods(drain), ...toGoOn(drain, waiting)]),
   ])
   return { reasons, remedies }
 }

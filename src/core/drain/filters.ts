@@ -67,7 +67,14 @@ export function podVerdict(pod: PodRecord, policy: DrainPolicy, facts: DrainFact
     return { kind: 'refuse', why: 'stores data in an emptyDir volume, and drain.emptyDir is "refuse"' }
   if (hasReturned(pod, facts.returning)) return { kind: 'skip', hasReturned: true }
   if (controller !== null || isDetached(pod) || policy.barePods === 'evict') return { kind: 'evict' }
+  if (isAwaitedJob(pod, policy))
+    return { kind: 'wait', why: 'is still running a job without a controller (drain.barePods)' }
   return { kind: 'refuse', why: 'has no controller that would create it again, and drain.barePods is "refuse"' }
+}
+
+/** True for a pod that nothing would create again, but that ends by itself, such as a build. */
+export function isAwaitedJob({ controller, runsToEnd }: PodRecord, { barePods }: DrainPolicy): boolean {
+  return controller === null && runsToEnd === true && barePods === 'refuse'
 }
 
 export function selectsPod(selector: PodSelector, pod: PodRecord): boolean {

@@ -11,6 +11,7 @@ export interface PhaseFacts {
   readonly isEarly: boolean
   isTied(pod: PodRecord): boolean
   goesLast(pod: PodRecord): boolean
+  mayWait(pod: PodRecord): boolean
 }
 
 export type DrainPhase =
@@ -23,7 +24,9 @@ export type DrainPhase =
 export function phaseOf(left: PodsLeft, facts: PhaseFacts): DrainPhase {
   const kept = keptPods(left, facts)
   const evict = left.evict.filter(({ pod }) => !kept.includes(pod))
-  if (evict.length + left.wait.length > 0) return { kind: 'evict', left: { ...left, evict } }
+  // A job may outlast a notice. The later groups must still leave before the event.
+  const wait = evict.every(({ pod }) => facts.mayWait(pod)) ? left.wait : left.wait.filter(({ pod }) => pod.terminating)
+  if (evict.length + wait.length > 0) return { kind: 'evict', left: { ...left, evict, wait } }
   return { kind: kept.length > 0 && facts.isEarly ? 'keep' : 'end', kept }
 }
 

@@ -1,15 +1,18 @@
 import { selectsPod } from '../drain/disruption-budgets.js'
 import { doNotDisruptKey } from '../drain/do-not-disrupt.js'
-import { podVerdict } from '../drain/filters.js'
+import { isAwaitedJob, podVerdict } from '../drain/filters.js'
 import { operatorKind } from '../drain/operator-budgets.js'
-import { type Finding, failingAt, impact } from '../findings/finding.js'
+import { graceSecondsOf, timeForGrace } from '../drain/slow-pods.js'
+import { type Finding, failingAt, impact, withRemedies } from '../findings/finding.js'
 import { type PodRecord, podName, type Resources } from '../pods.js'
 import { downWorkloads, exposedWorkloads, isToMove, repellingPods, whyNotMoved } from './down-workloads.js'
 import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
 import { freeAfterResize, isEnough, mayFit, type Room, roomOn } from './room.js'
-import { isFinished } from './workload.js'
+import { isFinished, workloadOf } from './workload.js'
 
 const MOST_OF_A_KIND = 20
+/** The API server gives this value to each pod without one, so it says nothing about the pod. */
+const DEFAULT_GRACE_SECONDS = 30
 
 /** Describes what the planned drains do to the pods, the most serious effects first. */
 export function planImpact(facts: ImpactFacts): Finding[] {
@@ -19,6 +22,8 @@ export function planImpact(facts: ImpactFacts): Finding[] {
     ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
     ...firstOf(downWorkloads(facts, rooms), 'more workloads will be down'),
     ...firstOf(runningJobs(facts), 'the drains will end more jobs'),
+    ...firstOf(awaitedJobs(facts), 'the drains will wait for more jobs'),
+    ...firstOf(longGracePeriods(facts), 'more pods may need longer than drain.timeout to stop'),
     ...firstOf(repellingPods(facts, rooms), 'drain.startFirst does not apply to more pods'),
     ...firstOf(protectedPods(facts), 'more pods ask not to be disrupted'),
     ...firstOf(podsWithoutRoom(facts, rooms), 'more pods fit on no other node'),
@@ -91,6 +96,34 @@ function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
       `pod ${podName(pod)} on ${pod.nodeName} runs a job, and its eviction will end that job`,
       'To let it finish, select it in drain.waitCompleted',
     )
+  }
+}
+
+function* awaitedJobs(facts: ImpactFacts): Iterable<Finding> {
+  for (const pod of facts.pods.filter(
+    (one) => isAwaitedJob(one, facts.policy) && facts.drains.has(one.nodeName ?? ''),
+  )) {
+    if (pod.terminating || podVerdict(pod, facts.policy, facts).kind !== 'wait') continue
+    yield impact(
+      'jobAwaited',
+      podName(pod),
+      `pod ${podName(pod)} on ${pod.nodeName} runs a job without a controller: the drain will wait for it until drain.timeout`,
+    )
+  }
+}
+
+/** Names one pod of each workload. Most pods stop long before the end of their grace period, so this predicts nothing. */
+function* longGracePeriods(facts: ImpactFacts): Iterable<Finding> {
+  const { policy } = facts
+  const named = new Set<string>()
+  for (const pod of facts.pods.filter((one) => graceSecondsOf(one, policy) >= policy.timeoutSeconds)) {
+    const id = workloadOf(pod) ?? pod.uid
+    if (named.has(id) || !facts.drains.has(pod.nodeName ?? '') || isFinished(pod)) continue
+    if (graceSecondsOf(pod, policy) === DEFAULT_GRACE_SECONDS || podVerdict(pod, policy, facts).kind !== 'evict')
+      continue
+    named.add(id)
+    const why = `pod ${podName(pod)} on ${pod.nodeName} may need longer to stop than its drain may take`
+    yield withRemedies(impact('longGracePeriod', podName(pod), why), [timeForGrace(pod, policy)])
   }
 }
 

@@ -1,0 +1,37 @@
+import { type PodRecord, podName } from '../pods.js'
+import { sayNames } from '../progress.js'
+import type { Remedy } from '../remedies/remedy.js'
+import type { DrainPolicy } from '../spec.js'
+import { isAwaitedJob } from './filters.js'
+
+export function graceSecondsOf(pod: PodRecord, policy: DrainPolicy): number {
+  return policy.gracePeriodSeconds ?? pod.graceSeconds ?? 0
+}
+
+/** The pod may go last, so the rest of the drain keeps its time. */
+export function timeForGrace(pod: PodRecord, policy: DrainPolicy): Remedy {
+  const seconds = graceSecondsOf(pod, policy)
+  const timeout = `${Math.ceil(policy.timeoutSeconds + seconds)}s`
+  return {
+    kind: 'wait',
+    text: `increase drain.timeout to ${timeout} for the grace period of pod ${podName(pod)} (${seconds} s), and batchTimeout if it is set`,
+    spec: { drain: { timeout } },
+  }
+}
+
+/** Returns the remedies for the pods that are not broken, but need more time to end. */
+export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): Remedy[] {
+  const [slowest] = pods
+    .filter((pod) => pod.overdueSeconds === 0 && graceSecondsOf(pod, policy) > 0)
+    .sort((a, b) => graceSecondsOf(b, policy) - graceSecondsOf(a, policy))
+  const jobs = pods.filter((pod) => !pod.terminating && isAwaitedJob(pod, policy)).map(podName)
+  const forJobs: Remedy[] = [
+    { kind: 'wait', text: `increase drain.timeout, or wait until pod ${sayNames(jobs, 3)} has finished` },
+    {
+      kind: 'relax',
+      text: 'set drain.barePods to evict, which loses the work and the local data of all pods without a controller',
+      spec: { drain: { barePods: 'evict' } },
+    },
+  ]
+  return [...(slowest ? [timeForGrace(slowest, policy)] : []), ...(jobs.length > 0 ? forJobs : [])]
+}
