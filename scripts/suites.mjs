@@ -51,6 +51,7 @@ export const SUITES = {
   // `.ci/run`: the main good and bad case of each provider and job, and a test of each guarantee.
   ci: [
     'test/cli/commands.test.ts',
+    'test/rollout/drain/operator-budgets.test.ts',
     'test/rollout/drain/tied-pods.test.ts',
     'test/rollout/living/last-working.test.ts',
     'test/rollout/living/spread.test.ts',

@@ -30,7 +30,8 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   )
   if (state === null) return [RELEASE, ...others]
   const [first, ...later] = safestFirst(ofSteps)
-  if (first?.kind !== 'repair') return safestFirst([usualRemedy(stopped), ...ofSteps, ...others])
+  if (first?.kind !== 'repair' && first?.kind !== 'wait')
+    return safestFirst([usualRemedy(stopped), ...ofSteps, ...others])
   return safestFirst([{ ...first, text: `${first.text}, then ${AGAIN}` }, ...later, ...others])
 }
 

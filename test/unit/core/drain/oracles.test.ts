@@ -182,10 +182,10 @@ describe('the decision of a drain about pods from real clusters', () => {
     })
   }
 
-  it.each(['usual', 'force'])(
-    'CKS-16 matches kubectl drain with the %s options, except for one terminating pod (B02)',
-    (option) => {
-      expect(differing(option)).toEqual(['sonobuoy-e2e-job-1d0e9c62fc114e08: evict, we wait'])
-    },
-  )
+  it.each([
+    ['usual', Array(3).fill('sonobuoy: refuse, we wait')],
+    ['force', []],
+  ])('CKS-16 matches kubectl drain with the %s options, but waits for pods that will end (B02)', (option, jobs) => {
+    expect(differing(option)).toEqual([...jobs, 'sonobuoy-e2e-job-1d0e9c62fc114e08: evict, we wait'])
+  })
 })
