@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest'
 import { NoticeBed, VM } from '../support/notices/notice-bed.js'
+import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
 import { cordon, expectAsFound, found } from '../support/rollout/batch-nodes.js'
-import { addBarePod, addBudget, evictions, podsOf } from '../support/rollout/batch-pods.js'
+import { addBarePod, addBudget, BUDGETS, evictions, podsOf } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { beforeNth } from '../support/rollout/workloads.js'
 import { waitUntil } from '../support/wait.js'
@@ -31,6 +32,24 @@ describeRollout('the drain for a notice', {}, (bed) => {
     await expectAsFound(bed, before)
   })
 
+  it('keeps a blocked ingress in its load balancer while there is time, and removes the node before the approval', async () => {
+    const { api, audit } = bed.kube
+    await azure.start()
+    await addBudget(api, 'web', 1)
+    await addBalancedService(api, 'web', 'Local')
+    const [before, since] = [await found(bed), await audit.mark()]
+    const event = azure.events.raise('Reboot', [VM])
+    await waitUntil(async () => (await evictions(bed.kube, since)).length > 0, { for: 'a refused eviction' })
+    expect(await isExcluded(api, azure.nodeName)).toBe(false)
+
+    await api.ok('DELETE', `${BUDGETS}/web`)
+    await azure.untilStarted(event)
+
+    expect(await isExcluded(api, azure.nodeName)).toBe(true)
+    expect(await azure.end(event)).toMatchObject({ kind: 'completed' })
+    await expectAsFound(bed, before)
+  })
+
   it('evicts the other pods if a pod without a controller must stay, and keeps a foreign cordon', async () => {
     await azure.start()
     await addBarePod(bed.kube.api, 'debug', azure.nodeName)
@@ -38,6 +57,7 @@ describeRollout('the drain for a notice', {}, (bed) => {
     const before = await found(bed)
     const event = azure.events.raise('Reboot', [VM])
     await azure.untilStep(event, 'awaitNoticeEnd')
+    expect(await isExcluded(bed.kube.api, azure.nodeName)).toBe(true)
 
     expect(await azure.end(event)).toMatchObject({ type: 'DrainRefused', result: { node: 'cordoned' } })
     expect([await azure.pods(), azure.events.approved.size]).toEqual([['debug'], 0])

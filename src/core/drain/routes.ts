@@ -1,4 +1,5 @@
 import { isExcluded } from '../marks/exclusion.js'
+import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import { type LabelSelector, type PodRecord, selectsLabels } from '../pods.js'
 
@@ -30,8 +31,7 @@ export function servesFor({ namespace, selector }: ExternalService, pod: PodReco
 
 /** Returns the other nodes that load balancers use, except those that noderoll may remove at any moment. */
 export function otherBalancedNodes(nodes: readonly NodeRecord[], name: string): Set<string> {
-  const isInProgress = ({ marks, noticeMark }: NodeRecord): boolean =>
-    marks.attempt !== null || noticeMark !== undefined
+  const isInProgress = ({ marks, noticeMark }: NodeRecord): boolean => isMarked(marks) || noticeMark !== undefined
   const used = nodes.filter(
     (one) => one.name !== name && one.ready === 'ready' && !isExcluded(one) && !isInProgress(one),
   )

@@ -1,7 +1,7 @@
 import { isSameRollout } from '../holder.js'
 import type { AttemptMark, QuarantineMark } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
-import { NOTHING_ADDED, priors } from './additions.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, NOTHING_ADDED, priors } from './additions.js'
 import { attemptAnnotation, MARK_KEYS, ownCordonMark, quarantineAnnotation } from './marks.js'
 import { LONGEST_REASON, NOTHING, type Transition } from './transition.js'
 
@@ -35,9 +35,11 @@ function quarantineChange(node: NodeRecord, attempt: AttemptMark, mark: Quaranti
     [MARK_KEYS.attempt]: attemptAnnotation({ ...attempt, added: NOTHING_ADDED }),
     [MARK_KEYS.quarantine]: quarantineAnnotation(mark),
   }
-  return { unschedulable: true, labels, annotations: { ...annotations, ...marks } }
+  // The machine of a node with a notice still stops.
+  const isOfNotice = EXCLUDE_FROM_LOAD_BALANCERS in (node.noticeMark?.added.labels ?? {})
+  return { unschedulable: true, labels: isOfNotice ? {} : labels, annotations: { ...annotations, ...marks } }
 }
 
-function addsAnything({ added }: AttemptMark): boolean {
+export function addsAnything({ added }: AttemptMark): boolean {
   return Object.keys(added.labels).length + Object.keys(added.annotations).length > 0
 }

@@ -1,6 +1,7 @@
 import { withoutClaims } from '../drain/claims.js'
 import { additions, NOTHING_ADDED, priors } from '../marks/additions.js'
 import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
+import { addsAnything } from '../marks/quarantine.js'
 import { baselineBootId, isMarked } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
 import { oldDamageOf } from '../offer/offer-of-node.js'
@@ -70,7 +71,9 @@ export function endNoticeChange(node: NodeRecord, id: string): NodeChange | null
   if (noticeMark === undefined || markedNotice(node, id) === undefined) return null
   const notices = noticeMark.notices.filter((one) => one.id !== id)
   if (notices.length > 0) return { annotations: noticeAnnotation({ ...noticeMark, notices }) }
-  const { attempt } = marks
+  // No rollout works on a node that rests in quarantine, and its pods must be reachable again.
+  const isResting = marks.quarantine !== null && marks.attempt !== null && !addsAnything(marks.attempt)
+  const attempt = isResting ? null : marks.attempt
   const { labels, annotations: restored } = attempt === null ? priors(node, noticeMark.added) : NOTHING_ADDED
   const annotations = { ...restored, ...noticeAnnotation(null), ...(!isMarked(marks) && withoutClaims(node)) }
   if (!isMarked(marks)) return { labels, annotations, ...(noticeMark.ownsCordon && { unschedulable: false }) }

@@ -2,8 +2,10 @@ import { expect, it } from 'vitest'
 import { writeActing } from '../../../../src/core/marks/acting.js'
 import { EXCLUDE_FROM_LOAD_BALANCERS as LABEL } from '../../../../src/core/marks/additions.js'
 import { EXCLUDED, exclusionForBatch, exclusionForNotice, isExcluded } from '../../../../src/core/marks/exclusion.js'
+import { quarantine } from '../../../../src/core/marks/quarantine.js'
 import type { NoticeMark } from '../../../../src/core/model/marks.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { endNoticeChange } from '../../../../src/core/notices/notice-mark.js'
 import { aJob, aNode, anAttempt, someMarks } from '../../../support/builders.js'
 import { changedBy } from './changed.js'
 
@@ -31,4 +33,14 @@ it.each([
   const node = aNode('w-1', { marks, unschedulable: true })
 
   expect(isExcluded(changedBy(node, writeActing(node, aJob(fields), attempt, expected)))).toBe(expected)
+})
+
+it('a node in quarantine stays out of the load balancers only until its notice ends', () => {
+  const node = aNode('w-1', { labels: EXCLUDED, marks, noticeMark, unschedulable: true })
+  const { token, rollout, at } = attempt
+
+  const resting = changedBy(node, quarantine(node, token, { rollout, at, reason: 'blocked' }))
+
+  expect(isExcluded(resting)).toBe(true)
+  expect(endNoticeChange({ ...resting, noticeMark }, 'e-1')?.labels).toEqual({ [LABEL]: null })
 })

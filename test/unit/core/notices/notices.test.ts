@@ -73,7 +73,7 @@ describe('the cordon that notices and rollouts share', () => {
     const steps = story.split(' ')
     for (let count = 1; count < steps.length; count++) {
       const { unschedulable, labels } = readNode(nodeAfter(steps.slice(0, count)))
-      expect([unschedulable, Object.keys(labels).length]).toEqual([true, 1])
+      expect([unschedulable, Object.keys(labels).length]).toEqual([true, steps.slice(0, count).includes('+a') ? 1 : 0])
     }
     expect(nodeAfter(steps)).toEqual(FOUND)
     expect(nodeAfter(['cordon', ...steps])).toEqual(nodeAfter(['cordon']))
