@@ -21,6 +21,8 @@ const ZONES = 3
 /** For the update and the reboot of a host, give or take a fifth. */
 const NODE_SECONDS = 210
 const SETTLE_SECONDS = 5
+/** A tenth of the default, so that the proofs are scaled too. */
+const WORKLOADS_SECONDS = 60
 
 const bed = await BenchBed.open('real')
 const { api } = bed.kube
@@ -71,7 +73,7 @@ async function arePodsReady(): Promise<boolean> {
 
 async function specOfInit(): Promise<RolloutRequest> {
   const written = parse(specText(await surveyCluster({ kubeconfig: await bed.kube.kubeconfigFile() })))
-  return { ...written, reboot: true, verify: { settle: SETTLE_SECONDS / SPEED } }
+  return { ...written, reboot: true, verify: { settle: SETTLE_SECONDS / SPEED }, workloads: { timeout: WORKLOADS_SECONDS } }
 }
 
 async function roll(spec: RolloutRequest, nodes: number, workflowId: string): Promise<number> {

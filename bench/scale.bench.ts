@@ -152,5 +152,6 @@ function spec(worker: { offering: string; maxUnavailable?: number }): unknown {
     pools: { worker },
     rollout: true,
     verify: { settle: 0 },
+    workloads: { timeout: '1m' },
   }
 }

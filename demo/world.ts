@@ -82,6 +82,7 @@ export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
       rollout: true,
       drain: { timeout: fail === 'drain' ? '15s' : '2m' },
       verify: { settle: '1s' },
+      workloads: { timeout: '1m' },
     },
     stop: async () => {
       client.close()

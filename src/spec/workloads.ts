@@ -9,10 +9,10 @@ export const workloads = z
     recovery: z
       .enum(['wait', 'ignore'])
       .default(DEFAULT_POLICY.recovery)
-      .describe('wait: workloads must recover before noderoll takes more pods from them. ignore: do not check them'),
+      .describe('wait: no workload of the cluster may get worse. ignore: do not check them'),
     timeout: duration(1)
       .prefault(DEFAULT_POLICY.timeoutSeconds)
-      .describe('how long noderoll waits for a workload to recover before it stops the rollout'),
+      .describe('how long noderoll waits for a workload to recover before it stops the rollout. Workloads prove a change by staying available for a twentieth of this time'),
     maxUnavailable: maxUnavailable
       .refine((limit) => limit.count !== 0, 'must be at least 1, because a drain evicts pods')
       .prefault(`${DEFAULT_POLICY.maxUnavailable.percent}%`)

@@ -3,7 +3,7 @@ import { creatingPatch, type PodObject } from '../../simulation/kubelets/pod-obj
 import { BED, CRASHES, Living, REBOOT, RESIZE } from '../rollout/living/living.js'
 import { PODS } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { followPods } from '../support/rollout/placed-pods.js'
+import { fewestAvailable, followPods, place } from '../support/rollout/placed-pods.js'
 
 const SHORT = { workloads: { timeout: '8s' }, drain: { timeout: '24s' }, verify: { timeout: '10s', settle: 0 } }
 
@@ -17,6 +17,18 @@ describeRollout('a good change during deploys', BED, (bed) => {
     ops.atStopOf('w-2', () => Promise.all(kinds.map((kind) => ops.deploy(kind, kind.toLowerCase(), { version: '2' }))))
 
     expect(await ops.run(RESIZE), ops.said).toBe('done')
+  })
+
+  it('takes no second pod of a StatefulSet during its update', async () => {
+    await ops.start()
+    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-2', 'w-3'], startMs: 5_000 })
+    const fewest = await fewestAvailable(bed, 'db')
+    ops.atStopOf('w-1', async () => {
+      await ops.deploy('StatefulSet', 'db', { version: '2' })
+      await ops.untilStatus('StatefulSet', 'db', 1)
+    })
+
+    expect([await ops.run(RESIZE), fewest()], ops.said).toEqual(['done', 1])
   })
 
   it('completes although a new version of a Deployment crashes', async () => {

@@ -51,14 +51,15 @@ describeRollout('a good change and damage that it has not caused', BED, (bed) =>
     expect(ops.said).toContain('web has 0 of 1 pods Ready')
   })
 
-  it('completes if a critical DaemonSet begins to fail on all nodes', async () => {
+  it('stops with all nodes in service if a critical DaemonSet begins to fail on all of them', async () => {
     await ops.start()
     await ops.workload('DaemonSet', 'logs', 3, { priorityClass: 'system-node-critical' })
     ops.atStopOf('w-1', () => ops.crash('logs'))
 
     await ops.run({ ...REBOOT, verify: { timeout: '8s', settle: 0 }, workloads: { timeout: '6s' } })
 
-    expect(ops.said).toMatch(/^done.*also fails on nodes without the change/)
+    expect(ops.said).toMatch(/^WorkloadsUnhealthy.*may not be the cause/)
+ expect([ops.stops(), await ops.cordoned()]).toEqual([['w-1'], []])
   })
 
   it('stops in a soak if an application newly fails everywhere, and says so', async () => {
@@ -73,7 +74,7 @@ describeRollout('a good change and damage that it has not caused', BED, (bed) =>
 
     await ops.run({ ...RESIZE, ...CANARY })
 
-    expect(ops.said).toMatch(/^SoakFailed.*0 of 3.*also fails on nodes without the change.*DNS/)
+    expect(ops.said).toMatch(/^SoakFailed.*0 of 3.*may not be the cause.*DNS/)
     expect([ops.large(), await ops.cordoned()]).toEqual([1, []])
   })
 

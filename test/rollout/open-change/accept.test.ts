@@ -1,3 +1,4 @@
+import { follow, remedyOf } from '../../support/open-change/remedies.js'
 import { expect, it } from 'vitest'
 import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
 import { NO_ERRORS, reading, startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
@@ -54,7 +55,7 @@ describeRollout('a failure that stays', { keepsWorker: true }, (bed) => {
     expect([outcomeOf(await bed.roll(spec)), stopped(bed)]).toEqual(['ApprovalTimedOut', ['w-1']])
   })
 
-  it('is not cleared by turning the check off, but if the workload fails on unchanged nodes too', async () => {
+  it('is not cleared by turning the check off, nor by an outage on unchanged nodes, but by skipping the workload', async () => {
     const { api } = bed.kube
     await bed.startCluster({ workers: 3 })
     await bed.startWorker()
@@ -69,7 +70,11 @@ describeRollout('a failure that stays', { keepsWorker: true }, (bed) => {
     await setReady(api, 'ingress', false, 'w-3')
     await waitUntil(async () => (await serving(api, 'ingress')).length === 1, { for: 'the second crash' })
 
-    expect(sayEnd(await bed.roll(ignoring))).toMatch(/^done.*also fails on nodes without the change/)
+    const outage = await bed.roll(ignoring)
+
+    expect(sayEnd(outage)).toMatch(/^WorkloadsUnhealthy.*may not be the cause/)
+    bed.expiresAt = null
+    expect(sayEnd(await bed.roll(await follow(bed, remedyOf(outage, 'relax'), ignoring)))).toMatch(/^done/)
     expect(offerings(bed)).toEqual(['large', 'large', 'large'])
   })
 })
