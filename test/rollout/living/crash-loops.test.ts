@@ -59,7 +59,8 @@ describeRollout('pods that become Ready and then crash', BED, (bed) => {
     await ops.start()
     await ops.workload('Deployment', 'web', 3, { apart: true })
     beforeNth(bed, 'checkSoak', 1, () => {
-      crashOnChangedNodes('web')
+      // With short back-offs, the pod is Ready at most checks.
+      makeChangeBad(bed, hasOffering('large'), { crashingApps: { web: UP_MS }, backOffMs: 20 })
       return untilReadyInLoop(ops.api, 'web')
     })
 

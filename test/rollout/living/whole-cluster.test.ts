@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
 import { follow, remediesOf, remedyOf } from '../../support/open-change/remedies.js'
@@ -36,6 +37,8 @@ describeRollout('the workloads of the whole cluster', BED, (bed) => {
     await ops.start(4)
     await ops.workload('StatefulSet', 'db', 1, { on: await only('w-1', 'w-2'), preferred: 'w-2' })
     await ops.workload('Deployment', 'shop', nodes.length, { on: await only(...nodes), annotations: clientOf('db') })
+    // The age of a pod has whole seconds, and must show that the clients are older than the rollout.
+    await sleep(2_000)
     makeChangeBad(bed, hasOffering('large'), { isCutOff: true })
     expireAtFault(bed, 'db', ({ spec }) => spec.nodeName === 'w-1', 'shop')
 
@@ -102,7 +105,7 @@ describeRollout('the workloads of the whole cluster', BED, (bed) => {
     await ops.untilStatus('DaemonSet', 'agent', 3)
     ops.atStopOf('w-1', () => ops.crash('agent', 'w-3'))
     expireAtFault(bed, 'agent', (pod) => pod.spec.nodeName === 'w-3' && isFailing(pod))
-    beforeNth(bed, 'awaitWorkloads', 20, () => bed.client.workflow.getHandle('cluster-rollout/prod').signal('cancel'))
+    beforeNth(bed, 'awaitWorkloads', 12, () => bed.client.workflow.getHandle('cluster-rollout/prod').signal('cancel'))
 
     // The pod still fails after the change of its node. So either end is right, but not the cancel.
     expect(await ops.run(RESIZE), ops.said).toBeOneOf(['done', 'WorkloadsUnhealthy'])
