@@ -54,7 +54,7 @@ it.each<[string, Route['others'], Partial<PodRecord>, Partial<NodeRecord>]>([
   ['is terminating', 'none', { terminating: true }, {}],
   ['runs on the same node', 'none', { nodeName: 'w-1' }, {}],
   ['runs on an excluded node', 'none', {}, { labels: EXCLUDED }],
-  ['runs on a node in another drain', 'none', {}, CORDONED_BY_US],
+  ['runs on a node in another drain', 'none', {}, { marks: CORDONED_BY_US }],
   ['runs on a node that another client has cordoned', 'serving', {}, { unschedulable: true }],
 ])('another pod of a Service that %s counts as %s', (_, expected, pod, node) => {
   const nodes = otherBalancedNodes([aNode('w-1'), aNode('w-2', node)], 'w-1')
