@@ -144,7 +144,8 @@ async function measure(
     await cluster.untilWorkloadsRun()
     return (performance.now() - startedAt) / 1000
   })
-  for (const workload of workloads) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
+  if (workloads.length > 1)
+    for (const workload of workloads) print(`failed_requests_${workload.name}`, traffic.failuresOf(workload).length)
   const failures = workloads.flatMap((workload) => traffic.failuresOf(workload)).length
   print('failed_requests', failures)
   print('sent_requests', workloads.flatMap((workload) => traffic.sentTo(workload)).length)
