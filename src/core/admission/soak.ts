@@ -75,7 +75,7 @@ export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limi
     .map((one) => ({ ...one, sinceMs: earlier.get(one.id) ?? nowMs }))
   const overdue = harmed
     .filter(({ sinceMs }) => seen !== null && nowMs - sinceMs >= limits.recoverySeconds * 1000)
-    .map(({ why }) => `${why}, for more than ${limits.recoverySeconds} s (workloads.timeout)`)
+    .map(({ why }) => `for more than ${limits.recoverySeconds} s (workloads.timeout), ${why}`)
   const failures = [...(seen?.brokenNodes ?? []), ...overdue, ...gatesWith('fail')]
   const isCalm = unknown.length + harmed.length + failures.length === 0
   const donors = donorsAfter(soak, seen, isCalm)

@@ -59,7 +59,9 @@ export function maySpare(count: Count, demand: Demand, { budgets, maxUnavailable
   // The API server keeps parallel evictions within a budget. Without a drain, only noderoll can do this.
   const isGuarded = isDaemonSet(count.id) || (budget !== undefined && isEvicted)
   const leaving = isGuarded ? 0 : count.available.filter(({ nodeName }) => ahead.has(nodeName ?? '')).length
-  const own = count.available.filter(({ nodeName }) => nodeName === node).length
+  // Another drain waits for this workload's starting pods, and their eviction would make it begin again.
+  const taken = leaving > 0 ? count.pods.filter(({ terminating }) => !terminating) : count.available
+  const own = taken.filter(({ nodeName }) => nodeName === node).length
   const [disturbed, size] = [gaps.length + leaving, sizeAfter(count, gaps)]
   const ofBudget = budget && budget.expectedPods - budget.desiredHealthy - (count.wanted - size)
   return own === 0 || disturbed === 0 || disturbed + own <= (ofBudget ?? podsAtOnce(size, maxUnavailable))

@@ -45,7 +45,10 @@ export function kubernetesWorkloads(api: KubernetesApi, pods: PodCache): Workloa
       if (isForbiddenByRules(answer)) return 'forbidden'
       if (answer.code === 404 && answer.status !== null) return 'gone'
       const { metadata, spec, status } = objectIn(answer, WORKLOAD, call.doing)
-      if (metadata.deletionTimestamp) return 'gone'
+      // A pod that loses its hash, as with `drain.startFirst`, names its ReplicaSet for a moment. The Deployment counts.
+      const isOfDeployment =
+        kind === 'ReplicaSet' && name.endsWith(`-${spec.selector.matchLabels?.['pod-template-hash']}`)
+      if (metadata.deletionTimestamp || isOfDeployment) return 'gone'
       const template = TEMPLATE.safeParse(spec.template).data
       const failure = status?.conditions?.find((one) => one.type === 'ReplicaFailure' && one.status === 'True')
       const ageMs = (answer.dateMs ?? Date.now()) - Date.parse(metadata.creationTimestamp ?? '')

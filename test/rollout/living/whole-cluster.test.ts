@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { follow, remediesOf, remedyOf } from '../../support/open-change/remedies.js'
+import { follow, remedyOf } from '../../support/open-change/remedies.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -90,9 +90,7 @@ describeRollout('the workloads of the whole cluster', BED, (bed) => {
 
       expect(await ops.run(RESIZE), ops.said).toBe('WorkloadsUnhealthy')
 
-      const remedy =
-        way === 'accept' ? remedyOf(ops.last, way) : remediesOf(ops.last).find(({ spec }) => spec?.workloads)
-      if (remedy === undefined) throw new Error(`no remedy sets ${way}: ${ops.said}`)
+      const remedy = remedyOf(ops.last, way === 'accept' ? way : 'relax')
       const advised = await follow(bed, remedy, { ...RESIZE, workloads: { timeout: '20s' } })
       expect([await ops.run(advised), ops.large()], ops.said).toEqual(['done', 3])
     },

@@ -124,7 +124,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
     const [end] = await Promise.all([bed.roll(RESIZE), operator()])
 
     expect(end).toMatchObject(DONE)
-    expect(warnings).toEqual(guard === 'a webhook' ? [] : [expect.stringContaining('never allows an eviction')])
+    expect(warnings).toEqual(guard === 'a webhook' ? [] : [expect.stringContaining('may be protecting data')])
   })
 
   it('with all slots in use while pods of a large Deployment are still starting', async () => {
