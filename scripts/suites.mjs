@@ -56,6 +56,9 @@ export const SUITES = {
     'test/rollout/living/last-working.test.ts',
     'test/rollout/living/spread.test.ts',
     'test/rollout/living/slow-start.test.ts',
+    'test/rollout/living/whole-cluster.test.ts',
+    'test/rollout/living/crash-loops.test.ts',
+    'test/rollout/drain/parallel.test.ts',
     // Upgrades, crashes and random troubles.
     'test/compatibility/steering.test.ts',
     'test/compatibility/recording/steering.test.ts',

@@ -46,7 +46,7 @@ export const checkSoak = defineStep<'checkSoak'>(
     const afterDonor = (donorSearch?.tried.length ?? 0) > 0
     const isFilled = rooms.some((room) => room.pods.some((pod) => hasArrived(pod, room.node, afterDonor)))
     // A broken node fails the soak anyway, and the advice to start a pod there would not work.
-    const owed = broken.length === 0 ? await owedPods(step, reader, facts, pool, rooms) : null
+    const owed = broken.length === 0 ? await owedPods(step, spec, reader, facts, pool, rooms) : null
     const needsDonor = donorSearch !== undefined && broken.length === 0 && (!isFilled || !!owed?.workloads.length)
     const donor = needsDonor ? await findDonor(step, spec, pool, donorSearch, rooms, owed?.workloads) : undefined
     const ofNodes = { brokenNodes: broken, hasPods: observed.pods > 0, observed, donor }

@@ -1,3 +1,4 @@
+import { type CheckedSpec, isSkipped } from '../../core/workloads/scope.js'
 import { labelsOf, selectsNode } from '../../core/offer/placement.js'
 import type { PodRecord } from '../../core/pods.js'
 import { sayNames } from '../../core/progress.js'
@@ -22,6 +23,7 @@ export interface OwedPods {
 /** A soak that has failed under pods passes only under pods. Returns null if the changed nodes have them. */
 export async function owedPods(
   { connections, attempt }: Step,
+  spec: CheckedSpec,
   reader: WorkloadReader,
   { changes, changed }: ChangedFacts,
   pool: string,
@@ -36,6 +38,7 @@ export async function owedPods(
     const workload = await reader.workload(id)
     const pods = all.of(id).filter((pod) => !pod.terminating && !isFinished(pod))
     if (workload === null || workload.wanted + pods.length === 0 || isDaemonSet(id)) return []
+    if (isSkipped({ id, workload, pods }, spec)) return []
     const { placement } = workload
     if (placement && !nodes.some((node) => selectsNode(placement, labelsOf(node)))) return []
     return pods.some(({ nodeName }) => names.has(nodeName ?? '')) ? [] : [id]

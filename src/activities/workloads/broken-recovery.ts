@@ -24,13 +24,11 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
   const what = occasion ? `did not recover within ${seconds} s (workloads.timeout)` : 'fail again after each recovery'
   const kept = occasion?.kind === 'beforeDeletion' ? '. noderoll keeps the old machine, because they may need it' : ''
   const timeout = `${Math.ceil((2 * seconds) / 60)}m`
+  const text = `increase workloads.timeout to ${timeout}, if the pods only start slowly`
+  const mayBeSlow = harmed.some(({ gaps }) => gaps.some(({ pod }) => !pod?.hasFailed && !pod?.crash))
   const remedies: Remedy[] = [
     { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' },
-    {
-      kind: 'wait',
-      text: `increase workloads.timeout to ${timeout}, if the pods only start slowly`,
-      spec: { workloads: { timeout } },
-    },
+    ...(mayBeSlow ? [{ kind: 'wait' as const, text, spec: { workloads: { timeout } } }] : []),
     ...skipRemedies(harmed),
   ]
   const why = `workloads ${what}: ${sayReasons(harmed.map((one) => one.why))}${kept}`

@@ -1,19 +1,19 @@
 import { sayNames } from '../progress.js'
 import type { Count } from '../workloads/count.js'
-import { has } from '../workloads/judgement.js'
+import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
 import { isOfOperator, partsOf } from '../workloads/workload.js'
 import type { Remedy } from './remedy.js'
 
 const MOST_SKIPPED = 5
 
-/** Offers `workloads.skip` only if nothing points to the change. Otherwise, it would carry a bad change to all nodes. */
+/** If many workloads fail together, to skip them is no way out. */
 export function skipRemedies(harmed: readonly Count[]): Remedy[] {
-  const isForeign = (one: Count): boolean => has(one, 'foreign') && !has(one, 'blamed')
-  if (harmed.length === 0 || harmed.length > MOST_SKIPPED || !harmed.every(isForeign)) return []
+  if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
   const skip = harmed.map(selectorOf)
   const names = sayNames(harmed.map(({ id }) => id))
-  const text = `if the change is not the cause, stop checking ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
-  return [{ kind: 'relax', text, spec: { workloads: { skip } } }]
+  const text = `if the change is not the cause, stop checking and pacing ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  const remedy: Remedy = { kind: 'relax', text, spec: { workloads: { skip } } }
+  return [harmed.some(({ pods }) => pods.some(mayHoldData)) ? withDataWarning(remedy) : remedy]
 }
 
 function selectorOf({ id, workload, pods }: Count): object {

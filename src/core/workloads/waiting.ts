@@ -115,7 +115,7 @@ function doubtsAfter({ doubted, proofEndsAt }: Wait, { judged, around, needsProo
 export function harmInSoak(judged: Judged): Harm[] {
   const { id, verdict, why, available, around } = judged
   if (verdict === 'harmed')
-    return [{ id, why, ...(failsOnChanged(judged) ? { failsOnChanged: true } : { remedies: skipRemedies([judged]) }) }]
+    return [{ id, why, remedies: skipRemedies([judged]), ...(failsOnChanged(judged) && { failsOnChanged: true }) }]
   const crashed = available.find((pod) => around.changed.has(pod.nodeName ?? '') && mayCrashAgain(pod, around))
   if (crashed === undefined || !isShaky(judged)) return []
   return [{ id, why: `a pod of ${id} has crashed on ${crashed.nodeName}`, failsOnChanged: true }]

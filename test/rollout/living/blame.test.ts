@@ -87,7 +87,7 @@ describeRollout('a good change and damage that it has not caused', BED, (bed) =>
     await ops.run(RESIZE)
 
     expect(ops.said).toMatch(/^WorkloadsUnhealthy.*Its pod template has changed/)
-    expect(remediesOf(ops.last).map(({ kind }) => kind)).toEqual(['repair', 'wait', 'undo', 'accept'])
+    expect(remediesOf(ops.last).map(({ kind }) => kind)).toEqual(['repair', 'wait', 'undo', 'relax', 'accept'])
     expect(await ops.run(await follow(bed, remedyOf(ops.last, 'accept'), RESIZE)), ops.said).toBe('done')
   })
 })

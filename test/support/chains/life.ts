@@ -109,7 +109,7 @@ export class Life {
       ({ types, reason }) => types.includes(outcomeOf(end)) && sayEnd(end).includes(reason),
     )
     const remedy = remediesOf(end).find(
-      ({ kind, command, spec }) => (command ?? spec) && kind !== 'undo' && kind !== 'accept',
+      ({ kind, command, spec }) => (command ?? spec) && !['wait', 'undo', 'accept'].includes(kind),
     )
     if (obstacle === undefined || remedy === undefined) return null
     this.advised = await follow(this.#bed, remedy, this.advised)

@@ -161,10 +161,8 @@ describe('the words for a harmed workload', () => {
     })
   })
 
-  it('name a crash loop, and do not offer to carry it to all nodes', () => {
-    const looping = judged([on('new-1', LOOPS)])
-
-    expect([looping.why, skipRemedies([looping])]).toEqual([expect.stringContaining('keeps crashing (3 restarts)'), []])
+  it('name a crash loop', () => {
+    expect(judged([on('new-1', LOOPS)]).why).toContain('keeps crashing (3 restarts)')
   })
 })
 
