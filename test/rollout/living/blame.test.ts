@@ -59,7 +59,7 @@ describeRollout('a good change and damage that it has not caused', BED, (bed) =>
     await ops.run({ ...REBOOT, verify: { timeout: '8s', settle: 0 }, workloads: { timeout: '6s' } })
 
     expect(ops.said).toMatch(/^WorkloadsUnhealthy.*may not be the cause/)
- expect([ops.stops(), await ops.cordoned()]).toEqual([['w-1'], []])
+    expect([ops.stops(), await ops.cordoned()]).toEqual([['w-1'], []])
   })
 
   it('stops in a soak if an application newly fails everywhere, and says so', async () => {

@@ -23,7 +23,7 @@ export class Life {
   dead: string | undefined
   /** What the operator has added to the spec, because a remedy said so. */
   advised: Partial<RolloutRequest> = {}
-  /** The workloads that other people have broken since the first rollout began. */
+  /** The workloads that other people have broken. */
   readonly broken = new Set<string>()
   readonly #bed: RolloutBed
   readonly #plan: ChainPlan
@@ -75,6 +75,8 @@ export class Life {
     if (life.includes('old crash loop')) {
       await ops.workload('Deployment', 'leaky', 1, { annotations: crashingAfter(400), untilReady: false })
       await untilReadyInLoop(ops.api, 'leaky')
+      // A new pod has no restarts yet, so one look of the judge can take it for healthy.
+      this.broken.add('leaky')
     }
     if (life.includes('unrelated outage')) {
       await ops.workload('Deployment', 'relay', 1)
