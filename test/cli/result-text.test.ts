@@ -112,6 +112,10 @@ describe('the printed result of a rollout', () => {
     expect(resultText(result({ outcome: 'done', skipped, lastError })).match(/w-3/g)).toHaveLength(1)
   })
 
+  it('does not call the cluster healthy if only its nodes are', () => {
+    expect(resultText(result({ state: 'Running', openChanges: [FAILED_CHANGE] }))).toContain('cluster needs attention')
+  })
+
   it('shows who cancelled the rollout', () => {
     const text = resultText(result({ outcome: 'cancelled', state: 'Running', lastError: 'cancelled by ada' }))
 

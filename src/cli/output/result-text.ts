@@ -5,7 +5,7 @@ import { sayState } from '../../core/cluster-state.js'
 import { counted, sayNames } from '../../core/progress.js'
 import { nextSteps } from '../../core/remedies/again.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
-import { isBeside } from '../../core/remedies/ways-out.js'
+import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
 import { accountLines } from './account-text.js'
 import { acceptanceLine, changeLines, waysOn } from './change-text.js'
 import { paragraphs } from './layout.js'
@@ -93,5 +93,7 @@ function headline(result: RolloutResult): string {
   const back = undone === undefined ? '' : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
   const color = outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' ? 'yellow' : 'green'
-  return styleText(color, `${cluster}: ${what}${state === null ? '' : `; the cluster ${sayState(state)}`}`)
+  // The stored state is about the nodes. An application can be down on healthy ones.
+  const shown = state === 'Running' && hasFailure(result.openChanges ?? []) ? 'Alert' : state
+  return styleText(color, `${cluster}: ${what}${shown === null ? '' : `; the cluster ${sayState(shown)}`}`)
 }
