@@ -60,7 +60,7 @@ async function failsWithoutChange(
   const facts = await readFacts(step, [], 'recent', 'recent')
   const timing = { timeoutSeconds: 0, startSeconds, proofSeconds: hiccupSeconds }
   const nodes = { changed: new Map([[node.name, 0]]), unchanged: unchangedNodes(facts, runningChanges(facts)) }
-  const past = { ...WHOLE, before: baselineInOffer(id, offer, workload) }
+  const past = { ...WHOLE, sinceMs: offer.atMs ?? 0, before: baselineInOffer(id, offer, workload) }
   const count = countOf(
     { id, workload, pods, past },
     { ...surroundingsOf(facts.nodes, timing, reader.nowMs), ...nodes },

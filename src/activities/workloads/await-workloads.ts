@@ -6,6 +6,7 @@ import { brokenNodes, isFirstInPlace } from '../../core/workloads/changed-nodes.
 import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { provesNode } from '../../core/workloads/new-pods.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
 import { isLate } from '../../core/workloads/surroundings.js'
 import { afterWaiting, newWait, type Wait } from '../../core/workloads/waiting.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
@@ -22,6 +23,9 @@ import { WorkloadReader } from './workload-reader.js'
 const MOST_PROOF_NODES = 5
 /** The pods come from a watch. Their controllers cost a request each, and change less often. */
 const READ_AGAIN_MS = 2_000
+const LOOKS_PER_PROOF = 15
+const LEAST_PAUSE_SECONDS = 0.2
+const LONGEST_PAUSE_SECONDS = 2
 
 /** Waits until no workload is worse than it may be. At the time limit, returns what is broken, and why. */
 export const awaitWorkloads = defineStep<'awaitWorkloads'>(
@@ -38,7 +42,15 @@ export const awaitWorkloads = defineStep<'awaitWorkloads'>(
       if (!isEnd || !('done' in seen) || seen.done.kind === 'broken') return seen
       return (await lookAtNodes(job, step)) ?? seen
     }
-    return waitFor(step.attempt, { limit: null, leastSeconds: 0, look })
+    const pause = timingOf(workloadPolicy(job.spec)).proofSeconds / LOOKS_PER_PROOF
+    const slowestSeconds = Math.min(LONGEST_PAUSE_SECONDS, Math.max(LEAST_PAUSE_SECONDS, pause))
+    return waitFor(step.attempt, {
+      look,
+      watch: (wake) => [step.connections.cluster.watchAllPods(wake)],
+      limit: null,
+      slowestSeconds,
+      leastSeconds: slowestSeconds / 2,
+    })
   },
 )
 

@@ -10,7 +10,7 @@ import {
   isUnschedulable,
   OPERATOR_SECONDS,
 } from './pod-health.js'
-import { isLate, type Surroundings } from './surroundings.js'
+import { isLate, isOnDeadNode, type Surroundings } from './surroundings.js'
 import { isDaemonSet, isOfOperator, partsOf, templateOf, type Workload, type WorkloadId } from './workload.js'
 
 /**
@@ -67,10 +67,10 @@ export function withCauses(
 }
 
 function causeOfPlaced(pod: PodRecord, facts: Facts, witnessed: ReadonlySet<string>): Cause {
-  const { inProgress, living, changed } = facts.around
+  const { inProgress, changed } = facts.around
   const node = pod.nodeName ?? ''
   if (inProgress.has(node)) return pod.terminating && !pod.overdueSeconds ? 'starting' : 'needsNode'
-  if ((node !== '' && !living.has(node)) || waitsForDeadNode(pod, facts)) return 'deadNode'
+  if (isOnDeadNode(pod, facts.around) || waitsForDeadNode(pod, facts)) return 'deadNode'
   if (isOnItsWay(pod, facts)) return 'starting'
   const isSuspect = changed.has(node) || isSuccessor(pod, facts)
   return isSuspect && !witnessed.has(templateOf(pod)) && !wasExcused(pod, facts) ? 'blamed' : 'foreign'

@@ -3,8 +3,8 @@ import { keyOf } from '../change/machine-key.js'
 import type { PodRecord } from '../pods.js'
 import { type Gap, type Lack, withCauses } from './causes.js'
 import type { Past } from './past.js'
-import { failingSeconds, isAvailable, isLooping, isStarting, ROUNDING_SECONDS } from './pod-health.js'
-import type { Surroundings } from './surroundings.js'
+import { failingSeconds, isAvailable, isLooping, isStarting, isUnschedulable, ROUNDING_SECONDS } from './pod-health.js'
+import { isOnDeadNode, type Surroundings } from './surroundings.js'
 import {
   expectedPods,
   isDaemonSet,
@@ -44,7 +44,7 @@ export interface Count extends Subject, Replicas {
 const SECONDS_PER_CRASH = 60
 
 export function countOf(subject: Subject, around: Surroundings): Count {
-  const present = presentPods(subject)
+  const present = presentPods(subject, around)
   const available = present.filter((pod) => isAvailable(pod, around))
   const unavailable = present.filter((pod) => !isAvailable(pod, around))
   const [ready, wanted] = [available.length, wantedOf(subject, present, around)]
@@ -54,7 +54,7 @@ export function countOf(subject: Subject, around: Surroundings): Count {
   const demanded = before === 'asItIs' ? Math.min(ready, wanted) : expectedPods(before, wanted)
   const expected = Math.max(0, demanded - neverStarted.length)
 
-  const lacks = oldestFirst(unavailable, Math.max(0, wanted - present.length), around)
+  const lacks = oldestFirst(unavailable, Math.max(0, wanted - present.length), subject.past, around)
   const firstLost = lacks.length - Math.max(0, expected - ready)
   const sorted = {
     old: lacks.slice(0, firstLost),
@@ -66,32 +66,39 @@ export function countOf(subject: Subject, around: Surroundings): Count {
 }
 
 /** If only failed pods of an operator are left, such as a crashed virtual machine, one of them counts. */
-function presentPods({ id, pods }: Subject): PodRecord[] {
+function presentPods({ id, pods }: Subject, around: Surroundings): PodRecord[] {
+  if (isDaemonSet(id)) return pods.filter((pod) => !isFinished(pod) && !isOnDeadNode(pod, around))
   const present = pods.filter((pod) => !isFinished(pod) && !(pod.terminating && isReplacedAtOnce(id)))
   if (present.length > 0 || !isOfOperator(id)) return present
   return pods.filter(({ phase, terminating }) => phase === 'Failed' && !terminating).slice(0, 1)
 }
 
-function wantedOf({ id, workload, past }: Subject, present: readonly PodRecord[], around: Surroundings): number {
+function wantedOf({ id, workload, pods, past }: Subject, present: readonly PodRecord[], around: Surroundings): number {
   // The number of an operator's pods falls with each eviction, so only the count before it shows how many it wants.
   if (isOfOperator(id)) return Math.max(present.filter((pod) => !pod.terminating).length, past.evicted?.wanted ?? 0)
   if (!isDaemonSet(id)) return workload.wanted
   // The status leaves out a pod whose node was tainted later, and can count nodes that are gone.
   const nodes = new Set(present.map(({ nodeName, name }) => nodeName ?? name))
-  return Math.max(nodes.size, Math.min(workload.wanted, around.living.size))
+  const dead = pods.filter((pod) => isOnDeadNode(pod, around)).length
+  return Math.max(nodes.size, Math.min(workload.wanted - dead, around.living.size))
 }
 
-function hasNeverStarted(pod: PodRecord, { starting, sinceMs }: Past, around: Surroundings): boolean {
-  if (pod.ready || isStarting(pod, around) || !starting.includes(keyOf(pod.uid))) return false
-  return failingSeconds(pod) + 2 * ROUNDING_SECONDS >= (around.nowMs - sinceMs) / 1000
+function hasNeverStarted(pod: PodRecord, past: Past, around: Surroundings): boolean {
+  return !isStarting(pod, around) && isDownSinceBaseline(pod, past, around) && past.starting.includes(keyOf(pod.uid))
+}
+
+function isDownSinceBaseline(pod: PodRecord, { sinceMs }: Past, { nowMs }: Surroundings): boolean {
+  return !pod.ready && failingSeconds(pod) + 2 * ROUNDING_SECONDS >= (nowMs - sinceMs) / 1000
 }
 
 /** The baseline has only numbers, because damage moves with its pod. The longest failures count as the old ones. */
-function oldestFirst(pods: readonly PodRecord[], uncreated: number, around: Surroundings): Lack[] {
-  const secondsOf = (pod: PodRecord): number =>
-    isLooping(pod, around)
-      ? Math.min(pod.ageSeconds ?? 0, (pod.crash?.count ?? 0) * SECONDS_PER_CRASH)
-      : failingSeconds(pod)
+function oldestFirst(pods: readonly PodRecord[], uncreated: number, past: Past, around: Surroundings): Lack[] {
+  const { inProgress } = around
+  const secondsOf = (pod: PodRecord): number => {
+    if (isDownSinceBaseline(pod, past, around)) return Number.MAX_SAFE_INTEGER
+    if (inProgress.has(pod.nodeName ?? '') || (isUnschedulable(pod) && inProgress.size > 0)) return -1
+    return isLooping(pod, around) ? (pod.crash?.count ?? 0) * SECONDS_PER_CRASH : failingSeconds(pod)
+  }
   const sorted = [...pods].sort((a, b) => secondsOf(b) - secondsOf(a))
   return [
     ...sorted.filter((pod) => !isStarting(pod, around)),

@@ -4,6 +4,7 @@ import { isDeletedByNoderoll } from '../leaving-nodes.js'
 import { isMarked } from '../model/marks.js'
 import type { ClusterNodes } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../pods.js'
 import { faultsOf } from '../safety/faults.js'
 import type { Timing } from './pod-health.js'
 
@@ -49,4 +50,8 @@ export function unchangedNodes({ members, outsiders }: ClusterNodes, changes: re
 
 export function isLate({ waitedSeconds, timeoutSeconds }: Surroundings): boolean {
   return waitedSeconds >= timeoutSeconds
+}
+
+export function isOnDeadNode({ nodeName }: PodRecord, { living, inProgress }: Surroundings): boolean {
+  return nodeName !== null && !living.has(nodeName) && !inProgress.has(nodeName)
 }

@@ -64,6 +64,11 @@ const TABLE: Record<string, Row[]> = {
     ['VMSS-13 is a DaemonSet with a pod on a deleted machine', [fails('dead')], { id: AGENT }],
   ],
   recovering: [
+    [
+      'has moved its old damage, and lacks room',
+      [fails('new-1', { unreadySeconds: 9 }), PENDING],
+      { past: ONE_BROKEN, around: BUSY },
+    ],
     ['starts a pod on a changed node', [starts('new-1')], {}],
     ['has a pod that the scheduler has not seen', [{ ...PENDING, whyNotReady: null }], {}],
     ['has no room while a node is away', [PENDING], { past: EVICTED, around: BUSY }],
@@ -82,6 +87,11 @@ const TABLE: Record<string, Row[]> = {
     ['waits for its operator', [], { id: OPERATED, ready: 3, past: EVICTED }],
   ],
   harmed: [
+    [
+      'loops there, beside an old pod on a dead node',
+      [on('new-1', { crash: { count: 20, ranSeconds: 1, upSeconds: 0 } }), fails('dead', { unreadySeconds: 700 })],
+      { past: ONE_BROKEN },
+    ],
     ['fails on a changed node', [fails('new-1')], {}],
     ['is Ready between two crashes there', [on('new-1', LOOPS)], {}],
     ['is a DaemonSet in a crash loop', [on('new-1', LOOPS)], { id: AGENT, around: LATE }],
