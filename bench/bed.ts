@@ -99,6 +99,7 @@ export class BenchBed {
       rollout: true,
       verify: { settle: 0 },
       ...changes,
+      workloads: { timeout: '20s', ...changes.workloads },
     }
   }
 

@@ -7,8 +7,7 @@ import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { provesNode } from '../../core/workloads/new-pods.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
-import { isLate } from '../../core/workloads/surroundings.js'
-import { afterWaiting, newWait, type Wait } from '../../core/workloads/waiting.js'
+import { afterWaiting, newWait, type Wait, warningsAfter } from '../../core/workloads/waiting.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
@@ -81,12 +80,8 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   looks.wait = wait
   if (outcome.kind === 'waits') return { why: outcome.why }
   if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed) }
-  const isEnd = occasion.kind === 'atEnd'
-  const named = judged.filter(
-    ({ verdict }) => verdict === 'tolerated' || (isEnd && isLate(around) && verdict !== 'whole'),
-  )
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
-  const warnings = bounded([...looks.warnings, ...(pool === null ? named.map(({ why }) => why) : [])])
+  const warnings = bounded([...looks.warnings, ...warningsAfter(occasion, judged)])
   const kind = hasRunPods && mayProve ? 'proven' : 'recovered'
   return { done: { kind, hasRunPods, warnings, waitedSeconds: around.waitedSeconds } }
 }

@@ -66,9 +66,10 @@ export async function workloadCheck(
     const found = await inParallel(batch.nodes, READS_AT_ONCE, workloadsOf)
     const isAlone = batch.nodes.length + occupied.length === 1 && found.flat().every(({ gaps }) => gaps.length === 0)
     const limits = { ...policy, budgets: isAlone || found.flat().length === 0 ? [] : await readBudgets() }
+    const fillsSlot = away.length > 0 && facts.changes.some(({ pool, hasRunPod }) => pool === batch.pool && hasRunPod)
     const [ahead, ids] = [new Set(occupied), new Set(tracked)]
     const nodes = batch.nodes.filter((node, index) => {
-      const demand = { node: node.node ?? '', ahead, isEvicted: isDrained(node) }
+      const demand = { node: node.node ?? '', ahead, fillsSlot, isEvicted: isDrained(node) }
       const refusing =
         found[index]?.filter((one) => !maySpare(one, { ...demand, hasWaited: hasWaited(one) }, limits)) ?? []
       for (const { id } of refusing) awaited.add(id)

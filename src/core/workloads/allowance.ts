@@ -1,10 +1,11 @@
 // What a judged workload means for the next node.
-import { keyOf } from '../change/machine-key.js'
+
 import type { PodRecord } from '../pods.js'
 import { type Gap, mayBecomeWitness, runsAmong } from './causes.js'
 import type { Count } from './count.js'
 import { budgetOf, gapsWith, has, type Judged, type WorkloadLimits } from './judgement.js'
 import type { Disturbed, OpenWorkload } from './ledger.js'
+import { wasStarting } from './past.js'
 import { failingSeconds, isLooping } from './pod-health.js'
 import { isDaemonSet, isOfOperator, podsAtOnce, templateOf } from './workload.js'
 
@@ -16,6 +17,8 @@ export interface Demand {
   readonly isEvicted: boolean
   /** True after `workloads.timeout`. The pods that others keep disturbing then no longer hold a node back. */
   readonly hasWaited: boolean
+  /** True if a proven change has a free slot beside nodes in progress. */
+  readonly fillsSlot: boolean
 }
 
 /** Returns the gaps that use up the limit. A loss that the change has not caused gets `workloads.timeout` to heal. */
@@ -43,7 +46,7 @@ export function sizeAfter({ ready, wanted, gaps }: Count, healing: readonly Gap[
 export function undecidedPods(count: Count): PodRecord[] {
   const { past, witnesses, available } = count
   const mayFail = (pod: PodRecord, { cause }: Gap): boolean =>
-    cause === 'foreign' || past.starting.includes(keyOf(pod.uid)) || !runsAmong(available, pod)
+    cause === 'foreign' || wasStarting(pod, past) || !runsAmong(available, pod)
   return gapsWith(count, 'starting', 'foreign').flatMap((gap) => {
     const { pod } = gap
     return pod && mayBecomeWitness(pod, count) && !witnesses.includes(pod) && mayFail(pod, gap) ? pod : []
@@ -52,17 +55,23 @@ export function undecidedPods(count: Count): PodRecord[] {
 
 /** True if the change of this node may begin. For a whole workload it always may, because the drain sets the pace. */
 export function maySpare(count: Count, demand: Demand, { budgets, maxUnavailable }: WorkloadLimits): boolean {
-  const { node, ahead, isEvicted, hasWaited } = demand
+  const { node, ahead, isEvicted, hasWaited, fillsSlot } = demand
   if (!hasWaited && undecidedPods(count).some(({ nodeName }) => nodeName === node)) return false
   const budget = budgetOf(count, budgets)
-  const gaps = gapsInLimit(count).filter(({ cause }) => !hasWaited || cause === 'needsNode')
+  // The drain can wait for a starting pod while it moves the others. The wait for a budget would use up its time limit.
+  const mayOverlap = fillsSlot && isEvicted && budget === undefined && !isDaemonSet(count.id)
+  const isLeftToDrain = ({ cause, pod }: Gap): boolean =>
+    hasWaited
+      ? cause !== 'needsNode'
+      : mayOverlap && cause === 'starting' && !!pod?.nodeName && !pod.terminating && !pod.ready
+  const gaps = gapsInLimit(count).filter((gap) => !isLeftToDrain(gap))
   // The API server keeps parallel evictions within a budget. Without a drain, only noderoll can do this.
   const isGuarded = isDaemonSet(count.id) || (budget !== undefined && isEvicted)
   const leaving = isGuarded ? 0 : count.available.filter(({ nodeName }) => ahead.has(nodeName ?? '')).length
   // Another drain waits for this workload's starting pods, and their eviction would make it begin again.
   const taken = leaving > 0 ? count.pods.filter(({ terminating }) => !terminating) : count.available
   const own = taken.filter(({ nodeName }) => nodeName === node).length
-  const [disturbed, size] = [gaps.length + leaving, sizeAfter(count, gaps)]
+  const [disturbed, size] = [gaps.length + leaving, sizeAfter(count, gapsInLimit(count))]
   const ofBudget = budget && budget.expectedPods - budget.desiredHealthy - (count.wanted - size)
   return own === 0 || disturbed === 0 || disturbed + own <= (ofBudget ?? podsAtOnce(size, maxUnavailable))
 }

@@ -1,8 +1,6 @@
-// The one count of a workload (docs/adr/0041). Its pods decide; its controller says only how many it wants.
-import { keyOf } from '../change/machine-key.js'
 import type { PodRecord } from '../pods.js'
 import { type Gap, type Lack, withCauses } from './causes.js'
-import type { Past } from './past.js'
+import { type Past, wasStarting } from './past.js'
 import { failingSeconds, isAvailable, isLooping, isStarting, isUnschedulable, ROUNDING_SECONDS } from './pod-health.js'
 import { isOnDeadNode, type Surroundings } from './surroundings.js'
 import {
@@ -84,7 +82,7 @@ function wantedOf({ id, workload, pods, past }: Subject, present: readonly PodRe
 }
 
 function hasNeverStarted(pod: PodRecord, past: Past, around: Surroundings): boolean {
-  return !isStarting(pod, around) && isDownSinceBaseline(pod, past, around) && past.starting.includes(keyOf(pod.uid))
+  return !isStarting(pod, around) && isDownSinceBaseline(pod, past, around) && wasStarting(pod, past)
 }
 
 function isDownSinceBaseline(pod: PodRecord, { sinceMs }: Past, { nowMs }: Surroundings): boolean {

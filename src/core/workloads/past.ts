@@ -1,5 +1,6 @@
 import { keyOf } from '../change/machine-key.js'
 import type { Baseline } from '../model/baseline.js'
+import type { PodRecord } from '../pods.js'
 import type { Disturbed } from './ledger.js'
 import type { Replicas, WorkloadId } from './workload.js'
 
@@ -57,4 +58,8 @@ export function pastOf(id: WorkloadId, memory: Memory, seenReady: number, create
     mostReady: Math.max(seenReady, disturbed?.ready ?? 0),
     isNew: createdAtMs > sinceMs && !known.hasFailed,
   }
+}
+
+export function wasStarting({ uid }: PodRecord, { starting }: Past): boolean {
+  return starting.includes(keyOf(uid))
 }

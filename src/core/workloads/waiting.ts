@@ -5,9 +5,10 @@ import { skipRemedies } from '../remedies/for-workloads.js'
 import type { Harm } from '../steering/state.js'
 import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
+import { wasStarting } from './past.js'
 import { mayCrashAgain } from './pod-health.js'
 import { isLate, type Surroundings } from './surroundings.js'
-import { isDaemonSet, type WorkloadId } from './workload.js'
+import { isDaemonSet, isOfOperator, type WorkloadId } from './workload.js'
 
 export type Occasion =
   /** These workloads keep the next node from starting. Older versions name only disturbed ones, beside the occasion. */
@@ -80,6 +81,15 @@ export function afterWaiting(before: Wait, look: Look): { readonly wait: Wait; r
   return { wait, outcome: why.length > 0 ? { kind: 'waits', why } : { kind: 'passes' } }
 }
 
+/** The last check names each loss once. It cannot know of an operator's pod that an earlier wait has given up. */
+export function warningsAfter({ kind }: Occasion, judged: readonly Judged[]): string[] {
+  const isNamed = (one: Judged): boolean =>
+    kind === 'atEnd'
+      ? one.verdict === 'tolerated' || (one.verdict === 'recovering' && isLate(one.around))
+      : kind === 'beforeNode' && isOfOperator(one.id) && has(one, 'optional')
+  return judged.filter(isNamed).map(({ why }) => why)
+}
+
 function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] {
   switch (occasion.kind) {
     case 'beforeNode':
@@ -116,6 +126,8 @@ export function harmInSoak(judged: Judged): Harm[] {
   const { id, verdict, why, available, around } = judged
   if (verdict === 'harmed')
     return [{ id, why, remedies: skipRemedies([judged]), ...(failsOnChanged(judged) && { failsOnChanged: true }) }]
+  // The drain of a donor must wait until it is clear whether these pods are old damage.
+  if (undecidedPods(judged).some((pod) => wasStarting(pod, judged.past))) return [{ id, why }]
   const crashed = available.find((pod) => around.changed.has(pod.nodeName ?? '') && mayCrashAgain(pod, around))
   if (crashed === undefined || !isShaky(judged)) return []
   return [{ id, why: `a pod of ${id} has crashed on ${crashed.nodeName}`, failsOnChanged: true }]

@@ -6,7 +6,6 @@ import { place } from '../../support/rollout/placed-pods.js'
 import { placeApplication, placeDatabase } from '../../support/rollout/tied-pods.js'
 import { setReady } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
-import { RECORDED_RELEASE } from '../releases.js'
 import { PATIENT, RESIZE } from '../upgrade-bed.js'
 import { Recorder } from './recorder.js'
 
@@ -72,7 +71,7 @@ describeRollout('the scenes of workloads', {}, (bed) => {
 
     await record.rollout('excuse', bed.spec({ ...ONE_AT_A_TIME, limit: 1, workloads: { timeout: '20s' } }))
 
-    if (RECORDED_RELEASE !== undefined) await record.objects('excuse', /excused/)
+    await record.objects('excuse', /excuse/)
     expect([ops.stops(), await ops.ready('web')]).toEqual([['w-1'], 2])
   })
 })

@@ -20,6 +20,7 @@ const OWN = on('old-1')
 it.each<[string, Pod[], Situation & Partial<Demand>, boolean]>([
   ['it is whole, and all its pods are on the node', [OWN, OWN], { wanted: 2 }, true],
   ['one of two replicas is starting', [OWN, starts('new-1')], { wanted: 2 }, false],
+  ['a free slot can wait for that in its drain', [OWN, starts('new-1')], { wanted: 2, fillsSlot: true }, true],
   ['the rollout has waited long enough for that', [OWN, starts('new-1')], { wanted: 2, hasWaited: true }, true],
   ['the other one waits for a node in quarantine', [OWN, PENDING], { wanted: 2, hasWaited: true, around: BUSY }, false],
   [
@@ -43,7 +44,14 @@ it.each<[string, Pod[], Situation & Partial<Demand>, boolean]>([
   ['a DaemonSet lacks the pod of a node in progress', [OWN, fails('busy')], { id: AGENT, around: BUSY }, true],
   ['a DaemonSet lacks a pod on a node that is back', [OWN, starts('new-1')], { id: AGENT }, false],
 ])('whether a workload can spare one more node: %s', (_, pods, situation, may) => {
-  const demand = { node: 'old-1', ahead: new Set(['busy']), isEvicted: true, hasWaited: false, ...situation }
+  const demand = {
+    node: 'old-1',
+    ahead: new Set(['busy']),
+    isEvicted: true,
+    hasWaited: false,
+    fillsSlot: false,
+    ...situation,
+  }
 
   expect(maySpare(judged(pods, situation), demand, { ...DEFAULT_POLICY, budgets: situation.budgets ?? [] })).toBe(may)
 })

@@ -68,9 +68,10 @@ it.each<[string, Parameters<typeof endOf>, string, number]>([
 it.each<[string, Pod[], number]>([
   ['a crash loop on the canary', [on('new-1', LOOPS)], 1],
   ['a first crash there', [on('new-1', RESTARTED)], 1],
+  ['a pod that has been starting since the baseline', [starts('old-1', { uid: 'early' })], 1],
   ['a restart elsewhere', [on('old-1', RESTARTED)], 0],
   ['an outage elsewhere', [fails('old-1'), fails('old-1')], 1],
   ['a small loss elsewhere', [fails('old-1')], 0],
 ])('a soak and %s', (_, pods, harms) => {
-  expect(harmInSoak(judged(pods, { around: LATE }))).toHaveLength(harms)
+  expect(harmInSoak(judged(pods, { around: LATE, past: { starting: ['early'] } }))).toHaveLength(harms)
 })
