@@ -1,4 +1,5 @@
 // The monthly round of a cluster with many workloads, with the spec that `noderoll init` writes.
+
 import { parse } from 'yaml'
 import type { SimulatedCluster } from '../simulation/cluster.js'
 import { specText } from '../src/local/init/spec-text.js'
@@ -11,6 +12,7 @@ import { watched } from './cluster-watch.js'
 import { DEPLOYMENTS } from './deployment.js'
 import { figure } from './figure.js'
 import { nodeCount, sized } from './size.js'
+import { printStepTimes } from './step-times.js'
 import { appsWith, chanceOf, createApp, leastReadyOf } from './workload-mix.js'
 
 const NODES = nodeCount({ full: 100, tiny: 4 })
@@ -42,6 +44,7 @@ try {
   figure('month', 'scaled_minutes', (seconds * SPEED) / 60, 'minutes')
   figure('month', 'mean_nodes_in_progress', cordonedSeconds / seconds, 'nodes')
   await printHistory('month')
+  await printStepTimes(bed.client, 'month')
 
   const oneAtATime = { ...spec, slowStart: false, overrideMaxUnavailable: 1, limit: BASELINE_NODES }
   const baseline = ((await roll(oneAtATime, BASELINE_NODES, 'baseline')) * NODES) / BASELINE_NODES
@@ -73,7 +76,12 @@ async function arePodsReady(): Promise<boolean> {
 
 async function specOfInit(): Promise<RolloutRequest> {
   const written = parse(specText(await surveyCluster({ kubeconfig: await bed.kube.kubeconfigFile() })))
-  return { ...written, reboot: true, verify: { settle: SETTLE_SECONDS / SPEED }, workloads: { timeout: WORKLOADS_SECONDS } }
+  return {
+    ...written,
+    reboot: true,
+    verify: { settle: SETTLE_SECONDS / SPEED },
+    workloads: { timeout: WORKLOADS_SECONDS },
+  }
 }
 
 async function roll(spec: RolloutRequest, nodes: number, workflowId: string): Promise<number> {

@@ -13,6 +13,8 @@ export interface PodSearch {
 
 /** The pods of all workloads. No method sends a request. */
 export interface ClusterPods {
+  /** Since when this worker has followed them. */
+  readonly sinceMs: number
   workloads(): WorkloadId[]
   workloadsOn(node: string): WorkloadId[]
   /** The workloads with a pod that is not Ready, has crashed or is gone. */

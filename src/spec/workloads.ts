@@ -12,7 +12,9 @@ export const workloads = z
       .describe('wait: no workload of the cluster may get worse. ignore: do not check them'),
     timeout: duration(1)
       .prefault(DEFAULT_POLICY.timeoutSeconds)
-      .describe('how long noderoll waits for a workload to recover before it stops the rollout. Workloads prove a change by staying available for a twentieth of this time'),
+      .describe(
+        'how long noderoll waits for a workload to recover before it stops the rollout. Workloads prove a change by staying available for a twentieth of this time',
+      ),
     maxUnavailable: maxUnavailable
       .refine((limit) => limit.count !== 0, 'must be at least 1, because a drain evicts pods')
       .prefault(`${DEFAULT_POLICY.maxUnavailable.percent}%`)

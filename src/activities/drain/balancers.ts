@@ -3,7 +3,7 @@ import { refusedByBudgets } from '../../core/drain/disruption-budgets.js'
 import type { Route } from '../../core/drain/routes.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { isExcluded } from '../../core/marks/exclusion.js'
-import type { PodRecord } from '../../core/pods.js'
+import { type PodRecord, podName } from '../../core/pods.js'
 import { ROUTES_UNCHECKED } from '../../core/workloads/load-balancers.js'
 import type { DrainContext } from './drain-context.js'
 import type { NodePods } from './node-pods.js'
@@ -73,6 +73,8 @@ export class Balancers {
 
   /** Call this when only the stop is left. Returns the reasons to wait. */
   async leave(): Promise<string[]> {
+    const needed = this.#isDonor ? [] : this.#routes.filter(({ others }) => others === 'new')
+    if (needed.length > 0) return needed.map(({ pod }) => `pod ${podName(pod)} ${AWAITS_DISCOVERY}`)
     if (!(await this.#isUnused())) await this.#setExcluded(true)
     return this.#whyNotSettled()
   }

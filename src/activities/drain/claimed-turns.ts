@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import { claimsChange, withClaims } from '../../core/drain/claims.js'
 import type { Turn } from '../../core/drain/pace.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -60,7 +59,7 @@ export class ClaimedTurns {
     const wanted = new Map([...due].map(([id, pods]) => [id, pods.filter(isWanted)]))
     const decide = ({ claims = {} }: NodeRecord): { readonly change: ReturnType<typeof claimsChange> | null } => {
       const now = withClaims(claims, [...due.values()].flat(), wanted)
-      return { change: isDeepStrictEqual(now, claims) ? null : claimsChange(now) }
+      return { change: JSON.stringify(now) === JSON.stringify(claims) ? null : claimsChange(now) }
     }
     if (known !== null && decide(known).change === null) return known
     return (await changeNode(this.#step, name, decide, known))?.node ?? null

@@ -79,6 +79,6 @@ export class RouteReader {
       (pod) => pods.push(pod),
       attempt.signal,
     )
-    return othersAmong(pods, this.#otherNodes)
+    return othersAmong(pods, this.#otherNodes, attempt.sinceScheduledMs() / 1000)
   }
 }

@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util'
 import type { Change } from '../../core/change/change.js'
 import { isOwn, withEvents } from '../../core/change/events.js'
 import type { Baseline } from '../../core/model/baseline.js'
@@ -19,13 +18,13 @@ export async function judgeAll(
   step: Step,
   baseline: Baseline,
   known: Partial<Surroundings>,
-): Promise<{ readonly judged: Judged[]; readonly nodes: number }> {
+): Promise<{ readonly judged: Judged[]; readonly nodes: number; readonly at: string }> {
   const [{ cluster }, { signal }] = [step.connections, step.attempt]
   const [pods, nodes] = await Promise.all([cluster.allPods('now', signal), cluster.recentNodes(signal)])
   const around = { ...surroundingsOf(nodes, timingOf(DEFAULT_POLICY), Date.now()), ...known }
   const memory = memoryOf(baseline, [], [], {})
   const survey = surveyOf({ step, spec: {}, reader: new WorkloadReader(step), pods, memory, around })
-  return { judged: await survey.withAll([]), nodes: around.living.size }
+  return { judged: await survey.withAll([]), nodes: around.living.size, at: new Date(around.nowMs).toISOString() }
 }
 
 /** Stores what is broken now, for the changes of the running rollout. */
@@ -35,8 +34,8 @@ export async function takeBaseline(
   known: Partial<Surroundings>,
 ): Promise<Baseline> {
   const empty = emptyBaseline(new Date().toISOString(), 0)
-  const { judged, nodes } = await judgeAll(step, empty, known)
-  return storeBaseline(step, changes, withFirstLook({ ...empty, nodes }, judged, changes))
+  const { judged, nodes, at } = await judgeAll(step, empty, known)
+  return storeBaseline(step, changes, withFirstLook({ ...empty, nodes, at: at }, judged, changes))
 }
 
 /** Returns a warning for each workload whose damage becomes old. */
@@ -46,8 +45,8 @@ export async function renewBaseline(
   old: Baseline,
   known: Partial<Surroundings>,
 ): Promise<string[]> {
-  const { judged, nodes } = await judgeAll(step, old, known)
-  await storeBaseline(step, changes, afterRest({ ...old, nodes, at: new Date().toISOString() }, judged))
+  const { judged, nodes, at } = await judgeAll(step, old, known)
+  await storeBaseline(step, changes, afterRest({ ...old, nodes, at }, judged))
   return judged.flatMap((one) => {
     const gaps = gapsWith(one, 'foreign')
     return gaps.length === 0
@@ -64,7 +63,7 @@ export async function storeBaseline(step: Step, changes: readonly Change[], base
 /** Stores what a look has shown about the baseline, and returns the result. Most looks show nothing new. */
 export async function learnFrom({ step, memory }: Survey, judged: readonly Judged[]): Promise<Baseline | null> {
   const { baseline } = memory
-  if (baseline === null || isDeepStrictEqual(afterLook(baseline, judged), baseline)) return baseline
+  if (baseline === null || JSON.stringify(afterLook(baseline, judged)) === JSON.stringify(baseline)) return baseline
   const storedIn = ({ baselines }: ClusterRecord): Baseline | undefined =>
     baselines?.find(({ at }) => at === baseline.at)
   const record = await updateRecord(step, (found) => {

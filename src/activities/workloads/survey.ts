@@ -49,7 +49,7 @@ export function surveyOf(sources: Sources): Survey {
 
   function withTroubled(ids: readonly WorkloadId[], scrutiny: Scrutiny = 'anyLack'): Promise<Judged[]> {
     const troubled = union(pods.suspects(), namedIn(memory.baseline, pods.workloads)).filter((id) =>
-      needsJudgement(pods.of(id), pastOf(id, memory, pods.mostReady(id)), around, scrutiny),
+      needsJudgement(pods.of(id), pastOf(id, memory, { mostReady: pods.mostReady(id) }), around, scrutiny),
     )
     return of(union(ids, troubled))
   }
@@ -64,10 +64,11 @@ export function surveyOf(sources: Sources): Survey {
     const workload = await reader.workload(id)
     const own = pods.of(id)
     if (workload === null || isSkipped({ id, workload, pods: own }, spec)) {
-      pods.wants(id, 0)
+      if (workload === null) pods.wants(id, 0)
       return []
     }
-    const past = pastOf(id, memory, pods.mostReady(id), workload.createdAtMs ?? createdAtOf(own, around.nowMs))
+    const { createdAtMs = createdAtOf(own, around.nowMs) } = workload
+    const past = pastOf(id, memory, { mostReady: pods.mostReady(id), watchedSinceMs: pods.sinceMs, createdAtMs })
     const count = countOf({ id, workload, pods: own, past }, around)
     pods.wants(id, count.wanted)
     const budgets = gapsWith(count, 'foreign').length > 1 ? await reader.budgets() : []

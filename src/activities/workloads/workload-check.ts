@@ -69,7 +69,7 @@ export async function workloadCheck(
     const fillsSlot = away.length > 0 && facts.changes.some(({ pool, hasRunPod }) => pool === batch.pool && hasRunPod)
     const [ahead, ids] = [new Set(occupied), new Set(tracked)]
     const nodes = batch.nodes.filter((node, index) => {
-      const demand = { node: node.node ?? '', ahead, fillsSlot, isEvicted: isDrained(node) }
+      const demand = { node: node.node ?? '', ahead, away, fillsSlot, isEvicted: isDrained(node) }
       const refusing =
         found[index]?.filter((one) => !maySpare(one, { ...demand, hasWaited: hasWaited(one) }, limits)) ?? []
       for (const { id } of refusing) awaited.add(id)

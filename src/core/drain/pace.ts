@@ -9,7 +9,15 @@ import type { Disturbed } from '../workloads/ledger.js'
 import { WHOLE } from '../workloads/past.js'
 import { isAvailable, isCreatedSince, OPERATOR_SECONDS, timingOf } from '../workloads/pod-health.js'
 import { surroundingsOf } from '../workloads/surroundings.js'
-import { expectedPods, isFinished, isOfOperator, podsAtOnce, templateOf, type Workload } from '../workloads/workload.js'
+import {
+  expectedPods,
+  isFinished,
+  isOfOperator,
+  podsAtOnce,
+  sayUnready,
+  templateOf,
+  type Workload,
+} from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
@@ -64,8 +72,10 @@ export function turnOf(facts: PaceFacts): Turn {
   const isUp = (pod: PodRecord): boolean => count.available.some(({ uid }) => uid === pod.uid)
   // Begin with the highest number, because a Pending pod of a StatefulSet blocks the creation of higher ones.
   const inOrder = (a: PodRecord, b: PodRecord): number =>
-    Number(isClaimed(b, claims)) - Number(isClaimed(a, claims)) || b.name.localeCompare(a.name, 'en', { numeric: true })
-  const up = due.filter(isUp).sort(inOrder).slice(0, Math.max(0, room))
+    Number(isClaimed(b, claims)) - Number(isClaimed(a, claims)) || byNumber(b, a)
+  const blocker = blockerOf(count)
+  const couldReturn = (pod: PodRecord): boolean => blocker === undefined || byNumber(pod, blocker) <= 0
+  const up = due.filter(isUp).filter(couldReturn).sort(inOrder).slice(0, Math.max(0, room))
   // A pod that is not available costs nothing, unless another drain has just seen it Ready.
   const isContested = facts.pods.some(
     (pod) => pod.nodeName !== due[0]?.nodeName && !pod.terminating && isClaimed(pod, claims),
@@ -75,7 +85,18 @@ export function turnOf(facts: PaceFacts): Turn {
   const available = count.ready - up.length - gaps.filter(({ pod }) => pod && isUp(pod)).length
   const reason = isContested ? 'another drain is evicting one of its pods' : sayGaps(count, gaps)
   const why = `${before.id} has ${available} of ${count.wanted} pods available (workloads.maxUnavailable): ${reason}`
-  return { next: [...down, ...up], why }
+  const stuck = blocker && `${before.id} would not create it again while ${sayUnready(blocker)}`
+  return { next: [...down, ...up], why: stuck && !due.every(couldReturn) ? stuck : why }
+}
+
+function byNumber(a: PodRecord, b: PodRecord): number {
+  return a.name.localeCompare(b.name, 'en', { numeric: true })
+}
+
+/** Returns the broken pod after which a StatefulSet creates no pod. */
+function blockerOf({ workload, gaps, oldGaps }: Count): PodRecord | undefined {
+  const broken = [...oldGaps, ...gaps.filter(({ cause }) => cause !== 'starting' && cause !== 'needsNode')]
+  return workload.isOrdered && broken.flatMap(({ pod }) => pod ?? []).sort(byNumber)[0]
 }
 
 /** A claimed pod can still look Ready. It counts as evicted, unless this drain must still decide on it. */

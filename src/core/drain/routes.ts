@@ -2,6 +2,7 @@ import { isExcluded } from '../marks/exclusion.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import { type LabelSelector, type PodRecord, selectsLabels } from '../pods.js'
+import { belongsToNode } from '../workloads/room.js'
 
 /** A load balancer uses a new pod only after some health checks of its node. */
 const DISCOVERY_SECONDS = 10
@@ -38,11 +39,17 @@ export function otherBalancedNodes(nodes: readonly NodeRecord[], name: string): 
   return new Set(used.map((one) => one.name))
 }
 
-export function othersAmong(pods: readonly PodRecord[], otherNodes: ReadonlySet<string>): Route['others'] {
+/** The last node may have returned right before this drain, and its DaemonSet pod was Ready even earlier. */
+export function othersAmong(
+  pods: readonly PodRecord[],
+  otherNodes: ReadonlySet<string>,
+  drainSeconds = Infinity,
+): Route['others'] {
   const others = pods.filter(
     ({ ready, terminating, nodeName }) => ready && !terminating && otherNodes.has(nodeName ?? ''),
   )
   if (others.length === 0) return 'none'
+  if (others.length === 1 && others.every(belongsToNode) && drainSeconds < DISCOVERY_SECONDS) return 'new'
   // The clock of a kubelet can be ahead.
   const isNew = ({ readySeconds }: PodRecord): boolean => Math.abs(readySeconds ?? Infinity) < DISCOVERY_SECONDS
   return others.every(isNew) ? 'new' : 'serving'

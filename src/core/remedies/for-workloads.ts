@@ -1,6 +1,6 @@
+import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
 import { sayNames } from '../progress.js'
 import type { Count } from '../workloads/count.js'
-import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
 import { isOfOperator, partsOf } from '../workloads/workload.js'
 import type { Remedy } from './remedy.js'
 

@@ -14,6 +14,8 @@ export interface Demand {
   readonly node: string
   /** The nodes that go before it, and whose pods may still be Ready. */
   readonly ahead: ReadonlySet<string>
+  /** All nodes in progress. */
+  readonly away: readonly string[]
   readonly isEvicted: boolean
   /** True after `workloads.timeout`. The pods that others keep disturbing then no longer hold a node back. */
   readonly hasWaited: boolean
@@ -57,6 +59,7 @@ export function undecidedPods(count: Count): PodRecord[] {
 export function maySpare(count: Count, demand: Demand, { budgets, maxUnavailable }: WorkloadLimits): boolean {
   const { node, ahead, isEvicted, hasWaited, fillsSlot } = demand
   if (!hasWaited && undecidedPods(count).some(({ nodeName }) => nodeName === node)) return false
+  if (takesLastOfDaemonSet(count, demand)) return false
   const budget = budgetOf(count, budgets)
   // The drain can wait for a starting pod while it moves the others. The wait for a budget would use up its time limit.
   const mayOverlap = fillsSlot && isEvicted && budget === undefined && !isDaemonSet(count.id)
@@ -74,6 +77,14 @@ export function maySpare(count: Count, demand: Demand, { budgets, maxUnavailable
   const [disturbed, size] = [gaps.length + leaving, sizeAfter(count, gapsInLimit(count))]
   const ofBudget = budget && budget.expectedPods - budget.desiredHealthy - (count.wanted - size)
   return own === 0 || disturbed === 0 || disturbed + own <= (ofBudget ?? podsAtOnce(size, maxUnavailable))
+}
+
+/** A DaemonSet on a few nodes can be the ingress of the whole cluster. */
+function takesLastOfDaemonSet({ id, pods, available }: Count, { node, ahead, away, isEvicted }: Demand): boolean {
+  const isGoing = ({ nodeName }: PodRecord): boolean => ahead.has(nodeName ?? '') || away.includes(nodeName ?? '')
+  if (!isDaemonSet(id) || !isEvicted || !pods.some(isGoing)) return false
+  const left = available.filter((pod) => !isGoing(pod))
+  return left.length > 0 && left.every(({ nodeName }) => nodeName === node)
 }
 
 /** True if no node may begin. `back` is set if the rollout has disturbed the workload, and its nodes are all back. */

@@ -7,7 +7,7 @@ import type { ClusterRecord } from '../record.js'
 import { excusesOf } from './causes.js'
 import type { Count } from './count.js'
 import { gapsWith, type Judged } from './judgement.js'
-import { isCreatedSince, mayCrashAgain } from './pod-health.js'
+import { isCreatedSince, mayCrashAgain, ROUNDING_SECONDS } from './pod-health.js'
 import type { Replicas, WorkloadId } from './workload.js'
 
 type Level = Replicas & { readonly id: WorkloadId }
@@ -64,11 +64,11 @@ export function afterRest(baseline: Baseline, counts: readonly Count[]): Baselin
   )
 }
 
-/** A person has accepted these workloads as they are. */
+/** A person has accepted these workloads as they are. A pod that has just crashed can look available. */
 export function afterAcceptance(baseline: Baseline, counts: readonly Count[]): Baseline {
   return withLevels(
     baseline,
-    counts.map((count) => levelOf(count, 0)),
+    counts.map((count) => levelOf(count, -count.available.filter((pod) => mayCrashAgain(pod, count.around)).length)),
   )
 }
 
@@ -95,17 +95,21 @@ export function afterLook(baseline: Baseline, all: readonly Judged[]): Baseline 
 /** The successor of a pod in a crash loop has no restarts yet. So it needs longer to show that the damage has healed. */
 function isSteady(pod: PodRecord, { past, around }: Count): boolean {
   const isNew = isCreatedSince(pod, past.sinceMs, around.nowMs) || around.changed.has(pod.nodeName ?? '')
-  return !mayCrashAgain(pod, around) && (pod.readySeconds ?? 0) >= (isNew ? around.startSeconds : around.proofSeconds)
+  return (
+    !mayCrashAgain(pod, around) &&
+    (pod.readySeconds ?? 0) >= (isNew ? around.timeoutSeconds + ROUNDING_SECONDS : around.proofSeconds)
+  )
 }
 
-/** Without a starting pod, nothing shows that the controller will ever create the missing ones. */
+/** Without a starting or ending pod, nothing shows that the controller will ever create the missing ones. */
 function startingPods(count: Count): number {
   const starting = gapsWith(count, 'starting')
-  return starting.some(({ pod }) => pod !== null) ? starting.length : 0
+  const isEnding = count.pods.some(({ terminating, overdueSeconds }) => terminating && !overdueSeconds)
+  return isEnding || starting.some(({ pod }) => pod !== null) ? starting.length : 0
 }
 
-function levelOf({ id, wanted, available, around }: Count, owed: number): Level {
-  return { id, wanted, ready: available.filter((pod) => !mayCrashAgain(pod, around)).length + owed }
+function levelOf({ id, wanted, ready }: Count, more: number): Level {
+  return { id, wanted, ready: ready + more }
 }
 
 function withLevels(baseline: Baseline, levels: readonly Level[]): Baseline {

@@ -50,7 +50,7 @@ export function withCauses(
   { old, lost, sinceBaseline }: Readonly<Record<'old' | 'lost' | 'sinceBaseline', readonly Lack[]>>,
 ): { readonly gaps: Gap[]; readonly oldGaps: Gap[]; readonly witnesses: PodRecord[] } {
   const witnesses = sinceBaseline.flatMap((pod) => (pod && isWitness(pod, facts) ? pod : []))
-  const witnessed = new Set(witnesses.map(templateOf))
+  const witnessed = witnessedTemplates(witnesses, lost, facts)
   const gapsOf = (lacks: readonly Lack[]): Gap[] => {
     const placed = lacks.flatMap((pod) => (pod && !isUnschedulable(pod) ? pod : []))
     const gaps = placed.map((pod): Gap => ({ pod, cause: causeOfPlaced(pod, facts, witnessed) }))
@@ -66,6 +66,14 @@ export function withCauses(
   return { gaps: gapsOf(lost), oldGaps: gapsOf(old), witnesses }
 }
 
+/** If a template still runs somewhere, each witness excuses only one pod on a changed node. */
+function witnessedTemplates(witnesses: readonly PodRecord[], lost: readonly Lack[], facts: Facts): Set<string> {
+  const { available, around } = facts
+  const onChanged = lost.filter((pod) => pod && around.changed.has(pod.nodeName ?? '') && !isStarting(pod, around))
+  const convincing = witnesses.filter((pod) => onChanged.length <= witnesses.length || !runsAmong(available, pod))
+  return new Set(convincing.map(templateOf))
+}
+
 function causeOfPlaced(pod: PodRecord, facts: Facts, witnessed: ReadonlySet<string>): Cause {
   const { inProgress, changed } = facts.around
   const node = pod.nodeName ?? ''
@@ -77,17 +85,19 @@ function causeOfPlaced(pod: PodRecord, facts: Facts, witnessed: ReadonlySet<stri
 }
 
 /** `ahead`: how many pods of the workload have a place, or come before this one. */
-function causeOfUnplaced(pod: Lack, ahead: number, { id, workload, past, around }: Facts): Cause {
+function causeOfUnplaced(pod: Lack, ahead: number, facts: Facts): Cause {
+  const { id, workload, past, around } = facts
   if (pod !== null && isPlaceholder(pod)) return 'optional'
+  if (pod !== null && waitsForDeadNode(pod, facts)) return 'deadNode'
   const had = Math.max(past.mostReady, past.evicted?.ready ?? 0, past.isNew ? 0 : 1)
   if (ahead >= had) return 'scaled'
   if (pod === null && isOfOperator(id))
     return around.waitedSeconds < OPERATOR_SECONDS && !isLate(around) ? 'starting' : 'optional'
   if ((pod !== null || isDaemonSet(id)) && around.inProgress.size > 0) return 'needsNode'
   if (pod === null && workload.whyNoPods === null && !isLate(around)) return 'starting'
-  // Nothing shows which pods a lost node had. So it explains any lack of room but a total one, and one evicted pod.
+  // Nothing shows which pods a lost node had. So it explains a lack of room for half of them, and one evicted pod.
   const owed = isDaemonSet(id) ? 0 : (past.evicted?.ready ?? 0) - ahead
-  if (pod !== null && ahead > 0 && around.lostNodes >= Math.max(1, owed)) return 'deadNode'
+  if (pod !== null && 2 * ahead >= had && around.lostNodes >= Math.max(1, owed)) return 'deadNode'
   return owed > 0 ? 'blamed' : 'foreign'
 }
 
@@ -104,17 +114,20 @@ function isOnItsWay(pod: PodRecord, facts: Facts): boolean {
   return available.length > 0 && !isOwed && (!isOnChanged || (!past.hasFailed && runsAmong(onChanged, pod)))
 }
 
-/** True if the pod replaces one on a dead node, which can still hold its volume. */
-function waitsForDeadNode({ hasStarted, claims, ageSeconds }: PodRecord, { pods, around }: Facts): boolean {
+/** True if the pod replaces one on a dead node, which had its room or still holds its volume. */
+function waitsForDeadNode(
+  { hasStarted, claims, ageSeconds, nodeName: own }: PodRecord,
+  { pods, around }: Facts,
+): boolean {
   const isPredecessor = ({ nodeName, deletionAgeSeconds }: PodRecord): boolean =>
     deletionAgeSeconds !== null &&
     Math.abs(deletionAgeSeconds - (ageSeconds ?? 0)) <= REPLACEMENT_SECONDS &&
     ![around.living, around.inProgress, around.changed].some((nodes) => nodes.has(nodeName ?? ''))
-  return !hasStarted && claims.length > 0 && pods.some(isPredecessor)
+  return !hasStarted && (own === null || claims.length > 0) && pods.some(isPredecessor)
 }
 
 /** True if the pod may exist only because noderoll has evicted another one. */
-export function isSuccessor(pod: PodRecord, { id, workload, past, around }: Facts): boolean {
+function isSuccessor(pod: PodRecord, { id, workload, past, around }: Facts): boolean {
   const { evicted, hasFailed } = past
   if (evicted === undefined || isDaemonSet(id) || !isCreatedSince(pod, evicted.atMs, around.nowMs)) return false
   // After a failure, a restart of the workload replaces the failing successor with a pod of a new template.

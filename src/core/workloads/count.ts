@@ -49,7 +49,7 @@ export function countOf(subject: Subject, around: Surroundings): Count {
 
   const { before = { ready: wanted, wanted } } = subject.past
   const neverStarted = unavailable.filter((pod) => hasNeverStarted(pod, subject.past, around))
-  const demanded = before === 'asItIs' ? Math.min(ready, wanted) : expectedPods(before, wanted)
+  const demanded = before === 'asItIs' ? Math.min(ready, wanted) : demandedPods(subject.id, before, wanted)
   const expected = Math.max(0, demanded - neverStarted.length)
 
   const lacks = oldestFirst(unavailable, Math.max(0, wanted - present.length), subject.past, around)
@@ -61,6 +61,14 @@ export function countOf(subject: Subject, around: Surroundings): Count {
   }
   const counted = { ...subject, around, available, ready, wanted, expected, neverStarted }
   return { ...counted, ...withCauses(counted, sorted) }
+}
+
+/** A ReplicaSet that shrinks removes its broken pods first, so the share of its Ready pods does not fall. */
+function demandedPods(id: WorkloadId, before: Replicas, wanted: number): number {
+  const hasShrunk = isReplacedAtOnce(id) && wanted < before.wanted
+  return hasShrunk
+    ? Math.min(wanted, Math.floor((wanted * before.ready) / before.wanted))
+    : expectedPods(before, wanted)
 }
 
 /** If only failed pods of an operator are left, such as a crashed virtual machine, one of them counts. */

@@ -47,7 +47,7 @@ const TABLE: readonly Row[] = [
   { verdict: 'recovering', fits: (count) => has(count, 'starting', 'needsNode') },
   { verdict: 'tolerated', fits: (count) => has(count, 'foreign'), remark: () => 'It also fails without the change' },
   { verdict: 'tolerated', fits: (count) => has(count, 'optional'), remark: sayOptional },
-  { verdict: 'tolerated', fits: ({ ready }) => ready === 0, remark: () => 'Its node is down' },
+  { verdict: 'tolerated', fits: (count) => has(count, 'deadNode'), remark: () => 'A node is down or gone' },
 ]
 
 export function judge(count: Count, limits: WorkloadLimits): Judged {

@@ -1,10 +1,10 @@
-import { isAvailable, timingOf } from './pod-health.js'
 import type { Change } from '../change/change.js'
 import { attention, type Finding } from '../findings/finding.js'
 import type { Member } from '../model/member.js'
 import { ownNameOf } from '../offer/offer-of-node.js'
 import type { PodRecord } from '../pods.js'
 import { counted, sayNames } from '../progress.js'
+import { isAvailable, timingOf } from './pod-health.js'
 import { DEFAULT_POLICY, isFinished, missingPods, workloadOf } from './workload.js'
 
 /** Names the workloads and static pods that already fail on the nodes of a plan. */
@@ -18,7 +18,13 @@ export function oldDamage(
     changes.flatMap(({ workloads }) => workloads.filter((one) => missingPods(one) === 0)).map(({ id }) => id),
   )
   const owners = pods
-    .filter((pod) => !isAvailable(pod, timingOf(DEFAULT_POLICY)) && !pod.terminating && !isFinished(pod) && untouched.has(pod.nodeName ?? ''))
+    .filter(
+      (pod) =>
+        !isAvailable(pod, timingOf(DEFAULT_POLICY)) &&
+        !pod.terminating &&
+        !isFinished(pod) &&
+        untouched.has(pod.nodeName ?? ''),
+    )
     .flatMap((pod) => (pod.mirror ? `static pod ${ownNameOf(pod)}` : (workloadOf(pod) ?? [])))
     .filter((id) => !wereWhole.has(id))
   if (owners.length === 0) return []

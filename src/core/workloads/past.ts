@@ -27,9 +27,16 @@ export interface Past {
   readonly excuses: readonly string[]
   /** The most Ready pods that noderoll has seen. */
   readonly mostReady: number
-  /** True if it was created after the baseline. */
+  /** True if it had no Ready pod at the baseline, although it was not broken: it was created or scaled up later. */
   readonly isNew: boolean
   readonly hasFailed: boolean
+}
+
+/** What this worker knows of one workload. */
+interface Seen {
+  readonly mostReady: number
+  readonly watchedSinceMs?: number
+  readonly createdAtMs?: number
 }
 
 export const WHOLE: Past = {
@@ -42,12 +49,15 @@ export const WHOLE: Past = {
   hasFailed: false,
 }
 
-export function pastOf(id: WorkloadId, memory: Memory, seenReady: number, createdAtMs = 0): Past {
+export function pastOf(id: WorkloadId, memory: Memory, seen: Seen): Past {
+  const { createdAtMs = 0, watchedSinceMs = Number.POSITIVE_INFINITY } = seen
   const { baseline } = memory
   const [key, evicted, disturbed] = [keyOf(id), memory.evicted.get(id), memory.disturbed.get(id)]
   const known = { evicted, hasFailed: memory.hasFailed && evicted !== undefined }
   if (baseline === null || key > (baseline.lastKey ?? key)) return { ...WHOLE, ...known, before: evicted ?? 'asItIs' }
   const [broken, sinceMs] = [baseline.broken[key], Date.parse(baseline.at)]
+  const mostReady = Math.max(seen.mostReady, disturbed?.ready ?? 0)
+  const hasNeverRun = mostReady === 0 && watchedSinceMs <= sinceMs
   return {
     ...known,
     hasBaseline: true,
@@ -55,8 +65,8 @@ export function pastOf(id: WorkloadId, memory: Memory, seenReady: number, create
     before: broken && { ready: broken[0], wanted: broken[1] },
     starting: baseline.starting,
     excuses: baseline.excuses[key] ?? [],
-    mostReady: Math.max(seenReady, disturbed?.ready ?? 0),
-    isNew: createdAtMs > sinceMs && !known.hasFailed,
+    mostReady,
+    isNew: (createdAtMs > sinceMs || hasNeverRun) && !known.hasFailed,
   }
 }
 

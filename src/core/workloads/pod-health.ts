@@ -22,8 +22,13 @@ export function timingOf({ timeoutSeconds }: Pick<Timing, 'timeoutSeconds'>): Ti
 }
 
 /** True if a container has crashed soon after its start, and has not yet shown that it now runs for longer. */
-export function mayCrashAgain({ crash }: PodRecord, { startSeconds, proofSeconds }: Timing): boolean {
-  if (crash === undefined || crash.ranSeconds > startSeconds) return false
+export function mayCrashAgain(
+  { crash, ageSeconds }: PodRecord,
+  { timeoutSeconds, startSeconds, proofSeconds }: Timing,
+): boolean {
+  if (crash === undefined) return false
+  const hasAlwaysCrashed = crash.count > 2 && (ageSeconds ?? 0) / crash.count <= LONGER_RUN * timeoutSeconds
+  if (crash.ranSeconds > (hasAlwaysCrashed ? timeoutSeconds : startSeconds) + ROUNDING_SECONDS) return false
   return crash.upSeconds <= LONGER_RUN * crash.ranSeconds + proofSeconds + ROUNDING_SECONDS
 }
 

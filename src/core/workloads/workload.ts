@@ -25,6 +25,8 @@ export interface Workload extends Replicas {
   readonly placement?: Pick<PodRecord, 'nodeTerms' | 'tolerations'>
   /** Set while a DaemonSet has pods of an older template. */
   readonly isUpdating?: true
+  /** Set for a StatefulSet that creates a pod only while all pods with lower numbers are Ready. */
+  readonly isOrdered?: true
   /** Set if an operator manages the workload. */
   readonly hasOwner?: true
 }

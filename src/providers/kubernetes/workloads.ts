@@ -20,7 +20,13 @@ const WORKLOAD = z.object({
     deletionTimestamp: TEXT,
     ownerReferences: z.array(z.unknown()).nullish(),
   }),
-  spec: z.object({ replicas: COUNT, minReadySeconds: COUNT, selector: SELECTOR, template: z.unknown() }),
+  spec: z.object({
+    replicas: COUNT,
+    minReadySeconds: COUNT,
+    podManagementPolicy: TEXT,
+    selector: SELECTOR,
+    template: z.unknown(),
+  }),
   status: z
     .object({
       readyReplicas: COUNT,
@@ -66,6 +72,7 @@ export function kubernetesWorkloads(api: KubernetesApi, pods: PodCache): Workloa
         whyNoPods: failure?.message ? oneLine(failure.message) : null,
         ...(template && { placement: podNeeds(template.spec) }),
         ...((status?.updatedNumberScheduled ?? 0) < (status?.currentNumberScheduled ?? 0) && { isUpdating: true }),
+        ...(kind === 'StatefulSet' && spec.podManagementPolicy !== 'Parallel' && { isOrdered: true }),
         ...(metadata.ownerReferences?.length ? { hasOwner: true } : {}),
       }
     },

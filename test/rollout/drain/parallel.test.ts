@@ -20,7 +20,7 @@ describeRollout('two drains that share a workload without a budget', { keepsWork
   }
 
   /** `arrive` gives both nodes a Ready pod between their choice and their cordon. */
-  async function expectOnePodLeft(arrive: () => Promise<unknown>, secondLateMs = 0): Promise<void> {
+  async function fewestInRollout(arrive: () => Promise<unknown>, secondLateMs = 0): Promise<number | undefined> {
     let fewest: (() => number) | undefined
     bed.beforeStep = async (step, { node }) => {
       if (step === 'drainNode' && node?.node === 'w-2') await sleep(secondLateMs)
@@ -29,37 +29,47 @@ describeRollout('two drains that share a workload without a budget', { keepsWork
       fewest = await fewestAvailable(bed, 'web')
     }
 
-    const end = await bed.roll({ pools: { worker: { offering: 'large', maxUnavailable: 2 } }, drain: { timeout: '40s' } })
+    const end = await bed.roll({
+      pools: { worker: { offering: 'large', maxUnavailable: 2 } },
+      drain: { timeout: '40s' },
+    })
 
-    expect([outcomeOf(end), fewest?.(), (await bed.nodes()).flatMap(marksOf)], sayEnd(end)).toEqual(['done', 1, []])
+    expect([outcomeOf(end), (await bed.nodes()).flatMap(marksOf)], sayEnd(end)).toEqual(['done', []])
+    return fewest?.()
   }
 
   it('keep one of two replicas that arrive after the choice', async () => {
     await start()
 
-    await expectOnePodLeft(() => place(bed, 'web', { on: BOTH, startMs: 1_500 }))
+    expect(await fewestInRollout(() => place(bed, 'web', { on: BOTH, startMs: 1_500 }))).toBe(1)
   })
 
-  it.each([0, ...variants(1_000)])('keep one if the other was broken at the choice, and begin %i ms apart', async (ms) => {
-    const { api } = bed.kube
-    await start()
-    await place(bed, 'web', { on: BOTH })
-    // A pod that turns unready at once would count as starting.
- await sleep(2_000)
- await setReady(api, 'web', false, 'w-2')
- await untilReadyReplicas(api, 'web', 1)
+  it.each([0, ...variants(1_000)])(
+    'keep one if the other was broken at the choice, and begin %i ms apart',
+    async (ms) => {
+      const { api } = bed.kube
+      await start()
+      await place(bed, 'web', { on: BOTH })
+      // A pod that turns unready at once would count as starting.
+      await sleep(2_000)
+      await setReady(api, 'web', false, 'w-2')
+      await untilReadyReplicas(api, 'web', 1)
 
-    await expectOnePodLeft(async () => {
-      await setReady(api, 'web', true)
-      await untilReadyReplicas(api, 'web', 2)
-      readyAfter(bed, 'web', 3_000)
-    }, ms)
-  })
+      const heal = async () => {
+        await setReady(api, 'web', true)
+        await untilReadyReplicas(api, 'web', 2)
+        readyAfter(bed, 'web', 3_000)
+      }
+
+      expect(await fewestInRollout(heal, ms)).toBe(1)
+    },
+  )
 
   it('keep one while an operator is slow to create the next pod', async () => {
     const { api } = bed.kube
     const owner = { apiVersion: 'example.com/v1', kind: 'Database', name: 'web' }
-    const add = (name: string, nodeName: string) => addOperatorPod(bed, { app: 'web', name: `web-${name}`, owner, spec: { nodeName } })
+    const add = (name: string, nodeName: string) =>
+      addOperatorPod(bed, { app: 'web', name: `web-${name}`, owner, spec: { nodeName } })
     await start()
     for (const node of BOTH) await add(node, node)
     await waitUntil(async () => (await serving(api, 'web')).length === 2, { for: 'the members' })
@@ -69,6 +79,6 @@ describeRollout('two drains that share a workload without a budget', { keepsWork
       for (const node of BOTH) await add(node, 'w-3')
     })
 
-    await expectOnePodLeft(async () => undefined).finally(stop)
+    expect(await fewestInRollout(async () => undefined).finally(stop)).toBe(1)
   })
 })

@@ -85,7 +85,10 @@ export class DemoBed {
     const { folder } = this.terminal
     for (const path of (await readdir(folder)).map((name) => join(folder, name))) {
       const spec = merged(parse(await readFile(path, 'utf8')), fields)
-      await writeFile(path, stringify(merged({ workloads: { timeout: '40s' } }, merged(spec, { verify: { settle: 0 } }))))
+      await writeFile(
+        path,
+        stringify(merged({ workloads: { timeout: '40s' } }, merged(spec, { verify: { settle: 0 } }))),
+      )
     }
   }
 

@@ -34,8 +34,10 @@ export class PodIndex {
   readonly #byWorkload = new Map<WorkloadId, Set<IndexedPod>>()
   /** It outlasts the pods, because only it shows a workload whose pods are gone. */
   readonly #mostReady = new Map<WorkloadId, number>()
+  #sinceMs = Number.POSITIVE_INFINITY
 
   replaceAll(pods: readonly IndexedPod[]): void {
+    this.#sinceMs = Math.min(this.#sinceMs, Date.now())
     this.#pods.clear()
     this.#byWorkload.clear()
     for (const pod of pods) this.#add(pod)
@@ -64,6 +66,7 @@ export class PodIndex {
       return pods.length < most || pods.some((pod) => pod.isSuspect)
     }
     return {
+      sinceMs: this.#sinceMs,
       workloads: () => [...this.#byWorkload.keys()],
       suspects: () => [...this.#mostReady].flatMap(([id, most]) => (isSuspect(id, most) ? id : [])),
       workloadsOn: (name) => [

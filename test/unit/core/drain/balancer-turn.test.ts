@@ -61,3 +61,10 @@ it.each<[string, Route['others'], Partial<PodRecord>, Partial<NodeRecord>]>([
 
   expect(othersAmong([aPod({ nodeName: 'w-2', ...pod })], nodes)).toBe(expected)
 })
+
+it('gives load balancers time for the other node of a DaemonSet, which may just have returned', () => {
+  const controller = { apiVersion: 'apps/v1', kind: 'DaemonSet', name: 'ingress' }
+  const pods = [aPod({ nodeName: 'w-2', readySeconds: 60, controller })]
+
+  expect([9, 10].map((seconds) => othersAmong(pods, new Set(['w-2']), seconds))).toEqual(['new', 'serving'])
+})

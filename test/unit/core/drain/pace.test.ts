@@ -48,7 +48,7 @@ function turn(
     policy: DEFAULT_POLICY,
     limitSeconds: 900,
     before: risen({ ...EVICTED.evicted, id, ready, wanted }, wanted, pods, DEFAULT_POLICY),
-    workload: { ...WORKLOAD, wanted, minReadySeconds },
+    workload: { ...WORKLOAD, wanted, minReadySeconds, ...(id === DB && { isOrdered: true }) },
     pods,
     nodes,
     due: pods.filter(({ nodeName, terminating }) => nodeName === 'old-1' && !terminating),
@@ -95,6 +95,8 @@ describe('the pace of evictions', () => {
     ['less what is lost', Array(10).fill(DUE), { wanted: 12 }, [9]],
     ['a quarter of the pods that were Ready', Array(4).fill(DUE), { wanted: 12, ready: 4 }, [3]],
     ['the pod that it has claimed', [DUE, DUE], { claims: { 'old-1': ['uid-0'] } }, [0]],
+    ['no pod that its StatefulSet would not create again', [fails('old-2'), DUE], { id: DB, ready: 1 }, []],
+    ['one that comes before the broken pod', [DUE, fails('old-2')], { id: DB, ready: 1 }, [0]],
     ['a pod that is not Ready first', [starts('old-1'), DUE], {}, [0]],
   ])('takes %s', (_, pods, drain, numbers) => {
     expect(turn(pods, drain).next.map(({ name }) => name)).toEqual(numbers.map((at) => `web-${at}`))

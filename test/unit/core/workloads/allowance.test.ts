@@ -42,12 +42,14 @@ it.each<[string, Pod[], Situation & Partial<Demand>, boolean]>([
   ['it is whole behind a budget of zero', [OWN], { budgets: budgetFor(4) }, true],
   ['no eviction would enforce its budget', [OWN, on('busy')], { budgets: budgetFor(3), isEvicted: false }, false],
   ['a DaemonSet lacks the pod of a node in progress', [OWN, fails('busy')], { id: AGENT, around: BUSY }, true],
+  ['a DaemonSet has its only other pod there', [OWN, on('busy')], { id: AGENT, wanted: 2 }, false],
   ['a DaemonSet lacks a pod on a node that is back', [OWN, starts('new-1')], { id: AGENT }, false],
 ])('whether a workload can spare one more node: %s', (_, pods, situation, may) => {
   const demand = {
     node: 'old-1',
     ahead: new Set(['busy']),
     isEvicted: true,
+    away: [],
     hasWaited: false,
     fillsSlot: false,
     ...situation,

@@ -19,6 +19,7 @@ import {
   LOOPS,
   PENDING,
   type Pod,
+  RESTARTED,
   type Situation,
   starts,
   V2,
@@ -30,12 +31,14 @@ const EMPTY = emptyBaseline(AT, 4)
 const CHANGE = newChange('worker', 'reboot', AT)
 const KEY = keyOf(WEB)
 const BROKEN = { ...EMPTY, broken: { [KEY]: [3, 4] as const } }
-const pastIn = (baseline: typeof EMPTY, id = WEB) => pastOf(id, memoryOf(baseline, [], [], {}), 0)
+const pastIn = (baseline: typeof EMPTY, id = WEB) => pastOf(id, memoryOf(baseline, [], [], {}), { mostReady: 0 })
 
 describe('the baseline', () => {
   it.each<[string, Pod[], Situation, number | undefined]>([
     ['nothing of a whole workload', [], {}, undefined],
     ['no pod that is starting', [starts('old-1')], {}, undefined],
+    ['no single restart', [RESTARTED], {}, undefined],
+    ['no pod that a deploy is ending', [{ terminating: true }], { wanted: 1 }, undefined],
     ['a failing pod', [fails('old-1')], {}, 3],
     ['a crash loop that is Ready', [LOOPS], {}, 3],
     ['a pod without room', [PENDING], {}, 3],
@@ -59,6 +62,15 @@ describe('the baseline', () => {
     ['never follows a loss', [fails('old-1'), fails('old-1')], 3],
   ])('%s', (_, pods, ready) => {
     expect(afterLook(BROKEN, [judged(pods, { past: pastIn(BROKEN) })]).broken[KEY]?.[0]).toBe(ready)
+  })
+
+  it.each([
+    ['scaled from zero, if it has watched all the time', 0, 'whole'],
+    ['down, if it began to watch later', 1, 'harmed'],
+  ])('lets a worker take a workload with only a Pending pod for %s', (_, watchedSinceMs, verdict) => {
+    const past = pastOf(WEB, memoryOf(EMPTY, [], [], {}), { mostReady: 0, watchedSinceMs })
+
+    expect(judged([PENDING], { wanted: 1, past }).verdict).toBe(verdict)
   })
 
   it('keeps a witness after its node has changed, until the workload is whole', () => {

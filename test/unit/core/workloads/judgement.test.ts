@@ -53,8 +53,6 @@ const TABLE: Record<string, Row[]> = {
     ],
     ['was scaled to zero', [], { wanted: 0, past: EVICTED }],
     ['keeps its old pods beside a bad deploy', [fails('new-1', V2)], { ready: 4 }],
-    ['has pods on a dead node', [fails('dead'), fails('dead')], {}],
-    ['has lost its room with a spot node', [PENDING, PENDING], { around: { lostNodes: 1 } }],
     ['is new, and has no room', [PENDING], { wanted: 1, past: { isNew: true, mostReady: 0 } }],
     [
       'is broken while its nodes are being repaired',
@@ -87,6 +85,18 @@ const TABLE: Record<string, Row[]> = {
     ['waits for its operator', [], { id: OPERATED, ready: 3, past: EVICTED }],
   ],
   harmed: [
+    [
+      'has shed its old damage, and then fails',
+      Array(4).fill(fails('new-1')),
+      { past: { before: { ready: 4, wanted: 8 } } },
+    ],
+    ['lacks far more room than one lost node had', Array(9).fill(PENDING), { wanted: 10, around: { lostNodes: 1 } }],
+    [
+      'crashes every six minutes',
+      [on('new-1', { ageSeconds: 1_300, crash: { count: 3, ranSeconds: 360, upSeconds: 99 } })],
+      {},
+    ],
+    ['fails mostly on changed nodes', [fails('old-1'), fails('new-1'), fails('new-1')], { wanted: 40 }],
     [
       'loops there, beside an old pod on a dead node',
       [on('new-1', { crash: { count: 20, ranSeconds: 1, upSeconds: 0 } }), fails('dead', { unreadySeconds: 700 })],
@@ -131,6 +141,13 @@ const TABLE: Record<string, Row[]> = {
     ['is a crashed virtual machine', [fails('new-1', { phase: 'Failed' })], { id: OPERATED, ready: 0 }],
   ],
   tolerated: [
+    ['has pods on a dead node', [fails('dead'), fails('dead')], {}],
+    ['has lost its room with a spot node', [PENDING, PENDING], { around: { lostNodes: 1 } }],
+    [
+      'can run only on a dead node',
+      [PENDING, on('dead', { terminating: true, deletionAgeSeconds: 50 })],
+      { wanted: 1, ready: 0 },
+    ],
     ['fails on one unchanged node', [fails('old-1')], {}],
     ['stays within its budget', [fails('old-1'), fails('old-1')], { budgets: budgetFor(2) }],
     ['newly fails on both, within its limit', [fails('new-1'), fails('old-1')], { wanted: 8 }],
