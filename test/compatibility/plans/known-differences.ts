@@ -42,6 +42,15 @@ const PREFLIGHT_REMEDY = /(?<=would fail now: .*)\. (Repair|Return another) .*/
 export const KNOWN_DIFFERENCES: Partial<Record<Release, Differences>> = {
   d6cf829c: { questions: CHANGED_ON_PURPOSE, comparable, corrected: withoutPreventedOutage },
   '19967ced': { questions: [NAMED_AFTER_TRIAL], comparable: withoutNewAdvice, corrected: withClosedChange },
+  e556e665: { questions: [], comparable: withoutCareForData },
+}
+
+/** The remedies of the release do not say that they can lose data. */
+function withoutCareForData(_key: string, value: unknown): unknown {
+  if (typeof value !== 'string') return value
+  return value
+    .replaceAll(' (only if their data survives that)', '')
+    .replaceAll('save its data, and remove first the machine and then its Node', 'remove it and its Node')
 }
 
 function comparable(key: string, given: unknown): unknown {

@@ -54,10 +54,10 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     const asked = await evictions(bed.kube, position)
     expect(asked.length).toBeGreaterThanOrEqual(3)
     const lists = await bed.kube.audit.since(position, { resource: 'poddisruptionbudgets', user: 'noderoll' })
-    // noderoll lists all budgets once for the plan, and at most once for each choice except the last one.
+    // noderoll lists all budgets once for the plan, and at most once for each drain and each choice but the last.
     const { events } = await handle.fetchHistory()
     const steps = (events ?? []).map((event) => event.activityTaskScheduledEventAttributes?.activityType?.name)
-    expect(lists.length).toBeLessThanOrEqual(steps.filter((name) => name === 'chooseNodes').length)
+    expect(lists.length).toBeLessThanOrEqual(steps.filter((name) => name === 'chooseNodes' || name === 'drain').length)
     expect(new Set(lists.map(({ uri }) => uri.replace(/\?.*/, '')))).toEqual(
       new Set(['/apis/policy/v1/poddisruptionbudgets']),
     )
@@ -125,6 +125,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
       result: { done: { names: ['w-1'] }, warnings: [warning] },
     })
     const lists = await bed.kube.audit.since(position, { resource: 'poddisruptionbudgets', user: 'noderoll' })
-    expect(lists.filter(({ uri }) => uri.startsWith('/apis/policy/v1/poddisruptionbudgets'))).toHaveLength(2)
+    // One list for each of the two plans, and one for the whole blocked drain.
+    expect(lists.filter(({ uri }) => uri.startsWith('/apis/policy/v1/poddisruptionbudgets'))).toHaveLength(3)
   })
 })

@@ -81,7 +81,7 @@ describeRollout('a rollout in stages', { keepsWorker: true }, (bed) => {
 
     const end = await bed.endOf(await start(CANARY))
 
-    expect(end).toMatchObject(failure('SoakFailed', /Deployment default\/web runs on old nodes, but pod \S+ on w-1 /))
+    expect(end).toMatchObject(failure('SoakFailed', /Deployment default\/web has 1 of 2 pods Ready: pod \S+ on w-1 /))
     expect(stops()).toEqual(['stop w-1'])
   })
 

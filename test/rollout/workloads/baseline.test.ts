@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
+import { answer } from '../../support/proxy.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.js'
+import { BED, Living, RESIZE } from '../living/living.js'
+
+describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
+  const ops = new Living(bed)
+
+  it('comes from the notes of an older version, whose failure still needs its repair', async () => {
+    await ops.start(2)
+    await ops.workload('Deployment', 'web', 1, { on: 'w-1' })
+    const repair = makeChangeBad(bed, hasOffering('large'), { failingApps: ['web'] })
+    expireAtFault(bed, 'web', isFailing)
+    await ops.run(RESIZE)
+    const changes = (await bed.record())?.changes?.replace(/"(baseline|touchedAt)":"[^"]*",/g, '')
+    await ops.api.ok('PATCH', '/api/v1/namespaces/kube-system/configmaps/noderoll', {
+      data: { changes, baselines: null },
+    })
+
+    expect([await ops.run(RESIZE), ops.large()], ops.said).toEqual(['WorkloadsUnhealthy', 1])
+
+    repair()
+    bed.expiresAt = null
+    expect([await ops.run(RESIZE), (await bed.record())?.baselines], ops.said).toEqual(['done', undefined])
+  })
+
+  it('works with the role of an older version, and the result names the missing rule', async () => {
+    await ops.start(1)
+    await ops.workload('Deployment', 'web', 1)
+    const message = 'deployments.apps is forbidden: User "noderoll" cannot list resource "deployments"'
+    bed.proxy.on(
+      { path: /apps\/v1\/deployments/ },
+      answer(403, { kind: 'Status', code: 403, reason: 'Forbidden', message }),
+    )
+
+    await ops.run(RESIZE)
+
+    expect(ops.said).toMatch(/^done.*daemonsets\], verbs: \[list\]/)
+  })
+
+  it('ends a rollout whose workload recovers in each wait, and fails before each choice', async () => {
+    await ops.start(2)
+    await ops.workload('Deployment', 'web', 1, { on: 'w-2' })
+    bed.beforeStep = async (step) => {
+      const isReady = step === 'awaitWorkloads'
+      if (ops.stops().length === 0 || !(isReady || step === 'chooseNodes')) return
+      bed.cluster.kubelets.script('w-2', { failingApps: isReady ? [] : ['web'] })
+      await ops.untilStatus('Deployment', 'web', Number(isReady))
+    }
+
+    await ops.run({ ...RESIZE, workloads: { timeout: '8s' } })
+
+    expect([ops.said, ops.stops()]).toEqual([
+      expect.stringMatching(/^WorkloadsUnhealthy.*fail again after each/),
+      ['w-1'],
+    ])
+  })
+})
