@@ -52,6 +52,7 @@ export const SUITES = {
   ci: [
     'test/cli/commands.test.ts',
     'test/rollout/drain/operator-budgets.test.ts',
+    'test/rollout/drain/ingress.test.ts',
     'test/rollout/drain/tied-pods.test.ts',
     'test/rollout/living/last-working.test.ts',
     'test/rollout/living/spread.test.ts',
