@@ -34,6 +34,8 @@ export function describeUpgrade(title: string, release: Release, tests: (bed: Ro
   describeRollout(`${title} ${release}`, {}, (bed) => {
     beforeEach(async ({ skip }) => {
       if (!(await isInHistory(release))) skip(`the git history does not contain ${release}; run git fetch --unshallow`)
+      // The first releases refuse the field `workloads`.
+      if (!releasesFrom('d6cf829c').includes(release)) bed.workloadsTimeout = null
       const [configMap] = parseAllDocuments(await readFile(join(ROOT, 'deploy/records.yaml'), 'utf8'))
       await bed.kube.api.ok('PATCH', RECORD, configMap?.toJS())
     })

@@ -20,7 +20,9 @@ describeRollout('a rollout whose node is uncordoned by another client', { keepsW
     await addBudget(bed.kube.api, 'held', 1)
     const position = await bed.kube.audit.mark()
     await bed.startWorker()
-    const handle = await bed.start(bed.spec(TO_LARGE))
+    bed.breaksOnPurpose('newcomer', 'no node fits its next pod, and the spec does not check it')
+    const workloads = { skip: [{ matchLabels: { app: 'newcomer' } }] }
+    const handle = await bed.start(bed.spec({ ...TO_LARGE, workloads }))
     await untilEvictionOf(bed, 'held', position)
 
     await runWorkload(bed.kube.api, 'Deployment', 'newcomer', NOWHERE)

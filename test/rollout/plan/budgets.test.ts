@@ -57,7 +57,9 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     // noderoll lists all budgets once for the plan, and at most once for each drain and each choice but the last.
     const { events } = await handle.fetchHistory()
     const steps = (events ?? []).map((event) => event.activityTaskScheduledEventAttributes?.activityType?.name)
-    expect(lists.length).toBeLessThanOrEqual(steps.filter((name) => name === 'chooseNodes' || name === 'drain').length)
+    expect(lists.length).toBeLessThanOrEqual(
+      steps.filter((name) => name === 'chooseNodes' || name?.startsWith('drainNode')).length,
+    )
     expect(new Set(lists.map(({ uri }) => uri.replace(/\?.*/, '')))).toEqual(
       new Set(['/apis/policy/v1/poddisruptionbudgets']),
     )

@@ -46,7 +46,7 @@ describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
     bed.beforeStep = async (step) => {
       const isReady = step === 'awaitWorkloads'
       if (ops.stops().length === 0 || !(isReady || step === 'chooseNodes')) return
-      bed.cluster.kubelets.script('w-2', { failingApps: isReady ? [] : ['web'] })
+      bed.cluster.kubelets.script('w-2', { unreadyApps: isReady ? [] : ['web'] })
       await ops.untilStatus('Deployment', 'web', Number(isReady))
     }
 

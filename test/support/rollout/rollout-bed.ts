@@ -84,6 +84,8 @@ export class RolloutBed {
   beforeStep: StepHook | null = null
   /** A step runs out of time as soon as it waits for this. Use it instead of a short limit (expiry.ts). */
   expiresAt: RegExp | null = null
+  /** A twentieth of this time is the proof, which each rollout with workloads pays twice. */
+  workloadsTimeout: string | null = '20s'
   private readonly options: RolloutBedOptions
   private connection!: Connection
   private worker: LocalWorker | null = null
@@ -277,8 +279,7 @@ export class RolloutBed {
       machineTimeout: '30s',
       releaseTimeout: '60s',
       ...changes,
-      // A twentieth of this time is the proof, which each rollout with workloads pays twice.
-      workloads: { timeout: '20s', ...changes.workloads },
+      ...(this.workloadsTimeout !== null && { workloads: { timeout: this.workloadsTimeout, ...changes.workloads } }),
     }
   }
 
