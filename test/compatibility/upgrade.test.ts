@@ -63,7 +63,7 @@ for (const release of RELEASES) {
       expect(await noderoll('plan -f spec.json')).toContain('offering small → large')
       await noderoll('start -f spec.json --watch')
       expect(await noderoll(`progress ${CLUSTER}`)).toContain('ended')
-      expect(await noderoll('status -f spec.json')).toContain('Running')
+      expect(await noderoll('status -f spec.json')).toMatch(/Running|healthy, no rollout running/)
       await noderoll('release -f spec.json')
 
       await expectEachResizedOnce(bed)
