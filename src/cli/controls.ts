@@ -2,7 +2,7 @@ import type { Command } from 'commander'
 import type { RolloutHandle } from '../client/rollout-handle.js'
 import { addApprove } from './approve.js'
 import { COUNT_ADVICE, countIn } from './input/job-options.js'
-import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.js'
+import { byOption, type RolloutOptions, recordedName, requireAllOption, workflowIdOption } from './input/options.js'
 import { addClusterArgument, clusterAndValue, clusterOf, type FileOption } from './input/spec-argument.js'
 import type { Output } from './output/output.js'
 import { progressText } from './output/progress-text.js'
@@ -21,9 +21,9 @@ export function addControls(program: Command): void {
     output.answer(await rollout.progress(), progressText)
   })
 
-  add('watch', 'Show the progress of a rollout until it ends', async (rollout, output) => {
-    process.exitCode = await followRollout(rollout, output)
-  })
+  add('watch', 'Show the progress of a rollout until it ends', async (rollout, output, command) => {
+    process.exitCode = await followRollout(rollout, output, command.opts())
+  }).addOption(requireAllOption())
 
   add('pause', 'Pause a rollout when its cordoned nodes are done', async (rollout, output) => {
     await rollout.pause()

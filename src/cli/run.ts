@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import type { RolloutRequest } from '../spec/schema.js'
 import { addJobOptions, type JobOptions, readJob } from './input/job-options.js'
-import { byOption } from './input/options.js'
+import { byOption, requireAllOption } from './input/options.js'
 import { strictOption, verboseOption } from './input/plan-options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import type { ExitCode } from './output/exit-codes.js'
@@ -28,6 +28,7 @@ export function addRun(program: Command): void {
   addJobOptions(command)
     .addOption(verboseOption())
     .addOption(strictOption())
+    .addOption(requireAllOption())
     .addOption(byOption())
     .option('--report <file>', 'Write a .md, .html or .json report; repeat it for several', addPath)
     .option('--no-task-log', "Do not print the end of a failed task's log")

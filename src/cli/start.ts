@@ -3,7 +3,14 @@ import { NoderollError } from '../client/noderoll-error.js'
 import type { Beginning, RolloutHandle } from '../client/rollout-handle.js'
 import { webUiPage } from '../client/web-ui.js'
 import { addJobOptions, addSelectionOptions, type JobOptions, readJob } from './input/job-options.js'
-import { byOption, type RolloutOptions, recordedName, workflowIdOption } from './input/options.js'
+import {
+  byOption,
+  type EndOptions,
+  type RolloutOptions,
+  recordedName,
+  requireAllOption,
+  workflowIdOption,
+} from './input/options.js'
 import { verboseOption } from './input/plan-options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import { EXIT, type ExitCode } from './output/exit-codes.js'
@@ -24,7 +31,7 @@ Example of a spec (for all fields, see docs/spec.md or run: noderoll schema):
     worker: { offering: Standard_D8s_v5, maxUnavailable: 10% }
   rollout: true`
 
-interface StartOptions extends RolloutOptions, JobOptions, FileOption {
+interface StartOptions extends RolloutOptions, JobOptions, FileOption, EndOptions {
   readonly watch?: true
   readonly wait: boolean
   readonly by?: string
@@ -43,6 +50,7 @@ function startingCommand(program: Command, name: string, job: JobOptions): Comma
   return addSpecArgument(program.command(name))
     .option('-w, --watch', 'Show the progress until the rollout ends')
     .option('--no-wait', 'Return as soon as Temporal has accepted the rollout, before the preflight checks')
+    .addOption(requireAllOption().implies({ watch: true }))
     .addOption(byOption())
     .addOption(workflowIdOption('Start the rollout with this workflow id'))
     .action(async (spec: string | undefined, _, command: Command) => {
@@ -85,7 +93,7 @@ async function start(spec: string | undefined, options: StartOptions): Promise<E
     ]
     if (options.watch === true) {
       output.event(started, () => lines.join('\n'))
-      return followRollout(rollout, output)
+      return followRollout(rollout, output, options)
     }
     if (beginning.kind !== 'ended') {
       output.answer(started, () => [...lines, `To watch the rollout, run: noderoll watch ${cluster}`].join('\n'))

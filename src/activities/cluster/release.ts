@@ -79,12 +79,12 @@ export const release = defineStep<'release', 'needsLease'>(
         now.rollout === null ? input.outcome && { ...input.outcome, clearLastError: false } : concluded.outcome
       return { ...ended(concluded.record, outcome), ...bootstrapToStore(facts.machines, now.bootstrap) }
     })
-    if (input.outcome && verdict.isDone) surplus.push(...(await noteLastPatch(step, input)))
-    await freeLease(step)
     // After an earlier attempt of this step has closed the change, nothing says which nodes it has reached.
     const isOpen = facts.record.value.rollout !== null
-    const asked = input.asked && isOpen && { ...input.asked, endedBy: holder }
+    const asked = input.asked && isOpen ? { ...input.asked, endedBy: holder } : undefined
     const account = asked && { account: accountOf(facts, asked), namedNodes: namedNodesOf(facts, asked) }
+    if (input.outcome && verdict.isDone) surplus.push(...(await noteLastPatch(step, input, account?.account)))
+    await freeLease(step)
     return {
       ...report(record, uncordoned),
       ...account,

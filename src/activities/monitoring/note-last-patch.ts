@@ -1,11 +1,20 @@
 import type { ReleaseInput } from '../../api/activities.js'
-import { isWholePatch } from '../../core/tasks/whole-patch.js'
+import { isComplete, type NodeAccount } from '../../core/account/account.js'
+import { sayMissed } from '../../core/account/say.js'
 import { PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 
-/** Stores the time of a successful patch. A failure returns only a warning, because the nodes are done. */
-export async function noteLastPatch({ connections, attempt }: Step, { asked }: ReleaseInput): Promise<string[]> {
-  if (asked === undefined || !isWholePatch(asked)) return []
+/** Stores the time of a complete patch. A failure returns only a warning, because the nodes are done. */
+export async function noteLastPatch(
+  { connections, attempt }: Step,
+  { asked }: ReleaseInput,
+  account: NodeAccount | undefined,
+): Promise<string[]> {
+  if (asked?.job?.task?.name !== 'patch') return []
+  if (!isComplete(account)) {
+    const isTrial = asked.job.nodes !== undefined || asked.only !== undefined
+    return isTrial ? [] : [`this patch does not count for the alert NoderollPatchOverdue: ${sayMissed(account)}`]
+  }
   try {
     await connections.records.writeLastPatch(Date.now(), attempt.signal)
     return []

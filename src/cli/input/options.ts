@@ -74,3 +74,10 @@ export function recordedName({ by }: { readonly by?: string }): string | null {
     return null
   }
 }
+
+export interface EndOptions {
+  readonly requireAll?: true
+}
+
+export const requireAllOption = (): Option =>
+  new Option('--require-all', 'Exit with 8 if a node stays out of date or unchecked')

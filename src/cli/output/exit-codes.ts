@@ -10,6 +10,7 @@ export const EXIT = {
   cancelled: 5,
   notFound: 6,
   predictedFailure: 7,
+  incomplete: 8,
   /** Shells return this exit code if Ctrl-C has ended a program. */
   interrupted: 130,
 } as const
@@ -35,6 +36,7 @@ Exit codes:
   5    the rollout was cancelled
   6    the rollout does not exist or has ended
   7    with --strict: a predicted failure or an unknown group; nothing changed
+  8    with --require-all: done, but a node is out of date or not checked
   130  the command was interrupted with Ctrl-C; the rollout continues`
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT]

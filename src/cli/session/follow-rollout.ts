@@ -3,6 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { RolloutResult } from '../../api/results.js'
 import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
+import { isComplete } from '../../core/account/account.js'
+import { sayMissed } from '../../core/account/say.js'
+import type { EndOptions } from '../input/options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import { linesView } from '../output/lines-view.js'
 import type { Output, WatchView } from '../output/output.js'
@@ -10,7 +13,11 @@ import { resultText } from '../output/result-text.js'
 import { POLL_MS, pollPauseMs, standsStill } from './poll-pause.js'
 
 /** Shows the progress of a rollout, then its result. Retries after outages. Ctrl-C does not end the rollout. */
-export async function followRollout(rollout: RolloutHandle, output: Output): Promise<ExitCode> {
+export async function followRollout(
+  rollout: RolloutHandle,
+  output: Output,
+  options: EndOptions = {},
+): Promise<ExitCode> {
   const view = await openView(output)
   const end = await unlessInterrupted((over) => {
     void pollProgress(rollout, view, over)
@@ -20,26 +27,33 @@ export async function followRollout(rollout: RolloutHandle, output: Output): Pro
     view.close('interrupted')
     return stopWatching(rollout, output)
   }
-  return showEnd(end, rollout, output, view)
+  await closeView(rollout, view)
+  return sayEnd(end, output, options)
 }
 
 /** Like `followRollout`, but Ctrl-C does not end the wait. */
-export async function followToEnd(rollout: RolloutHandle, output: Output, view: WatchView): Promise<ExitCode> {
+export async function followToEnd(
+  rollout: RolloutHandle,
+  output: Output,
+  view: WatchView,
+  options: EndOptions,
+): Promise<ExitCode> {
   const over = new AbortController()
   void pollProgress(rollout, view, over.signal)
   const end = await untilEnd(rollout, over.signal).finally(() => over.abort())
-  return end === null ? EXIT.interrupted : showEnd(end, rollout, output, view)
+  if (end === null) return EXIT.interrupted
+  await closeView(rollout, view)
+  return sayEnd(end, output, options)
 }
 
 export async function openView(output: Output): Promise<WatchView> {
   return output.live ? (await import('../output/live-view.js')).liveView(output) : linesView(output)
 }
 
-async function showEnd(end: End, rollout: RolloutHandle, output: Output, view: WatchView): Promise<ExitCode> {
+async function closeView(rollout: RolloutHandle, view: WatchView): Promise<void> {
   // Poll once more, so that the last steps are shown too.
   await rollout.progress(view.request()).then(view.show, () => undefined)
   view.close('ended')
-  return sayEnd(end, output)
 }
 
 /** Returns the result of `act`, or null if the user presses Ctrl-C first. Aborts the signal `over` in both cases. */
@@ -83,13 +97,16 @@ async function untilEnd(rollout: RolloutHandle, over: AbortSignal): Promise<End 
 }
 
 /** Prints the result. If the rollout failed, throws its error, which the caller prints. */
-function sayEnd({ result, error }: End, output: Output): ExitCode {
+function sayEnd({ result, error }: End, output: Output, { requireAll }: EndOptions): ExitCode {
   if (result !== null) {
     const end = error === null ? '' : '\n'
     output.event({ kind: 'ended', result }, (ended) => `${resultText(ended.result)}${end}`)
   }
   if (error !== null) throw error
-  return result?.outcome === 'cancelled' ? EXIT.cancelled : EXIT.done
+  if (result?.outcome === 'cancelled') return EXIT.cancelled
+  if (!requireAll || isComplete(result?.account)) return EXIT.done
+  output.note(`noderoll: the job is not complete (--require-all): ${sayMissed(result?.account)}`)
+  return EXIT.incomplete
 }
 
 async function pollProgress(rollout: RolloutHandle, view: WatchView, over: AbortSignal): Promise<void> {

@@ -13,6 +13,7 @@ const NOT_ENDED =
   'noderoll run has not ended yet, or it was killed. For the state of the nodes, run: noderoll status --file SPEC'
 const OUTCOMES: Readonly<Partial<Record<ExitCode, RolloutReport['outcome']>>> = {
   [EXIT.done]: 'done',
+  [EXIT.incomplete]: 'done',
   [EXIT.cancelled]: 'cancelled',
   [EXIT.interrupted]: 'cancelled',
 }
@@ -50,7 +51,7 @@ export class RunRecord {
     if (problem !== undefined) throw new NoderollError('usage', `${problem}; correct --report. Nothing was changed`)
     try {
       const code = await command()
-      this.#write(code, code === EXIT.done ? null : this.objections())
+      this.#write(code, OUTCOMES[code] === 'done' ? null : this.objections())
       return code
     } catch (error) {
       this.#write(exitCodeOf(error), (error instanceof Error && error.message) || 'the command was interrupted')

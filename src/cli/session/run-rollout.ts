@@ -14,7 +14,7 @@ import type { Unfinished } from '../../local/local-client.js'
 import { parseRollout } from '../../spec/parse.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { agrees, asksWithoutStdout } from '../input/agree.js'
-import { type GlobalOptions, recordedName } from '../input/options.js'
+import { type EndOptions, type GlobalOptions, recordedName } from '../input/options.js'
 import { exitCodeOfPlan, type PlanViewOptions } from '../input/plan-options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import type { WatchView } from '../output/output.js'
@@ -28,7 +28,7 @@ import { LockDialog, type TakeOverOptions } from './lock-dialog.js'
 const RETRY_MS = 1_000
 const STOPPING = 'noderoll: stopping safely. The nodes in progress must first return to service. Please wait'
 
-export interface RunOptions extends GlobalOptions, PlanViewOptions, TakeOverOptions {
+export interface RunOptions extends GlobalOptions, PlanViewOptions, TakeOverOptions, EndOptions {
   readonly continue?: true
   readonly by?: string
 }
@@ -137,7 +137,7 @@ async function roll(
   output.event({ kind: continued ? 'continued' : 'started', cluster, workflowId, runId, webUi }, (event) =>
     [`${event.kind} ${event.workflowId} (run ${runId})`, ...(webUi === null ? [] : [`Web UI: ${webUi}`])].join('\n'),
   )
-  return followToEnd(rollout, output, view)
+  return followToEnd(rollout, output, view, options)
     .catch((error) => lock.explain(rollout, error))
     .finally(() => untilNotificationsAreSent(client, workflowId))
 }

@@ -33,6 +33,8 @@ export interface AccountedJob extends Pick<JobSpec, 'job' | 'only'> {
 
 type Standing = { readonly group: 'changed' | 'current' } | Pick<AccountReason, 'group' | 'why'>
 
+type Counted = Standing & { readonly name: string; readonly isExempt: boolean }
+
 /** A VM, or all roles of a host. */
 interface Subject {
   readonly name: string
@@ -44,6 +46,7 @@ interface Subject {
 export function accountOf(facts: AccountFacts, asked: AccountedJob | null): NodeAccount {
   const all = standingsOf(facts, asked)
   const count = (group: Standing['group']): number => all.filter((one) => one.group === group).length
+  const missed = all.filter((one) => 'why' in one && !one.isExempt).map(({ name }) => name)
   return {
     total: all.length,
     changed: count('changed'),
@@ -51,6 +54,7 @@ export function accountOf(facts: AccountFacts, asked: AccountedJob | null): Node
     outOfDate: count('outOfDate'),
     notChecked: count('notChecked'),
     reasons: [...reasonsOf('notChecked', all, MOST_NAMES), ...reasonsOf('outOfDate', all, MOST_NAMES)],
+    ...(asked?.endedBy !== undefined && { missed: { count: missed.length, names: missed.slice(0, MOST_NAMES) } }),
   }
 }
 
@@ -65,16 +69,35 @@ export function namedNodesOf(facts: AccountFacts, asked: AccountedJob): NamedNod
   return [...withReasons.map(({ count: _, ...named }) => named), ...plain].filter(({ names }) => names.length > 0)
 }
 
-function standingsOf(facts: AccountFacts, asked: AccountedJob | null): (Standing & { name: string })[] {
+function standingsOf(facts: AccountFacts, asked: AccountedJob | null): Counted[] {
   const selection = asked?.endedBy === undefined ? [] : withSelection(facts, asked.job ?? {})
   const subjects = subjectsOf(facts.members.map((member, index) => ({ ...member, ...selection[index] })))
   const pooled = new Set(subjects.map(({ node }) => node?.name))
   const others = facts.nodes.filter(({ name }) => !pooled.has(name))
   const [standingOf, whyOutside] = [standingIn(facts, asked), whyOutsideOf(facts, others)]
+  const isExempt = exemptionsOf(facts, asked)
   return [
-    ...subjects.map((subject) => ({ name: subject.name, ...standingOf(subject) })),
-    ...others.map((node) => ({ name: node.name, group: 'notChecked' as const, why: whyOutside(node) })),
+    ...subjects.map((one) => ({ name: one.name, isExempt: isExempt(one.node, one.roles), ...standingOf(one) })),
+    ...others.map((node) => ({
+      name: node.name,
+      isExempt: isExempt(node, []),
+      group: 'notChecked' as const,
+      why: whyOutside(node),
+    })),
   ].sort((a, b) => compareNames(a.name, b.name))
+}
+
+/** Tells whether a person has left a node out by its name. To select other nodes, as in a trial, is not enough. */
+function exemptionsOf(
+  { changes }: AccountFacts,
+  asked: AccountedJob | null,
+): (node: NodeRecord | null, roles: readonly Member[]) => boolean {
+  const skipped = new Set(asked?.job?.skipNodes)
+  const own = changes.filter((one) => asked?.endedBy !== undefined && isOwn(one, asked.endedBy))
+  const accepted = new Set(own.flatMap((one) => one.accepted.machines))
+  return (node, roles) =>
+    (node !== null && (node.isExcluded === true || skipped.has(node.name))) ||
+    roles.some(({ machine }) => skipped.has(machine.name) || accepted.has(keyOf(machine.id)))
 }
 
 function subjectsOf(members: readonly Member[]): Subject[] {
@@ -165,11 +188,7 @@ function whyOutsideOf(facts: AccountFacts, nodes: readonly NodeRecord[]): (node:
   return ({ name }) => (outsiders.has(name) ? 'in no pool' : 'no clear match with a machine and a pool')
 }
 
-function reasonsOf(
-  group: AccountReason['group'],
-  all: readonly (Standing & { name: string })[],
-  mostNames: number,
-): AccountReason[] {
+function reasonsOf(group: AccountReason['group'], all: readonly Counted[], mostNames: number): AccountReason[] {
   const namesByReason = new Map<string, string[]>()
   for (const one of all) {
     if (one.group !== group || !('why' in one)) continue

@@ -11,6 +11,16 @@ export interface NodeAccount {
   readonly notChecked: number
   /** Covers all nodes of the last two groups, with at most 5 entries for each group. */
   readonly reasons: readonly AccountReason[]
+  /**
+   * The nodes of the last two groups that no person has skipped, excluded or accepted, with the first 20 names. Only at
+   * the end of a rollout, and missing for older noderoll versions.
+   */
+  readonly missed?: { readonly count: number; readonly names: readonly string[] }
+}
+
+/** A job is complete if each node is changed, current, or left out by a person. Without a count, that is unknown. */
+export function isComplete(account: NodeAccount | undefined): boolean {
+  return account?.missed?.count === 0
 }
 
 export interface AccountReason {

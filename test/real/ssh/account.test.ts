@@ -13,6 +13,9 @@ import { startWithPackages } from '../../support/ssh/patch-bed.js'
 describeRollout('the account of hosts', {}, (bed) => {
   const ssh = new HostsBed(bed)
 
+  const lastPatch = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/noderoll-last-patch'
+  const hasLastPatch = async () => (await bed.kube.api.call('GET', lastPatch)).body.spec !== undefined
+
   async function withInventory(groups: Readonly<Record<string, readonly string[]>>) {
     const inventory = join(ssh.hosts.folder, 'hosts.ini')
     const lineOf = (name: string) => `host-${name} ansible_host=${ssh.hosts.host(name).address}`
@@ -33,7 +36,11 @@ describeRollout('the account of hosts', {}, (bed) => {
       'openssl=1',
     ])
     const status = await (await bed.startType('clusterStatus', { ...bed.target(), machines })).result()
+    const afterTrial = await hasLastPatch()
     const rest = await bed.roll({ ...spec, machines, limit: 1 })
+
+    expect([afterTrial, await hasLastPatch()]).toEqual([false, true])
+    expect(one).toMatchObject({ result: { account: { missed: { count: 1, names: ['w-2'] } } } })
 
     const reasons = [{ group: 'notChecked', names: ['w-2'], why: 'not selected' }]
     expect(one).toMatchObject({ result: { account: { changed: 1, current: 0, notChecked: 1, reasons } } })

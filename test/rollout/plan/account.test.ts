@@ -7,8 +7,10 @@ import { reportMarkdown } from '../../../src/cli/report/markdown.js'
 import { readReport } from '../../../src/client/report/read-report.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { startReceiver } from '../../support/endpoints/receiver.js'
+import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
+import { commandsFor } from '../../support/rollout/run-commands.js'
 import { waitUntil } from '../../support/wait.js'
 
 describeRollout('the account of all nodes', {}, (bed) => {
@@ -47,6 +49,20 @@ describeRollout('the account of all nodes', {}, (bed) => {
 
     expect(named).toMatchObject({ result: { account: { total: 3, changed: 1, notChecked: 2 } } })
     expect(limited).toMatchObject({ result: { account: { total: 3, changed: 1, outOfDate: 2 } } })
+  })
+
+  it('makes --require-all end with 8 until a person has left out each node that stays', async () => {
+    await bed.startCluster({ control: 1, workers: 3 })
+    const commands = await commandsFor(bed.spec({ pools: { worker: { offering: 'large' } } }))
+    const run = (options: string) => commands.run(`run --yes --require-all ${options}`.split(' '))
+
+    const trial = await run('--node w-1 --skip-node w-3')
+    await patchNode(bed, 'c-1', { metadata: { annotations: { 'noderoll.io/exclude': 'true' } } })
+    const whole = await run('--skip-node w-3')
+
+    expect(trial.stderr).toContain('not complete (--require-all): c-1, w-2 are out of date or not checked')
+    expect([trial.code, whole.code], whole.stderr).toEqual([8, 0])
+    expect(stopped(bed)).toEqual(['w-1', 'w-2'])
   })
 
   it('counts the new nodes of a replacement, and not the deleted ones', async () => {
