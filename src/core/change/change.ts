@@ -25,6 +25,8 @@ export interface Change {
   readonly specPools: readonly string[]
   /** When a rollout has last worked on the change. Version 0.4.0 omits this field. */
   readonly workedAt?: string | undefined
+  /** How many machines it had reached before its last rollout, and since when. Older versions omit this field. */
+  readonly progress?: { readonly machines: number; readonly at: string } | undefined
   /** Only for a reboot or a task of named nodes: the key of their names. */
   readonly named?: string | undefined
   /** The arguments of `noderoll` that repeat its last rollout. Only for advice. Older versions omit this field. */

@@ -7,13 +7,12 @@ import { isBegun, progressOf } from '../tasks/progress.js'
 import { type Change, FIRST_STAGE, union } from './change.js'
 import { keyOf, keysOf, type MachineKey } from './machine-key.js'
 import { isSameWork } from './named-jobs.js'
+import { isOld, lastProgressOf, lastWorkOf, withProgressAt } from './progress-age.js'
 import { isDown, isOutOfService, reachedBy } from './reach.js'
 
 type Facts = Pick<GoalFacts<PooledMachine>, 'changes' | 'members' | 'record' | 'nowMs'>
 
 const DAY_MS = 24 * 3_600_000
-/** Shorter than a week, so that a weekly job begins anew. */
-const PROGRESS_MS = 6 * DAY_MS
 /** After this time, a trial no longer stands for the reboot of its nodes. */
 const TRIAL_MS = DAY_MS
 
@@ -31,7 +30,7 @@ export function withoutOldProgress(facts: Facts, { job = {} }: JobSpec): Change[
     nowMs - Date.parse(change.provenAt) > TRIAL_MS
   return changes.map((change) => {
     if (change.kind !== 'reboot' && change.kind !== 'replace') return change
-    if (!isOld(change, nowMs) && !isOldTrial(change)) return change
+    if (!isOld(lastProgressOf(change, changes), nowMs) && !isOldTrial(change)) return change
     const inPool = members.filter(({ pool }) => pool === change.pool)
     // These machines must stay new, so that a rollout verifies them.
     const unverified = new Set(
@@ -43,17 +42,22 @@ export function withoutOldProgress(facts: Facts, { job = {} }: JobSpec): Change[
 }
 
 /** Begins the stages again. The machines in `again` count as untouched, unless the change must still answer for them. */
-export function inNewRound(change: Change, again: readonly PooledMachine[], { members, nowMs }: Facts): Change {
+export function inNewRound(
+  change: Change,
+  again: readonly PooledMachine[],
+  { changes, members, nowMs }: Facts,
+): Change {
   const { failure, provenAt, accepted } = change
   const served = new Set(keysOf(reachedBy(change, again).filter((one) => !isUnsettled(change, one))))
   const [present, down] = [new Set(keysOf(members)), new Set(keysOf(members.filter(isDown)))]
   const touched = change.touched.filter((key) => !served.has(key) && (failure !== null || present.has(key)))
-  const needsBaselines = failure !== null || (provenAt === null && (touched.length > 0 || !isOld(change, nowMs)))
+  const needsBaselines =
+    failure !== null || (provenAt === null && (touched.length > 0 || !isOld(lastWorkOf(change), nowMs)))
   const earlier = (change.turns ?? []).map(({ at, machines }) => ({
     at,
     machines: machines.filter((key) => present.has(key) && !served.has(key)),
   }))
-  return {
+  const next: Change = {
     ...change,
     touched,
     turns: [...earlier, { at: lastWorkOf(change), machines: [...served] }].filter((one) => one.machines.length > 0),
@@ -67,6 +71,7 @@ export function inNewRound(change: Change, again: readonly PooledMachine[], { me
     provenAt: null,
     accepted: { ...accepted, machines: accepted.machines.filter((key) => down.has(key)), gates: [] },
   }
+  return withProgressAt(next, lastProgressOf(change, changes))
 }
 
 /** Makes these machines need the reboot or the replacement, whatever they have had. A task asks its hosts instead. */
@@ -92,14 +97,4 @@ function isUnsettled(change: Change, member: PooledMachine): boolean {
   if (isOutOfService(member) || isBegun(progressOf(change, member.machine.id))) return true
   const nodes = change.failure?.nodes
   return nodes !== undefined && (nodes.length === 0 || nodes.includes(nameOf(member)))
-}
-
-export function isOld(change: Change, nowMs: number): boolean {
-  return nowMs - Date.parse(lastWorkOf(change)) > PROGRESS_MS
-}
-
-/** Version 0.4.0 did not store `workedAt`. */
-function lastWorkOf({ workedAt, since, provenAt, failure, approvals }: Change): string {
-  const times = [workedAt, provenAt, failure?.at, ...approvals.map(({ at }) => at)]
-  return times.reduce<string>((latest, at) => (at && at > latest ? at : latest), since)
 }

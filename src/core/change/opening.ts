@@ -14,6 +14,7 @@ import { withEarlierDemands } from './events.js'
 import { withoutGuess } from './guess.js'
 import { keyOf, keysOf } from './machine-key.js'
 import { isForNamedNodes, namesKeyOf } from './named-jobs.js'
+import { isOld, lastProgressOf, withProgressAt } from './progress-age.js'
 import { hasTraces, isDown, isLeft, reachedBy } from './reach.js'
 import { overStored, rulesOfPool } from './rules.js'
 import { isEmpty } from './verdict.js'
@@ -53,7 +54,17 @@ export function withOpened(attempt: Attempt): Change[] {
     const others = changes.filter((one) => !alike.includes(one))
     changes = rolls ? takenOver({ ...own, rollout: attempt.holder }, others, facts.members) : [...others, own]
   }
-  return changes
+  return changes.map((one) => (one.rollout === null || kind === 'settings' ? one : withAge(one, attempt)))
+}
+
+/** All pools of the job continue with its age, also one that it has not reached yet. Expired progress is already gone. */
+function withAge(change: Change, { spec, facts: { changes, nowMs } }: Attempt): Change {
+  const continued = changes.filter(({ kind, pool }) => kind === change.kind && isRolled(spec.only, pool))
+  const [oldest] = continued
+    .map((one) => lastProgressOf(one, changes))
+    .filter((at) => !isOld(at, nowMs))
+    .sort()
+  return withProgressAt(change, oldest ?? new Date(nowMs).toISOString())
 }
 
 /** Updates what outlasts an open change. `record` already has the result of `withOpened`. */

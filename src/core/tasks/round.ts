@@ -1,7 +1,8 @@
 import { type Change, union } from '../change/change.js'
-import { inNewRound, isOld } from '../change/expiry.js'
+import { inNewRound } from '../change/expiry.js'
 import { keyOf } from '../change/machine-key.js'
 import { isSameWork } from '../change/named-jobs.js'
+import { isOld, lastProgressOf } from '../change/progress-age.js'
 import { hasTraces } from '../change/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
 import { nameOf, type PooledMachine } from '../model/member.js'
@@ -44,7 +45,8 @@ export function idForSecondCheck(
   const change = roundOf(facts, job).find(({ pool }) => pool === member.pool)
   if (change === undefined || progressOf(change, member.machine.id) !== DONE || isSuspect(change, member)) return null
   // `roundOf` ends a proven trial, but no failed or cancelled change.
-  if (change.provenAt === null && isOld(change, facts.nowMs)) return null
+  if (!job.hasBegun && change.provenAt === null && isOld(lastProgressOf(change, facts.changes), facts.nowMs))
+    return null
   return changeIdIn([change], task) || null
 }
 

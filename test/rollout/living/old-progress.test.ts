@@ -23,6 +23,26 @@ describeRollout('the progress of an unfinished job', BED, (bed) => {
     expect([await ops.run(REBOOT), ops.stops()]).toEqual(['done', ['w-1', 'w-2', 'w-3', 'w-1', 'w-2']])
   })
 
+  it('is not renewed by a retry that changes nothing', async () => {
+    await ops.start(2)
+    await stopAt('w-2', REBOOT)
+    await ops.letDaysPass(2)
+    await stopAt('w-2', REBOOT)
+    await ops.letDaysPass(5)
+
+    expect([await ops.run(REBOOT), ops.stops()]).toEqual(['done', ['w-1', 'w-2', 'w-1']])
+  })
+
+  it('is renewed by a retry that changes a further node', async () => {
+    await ops.start()
+    await stopAt('w-2', REBOOT)
+    await ops.letDaysPass(2)
+    await stopAt('w-3', REBOOT)
+    await ops.letDaysPass(5)
+
+    expect([await ops.run(REBOOT), ops.stops()]).toEqual(['done', ['w-1', 'w-2', 'w-3']])
+  })
+
   it('does not count for a named node', async () => {
     await ops.start(2)
     await stopAt('w-2', REBOOT)
@@ -47,14 +67,16 @@ describeRollout('the progress of an unfinished job', BED, (bed) => {
     expect([await ops.run(REBOOT), ops.stops().slice(-2)], ops.said).toEqual(['done', ['w-3', 'w-1']])
   })
 
-  it('does not count for the replacement of next month', async () => {
+  it('does not count for the replacement of next week, also after a retry', async () => {
     const sets = new ScaleSetBed(bed)
     await sets.startScaleSets({ workers: { capacity: 2 } })
     await bed.startWorker()
     const spec = { ...REBOOT, reboot: 'replace' as const, machines: sets.spec().machines }
     await stopAt('workers000001', spec)
+    await ops.letDaysPass(2)
+    await stopAt('workers000001', spec)
     const old = sets.machines()
-    await ops.letDaysPass(30)
+    await ops.letDaysPass(5)
 
     expect(await ops.run(spec), ops.said).toBe('done')
     expect(

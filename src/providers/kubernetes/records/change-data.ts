@@ -118,6 +118,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   rollout: z.string().nullable(),
   specPools: TEXTS,
   workedAt: z.string().optional(),
+  progress: z.object({ machines: z.number(), at: z.string() }).optional(),
   named: z.string().optional(),
   again: TEXTS.optional(),
   settings: SETTINGS_CHANGE.nullable(),
