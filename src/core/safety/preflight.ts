@@ -56,7 +56,7 @@ export function nodeHoldups(batch: Batch, facts: ClusterNodes, options: Prefligh
     const mayRun = member.machine.power === 'running' || isSilentWorker(member)
     const isRecovering = recovery === 'do' || !mayRun || (member.node !== null && isMarked(member.node.marks))
     if (holdup === null || (batch.recovery && (isRecovering || member.isBroken))) continue
-    if (isWorker && mayRun) unreadyWorkers.push(holdup)
+    if (isWorker && mayRun && !isContested) unreadyWorkers.push(holdup)
     else why.push(holdup)
   }
   if (unreadyWorkers.length > options.tolerateUnready) why.push(...unreadyWorkers)
@@ -124,8 +124,8 @@ function goingDownElsewhere(alike: ReadonlySet<string>, { members, outsiders }: 
     )
       return []
     const what = `${node.controlPlane ? 'control-plane' : 'etcd'} node ${node.name}`
-    if (node.busyWith !== null)
-      return [`${what} is being taken down by ${node.busyWith}; wait until this tool has finished`]
+    const tool = node.busyWith ?? node.announcedBy
+    if (tool !== undefined) return [`${what} is being taken down by ${tool}; wait until this tool has finished`]
     return node.unschedulable ? [`${what} is cordoned; uncordon it after its maintenance`] : []
   })
 }

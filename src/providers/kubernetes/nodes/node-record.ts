@@ -11,7 +11,7 @@ import { json } from '../records/record-data.js'
 import { isBlank } from './boot-ids.js'
 import { parseMarks } from './mark-data.js'
 import { withNotices } from './notice-data.js'
-import { otherToolAt } from './other-tools.js'
+import { maintenanceIn, otherToolAt } from './other-tools.js'
 
 const TEXT = z.string().nullish()
 const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
@@ -71,6 +71,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const osId = status?.nodeInfo?.machineID ?? ''
   const ready = READINESS[said?.status ?? ''] ?? 'unknown'
   const resources = extendedResourcesIn(status?.allocatable)
+  const maintenance = maintenanceIn(status?.conditions ?? [])
   const plain: NodeRecord = {
     name: metadata.name,
     uid: metadata.uid ?? '',
@@ -102,6 +103,8 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
     ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),
     busyWith: otherToolAt(taints, annotations),
+    // `busyWith` would excuse a broken node. But this maintenance can be the repair of what the change has broken.
+    ...(maintenance !== null && { announcedBy: maintenance }),
     ...((annotations[EXCLUDE_KEY] ?? 'false').toLowerCase() === 'false' ? {} : { isExcluded: true as const }),
     marks: parseMarks(annotations),
     ...(CLAIMS_MARK in annotations && { claims: CLAIMS.safeParse(annotations[CLAIMS_MARK]).data ?? {} }),

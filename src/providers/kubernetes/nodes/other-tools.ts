@@ -13,6 +13,17 @@ const ANNOTATIONS = [
   { key: 'update.node.deckhouse.io/draining', value: null, tool: 'Deckhouse' },
 ]
 
+/** The conditions of Kubernetes 1.37 for work in progress. `MaintenancePlanned` and `Drained` can last for weeks. */
+const CONDITIONS = ['DrainInProgress', 'MaintenanceInProgress', 'GracefulNodeShutdownInProgress']
+
+/** Returns the condition with which another tool announces its work on this node. Null if none. */
+export function maintenanceIn(
+  conditions: readonly { readonly type: string; readonly status: string }[],
+): string | null {
+  const found = conditions.find(({ type, status }) => status === 'True' && CONDITIONS.includes(type))
+  return found === undefined ? null : `another tool (condition ${found.type})`
+}
+
 /** Returns which tool is draining, stopping or updating this node, and its taint or annotation. Null if none. */
 export function otherToolAt(
   taints: readonly { readonly key: string }[],

@@ -12,6 +12,7 @@ import { whyControlPlaneNeeds } from '../../../../src/core/notices/notice-quorum
 import { isEvicted, needsRun, whyNotOver } from '../../../../src/core/notices/notice-state.js'
 import { holdups, quorumHoldups } from '../../../../src/core/safety/preflight.js'
 import { isInService } from '../../../../src/core/strategies/replace/replace-pool.js'
+import { brokenNodes } from '../../../../src/core/workloads/changed-nodes.js'
 import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.js'
 import {
   aBatch,
@@ -133,6 +134,12 @@ describe('a rollout', () => {
     [true, taint('aks-node-termination-handler/preempt')],
     [true, condition('VMEventScheduled', 'Preempt Scheduled: Mon, 02 Mar 2020 19:01:45 GMT')],
     [true, condition('VMEventScheduled', '')],
+    [true, condition('DrainInProgress', '')],
+    [true, condition('MaintenanceInProgress', '')],
+    [true, condition('GracefulNodeShutdownInProgress', '')],
+    [false, condition('MaintenanceInProgress', '', 'False')],
+    [false, condition('MaintenancePlanned', '')],
+    [false, condition('Drained', '')],
     [false, reported({ phase: 'later' })],
     [false, reported({ type: 'Freeze' })],
     [false, condition('NoderollNotice', '', 'False')],
@@ -148,12 +155,19 @@ describe('a rollout', () => {
     })
     const [worker, other, control] = [announced(aWorker('w-1')), aWorker('w-2'), aControl('c-1')]
     const facts = { ...QUORUM, outsiders: [], members: [worker, other] }
-    const waits = (next: Member) =>
-      holdups(aBatch([next]), facts, { tolerateUnready: 0, startStopped: true }).length > 0
+    const waits = (next: Member, tolerateUnready = 0) =>
+      holdups(aBatch([next]), facts, { tolerateUnready, startStopped: true }).length > 0
     const members = [control, announced(aControl('c-2')), aControl('c-3')]
 
     expect([isUnavailable(worker), !isInService(worker), waits(other), waits(worker)]).toEqual(Array(4).fill(isDown))
+    expect([waits(other, 1), waits(worker, 1)]).toEqual([false, isDown])
     expect(quorumHoldups([aBatchNode(control)], { ...facts, members })).toHaveLength(isDown ? 1 : 0)
+  })
+
+  it('still answers for a broken node that another tool repairs', () => {
+    const node = readNode({ metadata: { name: 'w-1' }, ...condition('MaintenanceInProgress', '') })
+
+    expect(brokenNodes([{ ...aWorker('w-1'), node }])).toHaveLength(1)
   })
 })
 
