@@ -125,6 +125,6 @@ function* taskWarnings({ members, task: read }: GoalFacts, spec: JobSpec): Itera
       'alwaysReboots',
       sayNames(unsure.map(nameOf)),
       `noderoll always reboots ${sayNames(unsure.map(nameOf))} after this task, because no program there reports whether that is needed`,
-      'to avoid this, install needrestart or the dnf plugins, or set task.reboot',
+      'to avoid this, set task.reboot, or install the plugins of dnf on hosts that use it',
     )
 }

@@ -20,7 +20,7 @@ exit ${UNSUPPORTED}
  * Asks each tool that the host has, and prints one line for each: `yes`, `no` or `unknown TOOL`. A missing file means
  * `no` only if a kernel hook would create it. needs-restarting also ends with code 1 after an error. On Debian,
  * dnf knows no installed package, and would always answer `no`. Flatcar has only update_engine_client.
- * needrestart knows nothing of a pinned kernel.
+ * needrestart knows nothing of a pinned kernel, and checks no kernel in a container. Its lines begin with its name.
  */
 export const REBOOT_SIGNAL = `
 export LC_ALL=C
@@ -32,7 +32,11 @@ if [ -e /var/run/reboot-required ] || [ -e /var/run/reboot-needed ]; then echo y
 if grep -qs reboot-required /etc/kernel/postinst.d/*; then echo no; fi
 if [ -z "$pinned" ] && has needrestart; then
   ask needrestart -b -k
-  case $said in *'NEEDRESTART-KSTA: '[23]*) echo yes;; *'NEEDRESTART-KSTA: 1'*) echo no;; *) echo unknown needrestart; esac
+  case $code:$said in
+    *'NEEDRESTART-KSTA: '[23]*) echo needrestart yes;;
+    *'NEEDRESTART-KSTA: 1'*) echo needrestart no;;
+    *NEEDRESTART-KSTA*|[1-9]*) echo needrestart unknown
+  esac
 fi
 if has update_engine_client; then
   ask update_engine_client -status
@@ -54,11 +58,14 @@ export function rebootSignalIn(output: string): RebootSignal {
   const lines = output.split('\n')
   const kernel = kernelSignalIn(lines)
   if (kernel?.kind === 'yes') return kernel
-  if (lines.includes('yes')) return { kind: 'yes' }
-  const tool = /^unknown (.*)/m.exec(output)?.[1]
+  // needrestart also compares kernels of different flavours, so its answer counts only if noderoll has none.
+  const said = /^needrestart (.*)/m.exec(output)?.[1]
+  const needrestart = said && (kernel?.kind ?? said)
+  if (lines.includes('yes') || needrestart === 'yes') return { kind: 'yes' }
+  const tool = needrestart === 'unknown' ? 'needrestart' : /^unknown (.*)/m.exec(output)?.[1]
   if (tool !== undefined) return { kind: 'unknown', why: `${printableLine(tool)} gave no answer; fix this program` }
-  if (lines.includes('no')) return { kind: 'no' }
+  if (lines.includes('no') || needrestart === 'no') return { kind: 'no' }
   if (kernel !== null) return { kind: 'no', isOnlyOfKernel: true }
-  const packages = 'needrestart (apt), dnf-plugins-core (dnf 4) or dnf5-plugins (dnf 5)'
-  return { kind: 'unknown', why: `no program reports it; install the package ${packages}` }
+  const remedy = 'with dnf, install dnf-plugins-core or dnf5-plugins; otherwise, reboot the host after each update'
+  return { kind: 'unknown', why: `no program reports it, and /boot lacks the running kernel; ${remedy}` }
 }

@@ -36,6 +36,14 @@ describe('the reboot of one host', () => {
     expect(await one.machines.rebootSignal(ID, deadline())).toMatchObject({ kind })
   })
 
+  it('does not blame needrestart in a container, where it checks no kernel', async () => {
+    await one.sh(`bash -c '${FORGET}'`)
+    await one.hosts.host('w-1').write(NEEDRESTART, '#!/bin/sh\necho NEEDRESTART-VER: 3.6\n', 0o755)
+
+    const why = expect.not.stringContaining('needrestart')
+    expect(await one.machines.rebootSignal(ID, deadline())).toEqual({ kind: 'unknown', why })
+  })
+
   it('does nothing if the host no longer has the boot id', async () => {
     await one.machines.reboot(ID, 'an earlier boot', deadline())
 

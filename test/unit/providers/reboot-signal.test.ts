@@ -45,3 +45,11 @@ it.each([
 ])('a host that %s answers %s', (_, kind, lines) => {
   expect(signalOf('6.1', ['6.1'], ...lines).kind).toBe(kind)
 })
+
+it.each(['yes', 'no', 'unknown'])('uses the answer %s of needrestart only if /boot gives none', (kind) => {
+  const [running, other, newer] = ['6.12.25+rpt-rpi-2712', '6.12.25+rpt-rpi-v8', '6.12.34+rpt-rpi-2712']
+
+  expect(signalOf(running, [running, other], `needrestart ${kind}`)).toEqual({ kind: 'no' })
+  expect(signalOf(running, [running, newer], `needrestart ${kind}`).kind).toBe('yes')
+  expect(signalOf(running, [], `needrestart ${kind}`).kind).toBe(kind)
+})
