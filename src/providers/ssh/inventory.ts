@@ -109,10 +109,11 @@ function hostsWithoutRole(groups: Groups, withRole: ReadonlySet<string>, files: 
   const folders = varsFoldersIn(files)
   const readable: VarsFolders = (folder, name) => orElse(() => folders(folder, name), {})
   const names = [...groups.hostsIn('all')].filter((name) => !withRole.has(name))
+  const own = groups.ownGroups()
   return [...groups.valuesOf(names, readable)].map(([name, variables]) => ({
     name,
     host: { address: orElse(() => addressOf({ name, variables }, undefined).address, name) },
-    unknownGroups: groups.groupsOf(name),
+    unknownGroups: own.get(name) ?? ['ungrouped'],
   }))
 }
 

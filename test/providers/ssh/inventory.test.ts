@@ -25,7 +25,7 @@ it.each([
   ['other group names', '[rack1]\nw-1\n[empty]\n[rack2]\nw-2', /only in rack1, rack2; .*\[nodes:children\]/],
   ['a plugin', 'plugin: amazon.aws.aws_ec2', /inventory plugin.*ansible-inventory --list/],
   ['a script', '#!/bin/sh\necho {}', /inventory script.*ansible-inventory --list/],
-  ['an encrypted file', VAULT, /Ansible Vault.*ansible-inventory --list/],
+  ['an encrypted file', VAULT, /Ansible Vault.*ansible-inventory --list.*decrypted secrets.*init --ssh/],
   ['a lookup in the user', `${NODES}[all:vars]\nansible_user={{ lookup('env', 'x1-secret') }}`, /ansible_user.*lookup/],
 ])('refuses %s', async (_, hosts, message) => {
   const reading = read({ hosts })

@@ -12,7 +12,9 @@ const VARS_FOLDERS = ['group_vars', 'host_vars']
 const YAML_ENDINGS = ['', '.yml', '.yaml', '.json']
 /** Ansible's INVENTORY_IGNORE_EXTS, and the folders that contain no hosts. */
 const IGNORED = /^(?:group_vars|host_vars|vars_plugins)$|\.(?:pyc|pyo|swp|bak|rpm|md|txt|rst|orig|cfg|retry)$/
-const USE_LIST = `save the output of ansible-inventory --list in a file, and set ${FIELD} to this file`
+const USE_LIST =
+  `save the output of ansible-inventory --list in a file, and set ${FIELD} to this file. ` +
+  'That file can contain decrypted secrets. For a spec that needs no inventory, run: noderoll init --ssh'
 
 interface TextFile {
   readonly path: string

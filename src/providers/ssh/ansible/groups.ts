@@ -26,12 +26,10 @@ export class Groups {
     return [...this.#groups.keys()]
   }
 
-  /** Returns the groups that list a host themselves. */
-  groupsOf(host: string): string[] {
-    const own = this.names.filter(
-      (name) => !['all', 'ungrouped'].includes(name) && this.#groups.get(name)?.hosts.has(host),
-    )
-    return own.length > 0 ? own : ['ungrouped']
+  /** Returns the groups that list a host themselves, by host. */
+  ownGroups(): Map<string, string[]> {
+    const named = this.names.filter((name) => !['all', 'ungrouped'].includes(name))
+    return byMember(named, (name) => this.#groups.get(name)?.hosts ?? [])
   }
 
   has(name: string): boolean {
@@ -73,6 +71,8 @@ export class Groups {
   /** Returns the variables of these hosts, in the order of Ansible's VARIABLE_PRECEDENCE and `sort_groups`. */
   valuesOf(hosts: readonly string[], folders: VarsFolders): Map<string, Values> {
     const depths = new Map([['all', 0]])
+    const parents = byMember(this.names, (name) => this.#groups.get(name)?.children ?? [])
+    const wanted = new Set(hosts)
     const groups = [...this.#groups]
       .map(
         ([
@@ -84,17 +84,18 @@ export class Groups {
           name,
           values,
           priority: Number(priority),
-          depth: this.#depthOf(name, depths),
-          members: this.hostsIn(name),
+          depth: this.#depthOf(name, parents, depths),
+          members: [...this.hostsIn(name)].filter((host) => wanted.has(host)),
         }),
       )
       // A host with a role is never ungrouped, even if its first line comes before all sections.
-      .filter(({ name, members }) => name !== 'ungrouped' && hosts.some((host) => members.has(host)))
+      .filter(({ name, members }) => name !== 'ungrouped' && members.length > 0)
       .sort((a, b) => a.depth - b.depth || a.priority - b.priority || (a.name < b.name ? -1 : 1))
     const layers = [...groups, ...groups.map((group) => ({ ...group, values: folders('group_vars', group.name) }))]
+    const layersOf = byMember(layers, ({ members }) => members)
     return new Map(
       hosts.map((host) => {
-        const inherited = layers.filter(({ members }) => members.has(host)).map(({ values }) => values)
+        const inherited = (layersOf.get(host) ?? []).map(({ values }) => values)
         return [host, Object.assign({}, ...inherited, this.#hosts.get(host), folders('host_vars', host))]
       }),
     )
@@ -106,12 +107,22 @@ export class Groups {
     return found
   }
 
-  #depthOf(name: string, known: Map<string, number>): number {
+  #depthOf(name: string, parents: ReadonlyMap<string, readonly string[]>, known: Map<string, number>): number {
     const found = known.get(name)
     if (found !== undefined) return found
-    const parents = [...this.#groups].filter(([, { children }]) => children.has(name))
-    const depth = 1 + Math.max(0, ...parents.map(([parent]) => this.#depthOf(parent, known)))
+    const depth = 1 + Math.max(0, ...(parents.get(name) ?? []).map((parent) => this.#depthOf(parent, parents, known)))
     known.set(name, depth)
     return depth
   }
+}
+
+/** Returns the groups of each member, in their given order. */
+function byMember<T>(groups: readonly T[], membersOf: (group: T) => Iterable<string>): Map<string, T[]> {
+  const found = new Map<string, T[]>()
+  for (const group of groups)
+    for (const member of membersOf(group)) {
+      if (!found.has(member)) found.set(member, [])
+      found.get(member)?.push(group)
+    }
+  return found
 }
