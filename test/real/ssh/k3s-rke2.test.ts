@@ -2,6 +2,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { specText } from '../../../src/local/init/spec-text.js'
 import { surveyCluster } from '../../../src/local/init/survey.js'
+import { readHost } from '../../../src/providers/etcd/on-hosts/processes.js'
+import { deadline } from '../../support/deadline.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf } from '../../support/rollout/jobs.js'
@@ -78,4 +80,23 @@ describeRollout('servers in the layouts of k3s and RKE2, with the spec from init
     expect(end).toMatchObject({ result: { outcome: 'done', state: 'Running', account: { total: 2, changed: 2 } } })
     expect(servers.map(({ boots }) => boots)).toEqual([2, 2])
   })
+})
+
+it('finds etcd in the child of a k3s that logs to a file, and in no other program of that name', async () => {
+  const hosts = await startHosts(['c-1'])
+  onTestFinished(() => hosts.close())
+  const host = hosts.host('c-1')
+  await host.write('/srv/server/db/etcd/config', 'name: c-1\n')
+  await host.write('/srv/start', `/proc/self/exe -c "cd /srv/server; touch $1; sleep infinity; :"; :`)
+  for (const name of ['k3s-server', 'other']) {
+    await host.run(`cp /bin/sh /srv/${name}; systemd-run /srv/${name} /srv/start ${name}`)
+    await waitUntil(() => host.run(`ls /srv/server/${name}`), { for: `the child of ${name}` })
+  }
+  // `run` trims its output, and the dot keeps an empty first line.
+  const read = (script: string, args: readonly string[]): Promise<string> =>
+    host.run(`set -eu -- ${args.join(' ')}; printf .; ${script}`).then((text) => text.slice(1))
+
+  const { processes } = await readHost({ name: host.name, address: host.address, read }, deadline())
+
+  expect(processes).toMatchObject([{ program: 'etcd', command: ['--name=c-1'] }])
 })

@@ -18,15 +18,22 @@ export interface HostReport {
   readonly processes: readonly ServerProcess[]
 }
 
-/** Ignores processes in other networks, such as an etcd that runs as a workload. */
+/**
+ * Ignores processes in other networks, such as an etcd that runs as a workload.
+ * With its option `log`, k3s runs the server in a child named `exe` (k3s: pkg/cli/cmds/log_linux.go).
+ */
 const PROCESSES = `
 echo "boot $(cat /proc/sys/kernel/random/boot_id)"
 echo "hostname $(uname -n)"
 network=$(readlink /proc/self/ns/net)
-for file in $(grep -lxsE 'etcd|kube-apiserver|${K3S_SERVER}' /proc/[0-9]*/comm || true); do
+for file in $(grep -lxsE 'etcd|kube-apiserver|${K3S_SERVER}|exe' /proc/[0-9]*/comm || true); do
   at=\${file%/comm}
   [ "$(readlink "$at/ns/net" || true)" = "$network" ] || continue
-  echo "process \${at#/proc/} $(cat "$file" || true)"
+  name=$(cat "$file" || true)
+  if [ "$name" = exe ]; then
+    name=$(grep -sx ${K3S_SERVER} "/proc/$(sed -n 's/^PPid:[^0-9]*//p' "$at/status")/comm") || continue
+  fi
+  echo "process \${at#/proc/} $name"
   cat "$at/environ" | tr '\\0' '\\n' | grep -E '^ETCD_[A-Z_]*(_URLS|_FILE)=' | sed 's/^/variable /'
   cat "$at/cmdline" | tr '\\0' '\\n' | sed 's/^/argument /'
 done
