@@ -1,6 +1,8 @@
 # The recipe on Debian and Ubuntu. common.sh describes the functions.
 
 SIMULATE_COMMAND='apt-get --simulate upgrade'
+UPGRADE_COMMAND='apt-get update && apt-get install'
+KERNEL_PACKAGES='linux-image-* linux-headers-* linux-modules-*'
 MAKE_ROOM="remove an old kernel with 'apt-get purge'"
 
 export APT_LISTCHANGES_FRONTEND=none APT_LISTBUGS_FRONTEND=none UCF_FORCE_CONFFOLD=1
@@ -36,7 +38,6 @@ update_lists() {
 
 download_lists() {
   mkdir -p "$CACHE/lists/partial" "$CACHE/archives/partial" &&
-    write_preferences &&
     apt_get -o APT::Update::Error-Mode=any update
 }
 
@@ -59,7 +60,7 @@ is_kubernetes_source() {
 write_preferences() {
   eval "$(apt-config shell own Dir::Etc::Preferences/f)"
   {
-    printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$(echo "$KUBERNETES" | xargs)"
+    printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$(excluded_packages)"
     [ ! -f "$own" ] || cat "$own"
   } >"$CACHE/preferences.new" && mv "$CACHE/preferences.new" "$CACHE/preferences"
 }
@@ -78,6 +79,7 @@ not_configured() {
 
 # Only an installed package has its old version in brackets.
 pending_changes() {
+  write_preferences || return
   plan=$(upgrade --simulate) && echo "$plan" | awk '$1 == "Inst" { print $2, ($3 ~ /^\[/ ? $3 " " $4 : "- " $3) }' | tr -d '[]('
 }
 
@@ -85,13 +87,31 @@ newer_packages() {
   apt_get --simulate --ignore-hold --allow-change-held-packages dist-upgrade | awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }'
 }
 
+installed_packages() {
+  dpkg-query -W -f '${db:Status-Status} ${Package}\n' "$@" 2>/dev/null |
+    awk '$1 !~ /^(not-installed|config-files)$/ { print $2 }'
+}
+
 system_packages() {
-  dpkg-query -W -f '${db:Status-Status} ${Package}\n' libc6 systemd openssl 'linux-image-*' 2>/dev/null |
-    awk '$1 == "installed" { print $2 }'
+  installed_packages libc6 systemd openssl 'linux-image-*'
 }
 
 offered_packages() {
-  apt-cache -o "Dir::State::Lists=$CACHE/lists" -o "Dir::Cache=$CACHE" madison "$@" | awk '$NF == "Packages" { print $1 }'
+  apt-cache -o "Dir::State::Lists=$CACHE/lists" -o "Dir::Cache=$CACHE" madison "$@" |
+    sed -n '/ Packages$/s/^ *\([^ ]*\) *|[^|]*| */\1 /p'
+}
+
+# A list has the name of its Release file, but ends with its own key.
+# shellcheck disable=SC2016
+index_times() {
+  sources=$(cat)
+  apt-get -o "Dir::State::Lists=$CACHE/lists" -o "Dir::Cache=$CACHE" indextargets --format '$(FILENAME) $(METAKEY) $(DESCRIPTION)' |
+    while read -r list key source; do
+      echo "$sources" | grep -qxF -e "$source" || continue
+      prefix=${list%"$(echo "$key" | sed 's/_/%5f/g; s,/,_,g')"*}
+      line=$(grep -hs '^Date:' "${prefix}InRelease" "${prefix}Release" | head -n 1)
+      [ -z "$line" ] || date -u -d "${line#Date: }" +%s || :
+    done
 }
 
 check_host() {
@@ -101,12 +121,25 @@ check_host() {
 
 locked_release() { :; }
 
+check_release() { :; }
+
 say_hold() {
   echo "keep it with: apt-mark hold $1"
 }
 
 new_kernels() {
   echo "$pending" | grep -E '^linux-image-(unsigned-)?[0-9]+[.][0-9]+[.]' | grep -v -e -dbg
+}
+
+# Many updates build the initramfs again, and update-initramfs writes the new file beside the old one.
+spare_initramfs_kib() {
+  du -k "/boot/initrd.img-$1" 2>/dev/null | total
+}
+
+# Automatic updates can have installed a kernel alone.
+next_boot_loses_modules() {
+  [ "$(installed_packages "linux-modules-*$(installed_kernels | tail -n 1)" | wc -l)" -lt \
+    "$(installed_packages "linux-modules-*$(uname -r)" | wc -l)" ]
 }
 
 # Prints the packages of old kernels that `apt-get autoremove` would remove. Their names contain the release without its
@@ -117,9 +150,12 @@ unused_kernel_packages() {
   kept=$({ uname -r && pinned_kernel && installed_kernels | tail -n 1; } | sed 's/-[a-z].*//')
   old=$(without "$kept" "$(installed_kernels | sed 's/-[a-z].*//')")
   [ "$removes" = true ] && [ -n "$old" ] || return 0
-  apt_get --simulate --fix-broken autoremove | OLD=$old awk '
+  removable=$(apt_get --simulate --fix-broken autoremove | awk '$1 ~ /^(Remv|Purg)$/ { print $2 }')
+  # apt would remove the extra modules of an image that stays.
+  staying=$(without "$removable" "$(installed_packages 'linux-image-*')" | sed '/-dbg/d; s/-unsigned//; s/^linux-image-//; s/-[a-z].*//')
+  echo "$removable" | OLD=$(without "$staying" "$old") awk '
     BEGIN { split(ENVIRON["OLD"], old) }
-    $1 ~ /^(Remv|Purg)$/ && $2 ~ /^linux-|-(modules|kernel)-/ { for (at in old) if (index($2 "-", "-" old[at] "-")) print $2 }'
+    /^linux-|-(modules|kernel)-/ { for (at in old) if (index($1 "-", "-" old[at] "-")) print $1 }'
 }
 
 unused_kernels() {

@@ -6,11 +6,14 @@
 #   pending_changes       prints `NAME FROM TO` for each change of `install_updates`; `-` stands for no version
 #   newer_packages        prints all packages that have a newer version, also those that are left out
 #   system_packages       prints the installed ones of libc, systemd, OpenSSL and the kernel
-#   offered_packages      prints those of its arguments that a repository has
+#   offered_packages      prints `NAME SOURCE` for those of its arguments that a repository has
+#   index_times           reads sources, and prints the time of each index in seconds
 #   locked_release        describes the releases that the repositories hide
+#   spare_initramfs_kib   prints the space in /boot that a kernel like this one needs only during its installation
+#   next_boot_loses_modules  succeeds if the newest installed kernel has fewer packages of modules than the running one
 #   new_kernels           prints one line for each pending kernel
 #   unused_kernels        prints the releases that `install_updates` removes
-#   check_host, check_space_for_packages, say_hold, download_updates, install_updates
+#   check_host, check_release, check_space_for_packages, say_hold, download_updates, install_updates
 
 . ./repositories.sh
 . ./kernels.sh
@@ -23,7 +26,7 @@ use_host_proxy
 KUBERNETES='kubelet* kubeadm* kubectl* kubernetes* kube-apiserver* kube-controller-manager* kube-scheduler* kube-proxy*
 k3s* rke2* k0s*'
 # The URLs of their repositories, also on a mirror.
-KUBERNETES_URLS='[/.](pkgs|packages)[.]k8s[.]io/|/core:?/stable:?/v1[.]|//apt[.]kubernetes[.]io|kubernetes-(xenial|el7)|//rpm[.]rancher[.]io/'
+KUBERNETES_URLS='[/.](pkgs|packages)[.]k8s[.]io/(.*/)?core|/core:?/stable:?/v1[.]|//apt[.]kubernetes[.]io|kubernetes-(xenial|el7)|//rpm[.]rancher[.]io/'
 RUNTIME='containerd|containerd[.]io|moby-containerd|cri-o|runc|crun'
 # A short list of packages names these first, in this order.
 IMPORTANT='^(linux-image-.*|kernel)$ ^kubelet$ ^(containerd|containerd[.]io|cri-o|runc)$ ^(libc6|glibc)$ ^systemd$
@@ -34,6 +37,7 @@ IMPORTANT='^(linux-image-.*|kernel)$ ^kubelet$ ^(containerd|containerd[.]io|cri-
 CACHE=/var/cache/noderoll-patch
 CHANGE=${NODEROLL_CHANGE:-}
 ENABLE='enable the repositories of its distribution, or renew its subscription'
+OLD_INDEX_DAYS=90
 NEWLINE='
 '
 # Names the change for which the index is frozen.
@@ -48,6 +52,7 @@ refuse() {
   exit 1
 }
 
+# The plan never hides a warning with the label `old index:`, `locked release:` or `pinned kernel:` behind others.
 warn() {
   echo "noderoll-warning: $1"
 }
@@ -95,14 +100,30 @@ ERRORS
   return 1
 }
 
-# Without the repository of its distribution, a host would look current for ever.
-check_system_repository() {
+# Sets `libc` and `offered`.
+find_system_repositories() {
+  offered=
   system=$(system_packages)
   libc=$(echo "$system" | grep -m 1 -xE 'libc6|glibc') || return 0
   # shellcheck disable=SC2086
   offered=$(offered_packages $system)
+}
+
+# Only the newest index counts, because that of a stable release never changes. A mirror can be frozen on purpose.
+check_index_age() {
+  [ -n "$offered" ] || return 0
+  newest=$(echo "$offered" | cut -d ' ' -f 2- | sort -u | index_times | sort -n | tail -n 1)
+  [ $(($(date +%s) - ${newest:-0})) -gt $((OLD_INDEX_DAYS * 86400)) ] || return 0
+  age='have no date'
+  [ -z "$newest" ] || age="last changed on $(date -u -d "@$newest" +%F)"
+  warn "old index: the repositories of the distribution $age, so this host can miss updates. Unless they are frozen on purpose, check the mirror, the security repository and the end of support"
+}
+
+# Without the repository of its distribution, a host would look current for ever.
+check_system_repository() {
+  [ -n "$libc" ] || return 0
   [ -n "$offered" ] || refuse "this host cannot get updates, because no repository offers $libc; $ENABLE"
-  echo "$offered" | grep -qx "$libc" || warn "no repository offers $libc, so this host can miss updates; $ENABLE"
+  echo "$offered" | grep -q "^$libc " || warn "no repository offers $libc, so this host can miss updates; $ENABLE"
 }
 
 # Sets `broken`. To finish the installation of a kubelet would be an upgrade of Kubernetes.
@@ -119,11 +140,26 @@ plan_updates() {
   pending=$(echo "$updates" | cut -d ' ' -f 1 | uniq)
   refuse_kubernetes "$(echo "$changes" | cut -d ' ' -f 1)" 'the updates would change Kubernetes' \
     'remove the setting that overrides exclusions, such as disable_excludes'
+  check_modules
+}
+
+# Prints patterns in one line. A new kernel would replace a pinned one as the default of the boot loader.
+# A half-installed kernel still needs its other packages.
+excluded_packages() {
+  {
+    echo "$KUBERNETES"
+    [ -z "$(pinned_kernel)" ] || matching "$KERNEL_PACKAGES" "$broken" >/dev/null || echo "$KERNEL_PACKAGES"
+  } | xargs
+}
+
+# matching PATTERNS NAMES
+matching() {
+  echo "$2" | grep -xE "$(echo "$1" | tr ' ' '\n' | sed 's/[*]/.*/')"
 }
 
 # refuse_kubernetes NAMES WHAT REMEDY
 refuse_kubernetes() {
-  found=$(echo "$1" | grep -xE "$(echo "$KUBERNETES" | tr ' ' '\n' | sed 's/[*]/.*/')") || return 0
+  found=$(matching "$KUBERNETES" "$1") || return 0
   refuse "$2 ($(say_names "$found")); $3"
 }
 

@@ -1,6 +1,8 @@
 # The recipe on RHEL, Fedora and their relatives, with dnf 4 or 5. common.sh describes the functions.
 
 SIMULATE_COMMAND='dnf --assumeno upgrade'
+UPGRADE_COMMAND='dnf --refresh upgrade'
+KERNEL_PACKAGES='kernel*'
 MAKE_ROOM="remove an old kernel with 'dnf remove'"
 # A host needs the scripts of these packages to boot, to accept a login, or to run pods.
 VITAL="kernel|kmod|dracut|grub|shim|microcode|glibc|systemd|openssl|openssh|$RUNTIME"
@@ -26,7 +28,7 @@ frozen_dnf() {
 }
 
 upgrade() {
-  frozen_dnf --exclude="$(echo "$KUBERNETES" | xargs | tr ' ' ,)" upgrade "$@"
+  frozen_dnf --exclude="$(excluded_packages | tr ' ' ,)" upgrade "$@"
 }
 
 # dnf keeps its first copy of a key in the cache, also after the host has got a new one.
@@ -84,7 +86,16 @@ system_packages() {
 }
 
 offered_packages() {
-  frozen_dnf -q --setopt='disable_excludes=all,*' repoquery --available --queryformat '%{name}\n' "$@" | awk 'NF == 1'
+  frozen_dnf -q --setopt='disable_excludes=all,*' repoquery --available --queryformat '%{name} %{repoid}\n' "$@" | awk 'NF == 2'
+}
+
+# The cache has a folder for each URL that an id has had. Each refresh touches a file in the current one.
+# shellcheck disable=SC2012
+index_times() {
+  while read -r id; do
+    used=$(ls -t "$CACHE/dnf/$id"-????????????????/repodata/* 2>/dev/null | head -n 1)
+    grep -soE '<timestamp>[0-9]+' "${used%/*}/repomd.xml" | cut -d '>' -f 2
+  done
 }
 
 # The repositories of Amazon Linux show only the installed release, unless a variable names another.
@@ -108,6 +119,20 @@ locked_release() {
     echo "Amazon Linux after $(chosen_release), because releasever is not latest"
 }
 
+# A major release, such as 9, still gets each minor one. The last file belongs to subscription-manager.
+check_release() {
+  warn_of_lock '^' /etc/dnf/vars/releasever 'correct that file' ||
+    warn_of_lock '^' /etc/yum/vars/releasever 'correct that file' ||
+    warn_of_lock '^releasever *= *' /etc/dnf/dnf.conf 'remove releasever there' ||
+    warn_of_lock '.*"releaseVer": *"' /var/lib/rhsm/cache/releasever.json "run 'subscription-manager release --unset'" || :
+}
+
+# warn_of_lock PREFIX FILE REMEDY
+warn_of_lock() {
+  release=$(sed -nE "s/$1([0-9]+[.][0-9.]+).*/\\1/p" "$2" 2>/dev/null | head -n 1)
+  [ -n "$release" ] && warn "locked release: this host gets only the updates of $release, as $2 shows; to get later ones, $3"
+}
+
 say_hold() {
   echo "add $1 to excludepkgs in /etc/dnf/dnf.conf"
 }
@@ -115,6 +140,10 @@ say_hold() {
 new_kernels() {
   echo "$updates" | awk '$1 ~ /^kernel[0-9.]*(-(uek|rt|64k|debug|ml|lt))?(-core)?$/ { sub(/-core$/, "", $1); print $1, $3 }' | sort -u
 }
+
+spare_initramfs_kib() { echo 0; }
+
+next_boot_loses_modules() { false; }
 
 # dnf keeps `installonly_limit` kernels, with the running one. It removes the others before it builds the new initramfs.
 unused_kernels() {

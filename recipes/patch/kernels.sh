@@ -14,8 +14,20 @@ installed_kernels() {
 
 check_pinned_kernel() {
   pinned=$(pinned_kernel)
-  [ -z "$pinned" ] || { uname -r && installed_kernels; } | grep -qxF -e "$pinned" ||
+  [ -n "$pinned" ] || return 0
+  { uname -r && installed_kernels; } | grep -qxF -e "$pinned" ||
     refuse "$PINNED_KERNEL names no installed kernel; write the output of 'uname -r' into that file, or delete it"
+  warn "pinned kernel: this host stays on $pinned, and gets no kernel updates; to end that, delete $PINNED_KERNEL"
+}
+
+# Ubuntu's modules for NVIDIA can need a driver that conflicts with the old modules. apt then upgrades only the kernel.
+# A package with a release in its name belongs to an old kernel.
+check_modules() {
+  [ -z "$(pinned_kernel)" ] || return 0
+  [ -n "$(new_kernels)" ] || next_boot_loses_modules || return 0
+  modules=$(without "$pending" "$(newer_packages)" | grep -E '^(linux|kernel.*)-modules' | grep -vE -e '-[0-9]+[.][0-9]+[.]' | sort -u | xargs)
+  [ -z "$modules" ] ||
+    refuse "the new kernel would start without its modules, because their update is held or would remove a package. Drain the node, end any hold, and run '$UPGRADE_COMMAND $modules' on the host. To keep the running kernel, run 'mkdir -p ${PINNED_KERNEL%/*} && uname -r >$PINNED_KERNEL'"
 }
 
 # Changes with each new kernel or initramfs, which also contains the microcode.
@@ -52,6 +64,8 @@ check_space() {
   size=$(installed_kernels | tail -n 1 | kernels_kib)
   [ -n "$size" ] || return 0
   free=$({ free_kib /boot && echo "$unused" | kernels_kib; } | total)
-  must_fit /boot $(($(new_kernels | wc -l) * size * 105 / 100)) "$free" "$MAKE_ROOM, or enlarge /boot"
+  needed=$(($(new_kernels | wc -l) * size))
+  [ $needed = 0 ] || needed=$((needed + $(spare_initramfs_kib "$(installed_kernels | tail -n 1)")))
+  must_fit /boot $((needed * 105 / 100)) "$free" "$MAKE_ROOM, or enlarge /boot"
   [ "$free" -ge "$size" ] || warn "/boot is almost full, so an update that builds the initramfs again can fail; $MAKE_ROOM"
 }

@@ -39,11 +39,15 @@ export const DEB: PackageFormat = {
     await writeFile(join(repository, `${file}.entry`), `${control}${place}\n`)
   },
 
-  async index(repository, label) {
+  async index(repository, label, date) {
     const entries = (await readdir(repository)).filter((file) => file.endsWith('.entry'))
     const index = (await Promise.all(entries.map((file) => readFile(join(repository, file), 'utf8')))).join('')
     await writeFile(join(repository, 'Packages'), index)
-    const release = [`Date: ${new Date().toUTCString()}`, 'SHA256:', ` ${sha256(index)} ${index.length} Packages`]
+    const release = [
+      `Date: ${(date ?? new Date()).toUTCString()}`,
+      'SHA256:',
+      ` ${sha256(index)} ${index.length} Packages`,
+    ]
     await writeFile(join(repository, 'Release'), lines(label ? [`Label: ${label}`, ...release] : release))
   },
 

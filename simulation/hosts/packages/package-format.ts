@@ -23,7 +23,7 @@ export interface ExamplePackage {
 export interface PackageFormat {
   /** Builds a package in the empty folder `work`, and writes it into `repository`. */
   build(one: ExamplePackage, work: string, repository: string): Promise<void>
-  index(repository: string, label?: string): Promise<void>
+  index(repository: string, label?: string, date?: Date): Promise<void>
   /** Gives a host a repository that must be signed with the key in `keyFile`. Replaces an entry with the same URL and id. */
   addSigned(host: SimulatedHost, id: string, url: string, keyFile: string): Promise<void>
   /** Gives a host an empty package database and this one repository. Then installs the named packages. */

@@ -13,6 +13,8 @@ export class PackageRepository {
   isDown = false
   /** The name in the next index of apt. */
   label = 'example'
+  /** The date in the next index, if that is not the present. */
+  date: Date | undefined
   /** The last published version of each package. */
   readonly versions = new Map<string, string>()
   #key: SigningKey | null = null
@@ -46,7 +48,7 @@ export class PackageRepository {
   /** Adds packages. Their older versions stay. */
   async publish(packages: readonly ExamplePackage[]): Promise<void> {
     for (const one of packages) await this.#format.build(one, await mkdtemp(join(this.#folder, 'build-')), this.#files)
-    await this.#format.index(this.#files, this.label)
+    await this.#format.index(this.#files, this.label, this.date)
     await this.#key?.sign(this.#files)
     for (const { name, version } of packages) this.versions.set(name, version)
   }

@@ -47,8 +47,9 @@ export function rpmFormat(programs: string | null): PackageFormat {
       await run('rpmbuild', ['-bb', '--buildroot', join(work, 'root'), ...defines, join(work, 'spec')], { env })
     },
 
-    async index(repository) {
-      await run('createrepo_c', ['--quiet', '--no-database', repository], { env })
+    async index(repository, _, date) {
+      const dated = date ? [`--revision=${Math.floor(date.getTime() / 1000)}`, '--set-timestamp-to-revision'] : []
+      await run('createrepo_c', ['--quiet', '--no-database', ...dated, repository], { env })
     },
 
     async addSigned(host, id, url, keyFile) {

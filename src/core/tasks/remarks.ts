@@ -2,14 +2,26 @@ import { byCause } from '../findings/by-cause.js'
 import { type Finding, warning } from '../findings/finding.js'
 import type { HostAnswer } from './task.js'
 
+/**
+ * `patch` puts one of these labels before a colon if a host gets no updates. Long lists keep their start, and some
+ * findings of each code. So these come first, and have their own codes.
+ */
+const CODE_OF_LABEL: ReadonlyMap<string | undefined, string> = new Map([
+  ['old index', 'oldIndex'],
+  ['locked release', 'lockedRelease'],
+  ['pinned kernel', 'pinnedKernel'],
+])
+const OTHER = 'taskRemark'
+
 /** Returns what the hosts have said besides their verdict. */
 export function taskRemarks(task: string, answers: ReadonlyMap<string, HostAnswer> | undefined): Finding[] {
   const remarks = [...(answers ?? [])].flatMap(([name, answer]) =>
     remarksIn(task, answer).map((reason) => ({ name, reason, remedy: null })),
   )
-  return byCause(remarks).map(({ names, reason }) =>
-    warning('taskRemark', names, `task ${task} on ${names}: ${reason}`),
-  )
+  const codeOf = (reason: string): string => (task === 'patch' && CODE_OF_LABEL.get(reason.split(':')[0])) || OTHER
+  return byCause(remarks)
+    .map(({ names, reason }) => warning(codeOf(reason), names, `task ${task} on ${names}: ${reason}`))
+    .sort((a, b) => Number(a.code === OTHER) - Number(b.code === OTHER))
 }
 
 function remarksIn(task: string, { kind, why, warnings = [], reboot }: HostAnswer): readonly string[] {

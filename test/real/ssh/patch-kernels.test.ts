@@ -26,7 +26,7 @@ describe.each(PATCHED_SYSTEMS)('the kernels of the recipe patch, with %s on %s',
   }
 
   it('installs one kernel after another into a small /boot', async () => {
-    const { host } = await withRoomFor(3.5)
+    const { host } = await withRoomFor(manager === 'apt' ? 4 : 3.5)
 
     for (const kernel of [2, 3, 4, 10]) await patchTo(kernel)
 
@@ -42,7 +42,9 @@ describe.each(PATCHED_SYSTEMS)('the kernels of the recipe patch, with %s on %s',
 
     await repository.publish(aKernel(manager, 2))
 
-    expect(await run('check')).toMatch(/^refused: the updates need 5 MiB in \/boot, but only 2 MiB will be free/)
+    expect(await run('check')).toMatch(
+      `refused: the updates need ${manager === 'apt' ? 8 : 5} MiB in /boot, but only 2 MiB will be free`,
+    )
     await expect(run('prepare')).rejects.toMatchObject({ code: 1 })
   })
 
@@ -102,6 +104,7 @@ describe.each(PATCHED_SYSTEMS)('the kernels of the recipe patch, with %s on %s',
     await build('#2 of another day')
     expect(await signal()).toMatchObject({ kind: 'yes' })
     await build('$(uname -v)')
+    await host.write('/usr/bin/needrestart', '#!/bin/sh\necho NEEDRESTART-KSTA: 3\n', 0o755)
     expect(await signal()).toMatchObject({ kind: 'no' })
 
     await repository.publish([aPackage('tool', 2, { after: 'echo microcode >>/boot/initrd.img-$(uname -r)' })])

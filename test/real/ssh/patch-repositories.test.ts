@@ -46,6 +46,17 @@ describe.each(PATCHED_SYSTEMS)('the repositories of the recipe patch, with %s on
     expect(await run('check')).toMatch(ONE_UPDATE)
   })
 
+  it('continues without the repository of Kubernetes at pkgs.k8s.io, but not without that of CRI-O', async () => {
+    const { host, repository } = await withOneUpdate()
+    const url = `${repository.url}pkgs.k8s.io/core:/stable:/v1.32/`
+    await host.run(`echo '${manager === 'apt' ? `deb ${url} /` : `[more]\nbaseurl=${url}`}' >>${sources}`)
+    expect(await run('check')).toMatch(ONE_UPDATE)
+
+    await host.run(`sed -i 's,/core:,/addons:/cri-o:,' ${sources}`)
+
+    expect(await run('check')).toMatch(/^refused: repository \S+ cannot be read/)
+  })
+
   it('names a missing repository without its token', async () => {
     const { host, repository } = await withOneUpdate()
     const server = new URL(repository.url).host

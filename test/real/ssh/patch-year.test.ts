@@ -28,7 +28,7 @@ describeRollout('a year with the recipe patch', {}, (bed) => {
     for (const host of hosts) {
       await repository.addSignedTo(host, 'example', 'valid')
       await kubernetes.addSignedTo(host, 'kubernetes', 'valid')
-      await installKernel(host, 'apt', 3.5)
+      await installKernel(host, 'apt', 4)
     }
     await bed.startWorker()
     const month = async (number: number, ...more: ExamplePackage[]): Promise<void> => {

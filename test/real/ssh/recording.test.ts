@@ -34,13 +34,13 @@ describeRollout('the scenes on hosts', {}, (bed) => {
     await repository.publish(aKernel('apt', 1))
     await installKernel(first, 'apt', 4)
     await first.run(`mkdir -p /etc/noderoll; uname -r | tee ${DEFAULT_KERNEL} >/etc/noderoll/pinned-kernel`)
-    await repository.publish(aKernel('apt', 2))
+    await repository.publish([aPackage('openssl', 2), ...aKernel('apt', 2)])
     await record.startWorker()
 
     await record.rollout('pinned-kernel', spec)
     await record.files('pinned-kernel', first, /pinned-kernel.*effect\/after/)
 
-    expect(await kernelsOn(first)).toEqual([1, 2])
+    expect(await kernelsOn(first)).toEqual([1])
   })
 
   it('an update of services, and one that is rolled back', async () => {

@@ -10,6 +10,7 @@ interface Request {
 }
 
 const KUBERNETES = /^(kube|k3s|rke2|k0s)/
+const KERNEL = /^(linux-|kernel)/
 const WANTED_KERNEL = `cat /etc/noderoll/pinned-kernel || ls /boot | sed -n 's/^vmlinuz-//p' | sort -V | tail -n 1`
 
 /** After a patch, each selected host has the versions that the repository had at the start, and runs its newest kernel. */
@@ -18,11 +19,13 @@ export function packagesWitness(repository: PackageRepository, hosts: readonly S
     const offered = new Map(repository.versions)
     const lacksOf = async (host: SimulatedHost, reboots: boolean): Promise<string[]> => {
       const installed = (await repository.installedOn(host)).split(' ').map((one) => one.split('='))
+      const isPinned = (await host.run('cat /etc/noderoll/pinned-kernel || :')) !== ''
       const old = [...offered].flatMap(([name, wanted]) => {
         const has = installed.flatMap(([one, version = '']) => (one === name ? version : []))
         const isOld =
           has.length > 0 && has.every((version) => version.localeCompare(wanted, 'en', { numeric: true }) < 0)
-        return isOld && !KUBERNETES.test(name) ? `${host.name} has ${name} ${has}, not ${wanted}` : []
+        const mayStay = KUBERNETES.test(name) || (isPinned && KERNEL.test(name))
+        return isOld && !mayStay ? `${host.name} has ${name} ${has}, not ${wanted}` : []
       })
       const [running, wanted = running] = (await host.run(`uname -r; ${WANTED_KERNEL}`)).split('\n')
       return reboots && running !== wanted ? [...old, `${host.name} runs kernel ${running}, not ${wanted}`] : old
