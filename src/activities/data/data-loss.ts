@@ -2,7 +2,14 @@ import { failure } from '../../api/failures.js'
 import { type BatchNode, batchNodeName, START_POSITION } from '../../core/choice/batch.js'
 import { planRollout } from '../../core/choice/plan.js'
 import type { Work } from '../../core/choice/work.js'
-import { dataVerdict, erasesDisks, type HeldData, tempDiskWarnings } from '../../core/data/data-loss.js'
+import {
+  dataVerdict,
+  erasesDisks,
+  erasesTempDisk,
+  type HeldData,
+  tempDiskVerdict,
+  tempDiskWarnings,
+} from '../../core/data/data-loss.js'
 import { hasUnknownNode, type VolumeHost, volumesOn } from '../../core/data/local-volumes.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
 import { type Cause, type Finding, isRefusal, refusal, sayFinding, warning } from '../../core/findings/finding.js'
@@ -22,7 +29,7 @@ export async function dataRefusals(input: StartInput): Promise<Finding[]> {
     verdict: { skippedPools },
   } = input
   const { rollout, only, startStopped } = input.spec
-  if (!rollout || !facts.members.some(({ need }) => isErased(need))) return []
+  if (!rollout || !facts.members.some(({ need, machine }) => isErased(need) || machine.hasTempDisk)) return []
   const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
   const works = groups.flatMap((group) => group.works)
   return (await checkData(input, works)).filter(isRefusal)
@@ -39,14 +46,25 @@ async function checkData({ step, spec, facts }: CheckInput, works: readonly Work
   if (erased.length + stopped.length === 0) return []
   const volumes = await readLocalVolumes(step)
   if (volumes.kind === 'forbidden')
-    return [(erased.length > 0 ? refusal : warning)('volumesUnchecked', 'cluster', volumes.reason, volumes.remedy)]
+    return [
+      (erased.length > 0 || stopped.some(erasesTempDisk) ? refusal : warning)(
+        'volumesUnchecked',
+        'cluster',
+        volumes.reason,
+        volumes.remedy,
+      ),
+    ]
   const isDedicated = hasDedicatedEtcd(facts)
   const heldBy = ({ member }: Work): HeldData => ({
     name: nameOf(member),
     etcdMember: runsEtcd(member, isDedicated),
     volumes: volumes.on(hostOf(member)),
   })
-  return [...dataVerdict(erased.map(heldBy), spec.acceptDataLoss), ...tempDiskWarnings(stopped.map(heldBy))]
+  return [
+    ...dataVerdict(erased.map(heldBy), spec.acceptDataLoss),
+    ...tempDiskVerdict(stopped.filter(erasesTempDisk).map(heldBy), spec.acceptDataLoss),
+    ...tempDiskWarnings(stopped.filter((work) => !erasesTempDisk(work)).map(heldBy)),
+  ]
 }
 
 /** The last check before a change. A provisioner can create a volume on the node at any time during the rollout. */
@@ -54,13 +72,16 @@ export async function mustLoseNoData(
   step: Step,
   { spec, node }: { readonly spec: RolloutSpec; readonly node: BatchNode },
 ): Promise<void> {
-  if (!isErased(node)) return
+  if (!isErased(node) && !node.losesTempDisk) return
   const volumes = await readLocalVolumes(step)
+  // An older version may have begun this resize without the permission, and with a warning.
+  if (volumes.kind === 'forbidden' && !isErased(node)) return
   if (volumes.kind === 'forbidden') throw failure('NotAllowed', sayFinding(volumes))
   const name = batchNodeName(node)
   const labels = (await step.connections.cluster.node(name, step.attempt.signal))?.labels ?? null
   const held: HeldData = { name, etcdMember: node.etcdMember, volumes: volumes.on({ name, labels }) }
-  const refusals = dataVerdict([held], spec.acceptDataLoss).filter(isRefusal).map(sayFinding)
+  const verdict = isErased(node) ? dataVerdict : tempDiskVerdict
+  const refusals = verdict([held], spec.acceptDataLoss).filter(isRefusal).map(sayFinding)
   if (refusals.length > 0) throw failure('PreflightFailed', refusals.join('; '))
 }
 

@@ -36,6 +36,8 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly isUnchanged?: true
   /** True if noderoll cordons the node, but does not drain it. */
   readonly keepsPods?: true
+  /** True if the stop erases a temporary disk of the machine. */
+  readonly losesTempDisk?: true
   /** True if noderoll adds a machine before it drains this node. Missing if the strategy never adds machines. */
   readonly surge?: boolean
   /** True if the node waits for its turn before its cordon, because its drain can conflict with others. */

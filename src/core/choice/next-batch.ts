@@ -1,3 +1,4 @@
+import { erasesTempDisk } from '../data/data-loss.js'
 import { type Finding, note, sayFinding } from '../findings/finding.js'
 import { goesAlone } from '../hosts/host-rules.js'
 import { stopsWholeHost } from '../hosts/whole-hosts.js'
@@ -154,6 +155,7 @@ function toBatchNode(facts: RolloutFacts, work: Work): BatchNode {
     ...(zoneOf(member) === '' ? {} : { zone: zoneOf(member) }),
     ...(surge === undefined ? {} : { surge }),
     ...(need.drains ? {} : { keepsPods: true as const }),
+    ...(erasesTempDisk(work) && { losesTempDisk: true }),
     ...(how === 'return' && wasOnlyCordoned(member) && { isUnchanged: true }),
   }
 }

@@ -8,6 +8,9 @@ import { sayVolume } from './local-volumes.js'
 
 const NO_LOSS: AcceptedLoss = { volumes: [], storageClasses: [], etcdMembers: false }
 
+/** cloud-init mounts Azure's temporary disk at /mnt, Azure's agent at /mnt/resource, and Windows as D:. */
+const ON_TEMP_DISK = /^(\/+mnt(\/|$)|\/dev\/disk\/(azure\/(resource|local)|cloud\/azure_resource)|[dD]:)/
+
 /** The data on the disks of one machine. */
 export interface HeldData {
   readonly name: string
@@ -20,13 +23,16 @@ export function erasesDisks({ how, member }: Pick<Work, 'how' | 'member'>): bool
   return how !== 'return' && isErased(member.need)
 }
 
+/** A reboot only powers the machine off, which keeps that disk. */
+export function erasesTempDisk({ how, member }: Pick<Work, 'how' | 'member'>): boolean {
+  return how === 'roll' && member.machine.hasTempDisk === true && member.need.strategy === 'restart'
+}
+
 /** Decides whether noderoll may erase the disks of these machines. An accepted loss causes a warning. */
 export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedLoss | undefined): Finding[] {
   const accepted = acceptDataLoss ?? NO_LOSS
-  const isAccepted = ({ name, storageClass }: VolumeRecord): boolean =>
-    accepted.volumes.includes(name) || accepted.storageClasses.includes(storageClass)
   const findings: Finding[] = []
-  const lost = sayVolumes(held, (volume) => !isAccepted(volume))
+  const lost = sayVolumes(held, (volume) => !isAccepted(volume, accepted))
   if (lost !== null)
     findings.push(
       refusal(
@@ -36,7 +42,7 @@ export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedL
         'Move the data and delete these volumes, or list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
       ),
     )
-  const givenUp = sayVolumes(held, isAccepted)
+  const givenUp = sayVolumes(held, (volume) => isAccepted(volume, accepted))
   if (givenUp !== null)
     findings.push(
       warning(
@@ -62,6 +68,23 @@ export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedL
   return findings
 }
 
+/** Decides whether noderoll may erase the temporary disks of these machines. Other volumes cause a warning. */
+export function tempDiskVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedLoss | undefined): Finding[] {
+  const lost = sayVolumes(
+    held,
+    (one) => ON_TEMP_DISK.test(one.path ?? '') && !isAccepted(one, acceptDataLoss ?? NO_LOSS),
+  )
+  if (lost === null) return tempDiskWarnings(held)
+  return [
+    refusal(
+      'temporaryDiskErased',
+      lost,
+      `a stop erases the temporary disk, and these local PersistentVolumes are on its usual paths, such as /mnt: ${lost}`,
+      'Move the data and delete these volumes. If they are on another disk, or may be lost, list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
+    ),
+  ]
+}
+
 /** Kubernetes does not report on which disk of its node a volume is, so this is only a warning. */
 export function tempDiskWarnings(held: readonly HeldData[]): Finding[] {
   const volumes = sayVolumes(held, () => true)
@@ -74,6 +97,10 @@ export function tempDiskWarnings(held: readonly HeldData[]): Finding[] {
       `Check that these local PersistentVolumes are on other disks: ${volumes}`,
     ),
   ]
+}
+
+function isAccepted({ name, storageClass }: VolumeRecord, accepted: AcceptedLoss): boolean {
+  return accepted.volumes.includes(name) || accepted.storageClasses.includes(storageClass)
 }
 
 function sayVolumes(held: readonly HeldData[], isNamed: (volume: VolumeRecord) => boolean): string | null {

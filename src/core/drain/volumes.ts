@@ -12,6 +12,8 @@ export interface VolumeRecord extends PodVolume {
   readonly name: string
   /** The zones in which pods can use this PersistentVolume. Empty if it works in all zones. */
   readonly zones: readonly string[]
+  /** For the types `local` and `hostPath`. */
+  readonly path?: string | undefined
   /** Empty if the volume has no class. */
   readonly storageClass: string
   readonly claim: { readonly namespace: string; readonly name: string } | null

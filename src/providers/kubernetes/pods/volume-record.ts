@@ -27,8 +27,8 @@ const VOLUME = z.object({
     accessModes: z.array(z.string()).nullish(),
     storageClassName: TEXT,
     persistentVolumeReclaimPolicy: TEXT,
-    local: z.object({}).nullish(),
-    hostPath: z.object({}).nullish(),
+    local: z.object({ path: TEXT }).nullish(),
+    hostPath: z.object({ path: TEXT }).nullish(),
   }),
   status: z.object({ phase: TEXT }).nullish(),
 })
@@ -53,6 +53,7 @@ export function readVolume(item: unknown): VolumeRecord {
     ...(status?.phase === 'Released' && { isReleased: true }),
     ...(servesManyNodes(spec.accessModes ?? []) && { servesManyNodes: true }),
     isNodePath: Boolean(spec.local ?? spec.hostPath),
+    path: (spec.local ?? spec.hostPath)?.path ?? undefined,
     nodeTerms: terms.map(({ matchExpressions, matchFields }) =>
       labelSelector({ matchExpressions: [...(matchExpressions ?? []), ...(matchFields ?? [])] }),
     ),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { dataVerdict, erasesDisks, tempDiskWarnings } from '../../../../src/core/data/data-loss.js'
+import { dataVerdict, erasesDisks, tempDiskVerdict, tempDiskWarnings } from '../../../../src/core/data/data-loss.js'
 import { volumesOn } from '../../../../src/core/data/local-volumes.js'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
 import { listsOf } from '../../../../src/core/findings/lists.js'
@@ -73,4 +73,21 @@ it.each([
 it('warns about temporary disks only if the machine has a local volume', () => {
   expect(tempDiskWarnings(HELD).map(sayFinding)).toEqual([VOLUME])
   expect(tempDiskWarnings([{ name: 'w-1', etcdMember: false, volumes: [] }]).map(sayFinding)).toEqual([])
+})
+
+it.each([
+  ['/mnt', 'refusal'],
+  ['/mnt/resource/db', 'refusal'],
+  ['/dev/disk/azure/resource-part1', 'refusal'],
+  ['D:\\db', 'refusal'],
+  ['/mnt2/db', 'warning'],
+  ['/dev/disk/azure/scsi1/lun0', 'warning'],
+  ['/var/lib/rancher/k3s/storage/mnt', 'warning'],
+])('a volume at %s gets a %s before a stop erases the temporary disk', (path, level) => {
+  const held = [{ name: 'w-1', etcdMember: true, volumes: [readVolume(aVolume('db', { hostPath: { path } }))] }]
+
+  expect(tempDiskVerdict(held, undefined)).toMatchObject([{ level }])
+  expect(tempDiskVerdict(held, { volumes: [], storageClasses: ['fast'], etcdMembers: false })).toMatchObject([
+    { level: 'warning' },
+  ])
 })
