@@ -1,6 +1,7 @@
 import type { RecordKind } from '../core/access/permissions.js'
 import type { NamedNodes, NodeAccount } from '../core/account/account.js'
 import type { AccountedJob } from '../core/account/account-of.js'
+import type { PoolCapacity } from '../core/capacity/pool-capacity.js'
 import type { ChangeEvent } from '../core/change/events.js'
 import type { Proof, Verdict } from '../core/change/verdict.js'
 import type { OpenChange } from '../core/change/view.js'
@@ -192,6 +193,8 @@ export interface PlanReport {
   readonly change?: ChangeDescription
   /** The state of every node. Older noderoll versions do not set this field. */
   readonly account?: NodeAccount
+  /** The CPUs and memory of each pool that gets another size. Missing if there is none. */
+  readonly capacity?: readonly PoolCapacity[]
   /** The nodes in the order in which noderoll changes them, grouped by pool. Contains at most 100 node names. */
   readonly order: readonly PlannedGroup[]
   readonly nodeCount: number

@@ -20,6 +20,8 @@ export interface ClusterPods {
   /** The workloads with a pod that is not Ready, has crashed or is gone. */
   suspects(): WorkloadId[]
   of(id: WorkloadId): PodRecord[]
+  /** Also includes the running pods of no workload. `mentioning` saves the time for pods that lack this text. */
+  all(mentioning?: string): PodRecord[]
   /** The most Ready pods that this worker has seen at once. */
   mostReady(id: WorkloadId): number
   /** Lowers `mostReady`, because pods that were scaled away are not lost. */

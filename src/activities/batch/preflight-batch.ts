@@ -8,6 +8,7 @@ import { holdups, type PreflightFacts } from '../../core/safety/preflight.js'
 import { controlNodes } from '../../core/safety/quorum.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { rulesOf } from '../../core/strategies/rules.js'
+import { shortageAfter } from '../capacity/room-for-batch.js'
 import { readFacts } from '../cluster/facts.js'
 import { isHostBack } from '../cluster/host-reads.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -41,6 +42,8 @@ export const preflightBatch = defineStep<'preflightBatch'>(
           why.push(...degradedNodes(facts.changes, facts.members))
         if (why.length > 0 && (await isHostBack(step, facts))) return { why, atOnce: true }
         if (why.length === 0) why.push(...(await whyPodsWouldStrand(step, spec, facts, batch)))
+        const shortage = why.length === 0 && (await shortageAfter(step, spec, facts, batch, running))
+        if (shortage) return { why: [shortage.why], remedies: shortage.remedies }
         return why.length === 0 ? { done: true } : { why, remedies: preflightRemedies(batch, facts.members) }
       },
     })

@@ -1,9 +1,11 @@
+import { type PoolCapacity, poolCapacities } from '../../core/capacity/pool-capacity.js'
+import type { Resize } from '../../core/capacity/resize.js'
+import { shortageFindings } from '../../core/capacity/shortage.js'
 import { takesDown } from '../../core/choice/batch.js'
 import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { asReturned, tiedPods } from '../../core/drain/ties.js'
 import { type Finding, impact } from '../../core/findings/finding.js'
-import type { Size } from '../../core/model/machine.js'
 import type { Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { type PodRecord, podName } from '../../core/pods.js'
@@ -24,6 +26,7 @@ import {
 } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { ReadBudgets } from '../batch/budgets.js'
+import { readResizes } from '../capacity/read-resizes.js'
 import { moveObstacles } from '../drain/move-obstacles.js'
 import { volumeReader } from '../drain/read-volumes.js'
 import { readExternalServices } from '../drain/route-reader.js'
@@ -35,6 +38,7 @@ const MOST_PODS = 20_000
 
 export interface Impact {
   readonly findings: readonly Finding[]
+  readonly capacity?: readonly PoolCapacity[]
   /** The checks that only this plan has left out. */
   readonly unchecked: readonly Finding[]
   /** The pods on the nodes that the plan changes. */
@@ -51,7 +55,7 @@ export interface Impact {
 export async function readImpact(
   step: Step,
   spec: RolloutSpec,
-  facts: Pick<RolloutFacts, 'pools'> & { readonly nodes: readonly NodeRecord[] },
+  facts: Pick<RolloutFacts, 'pools' | 'members'> & { readonly nodes: readonly NodeRecord[] },
   works: readonly Work[],
   readBudgets: ReadBudgets,
 ): Promise<Impact> {
@@ -63,11 +67,12 @@ export async function readImpact(
   const pods = await volumes.addTo(listed)
   const names = new Set(members.map(({ node }) => node?.name))
   const disturbed = pods.filter(({ nodeName }) => names.has(nodeName ?? ''))
-  const [drains, daemonSets, warnings] = await Promise.all([
-    plannedDrains(step, facts.pools, members),
+  const [resizes, daemonSets, warnings] = await Promise.all([
+    readResizes(step, [...new Set(works.filter(({ how }) => how !== 'return').map(({ member }) => member))]),
     existingDaemonSets(step, disturbed),
     missingPermissions(step, spec, disturbed),
   ])
+  const drains = plannedDrains(facts.pools, members, resizes)
   const exposed = exposedWorkloads({ pods, drains })
   const budgets = exposed.length > 0 || disturbed.some(({ runsToEnd }) => runsToEnd) ? await readBudgets() : []
   const { nodes } = facts
@@ -81,8 +86,19 @@ export async function readImpact(
   const services = mayCutOffBalancers(drained, spec.drain) ? await readExternalServices(step) : []
   const returning = new Set(works.filter((work) => !takesDown(work)).map(({ member }) => member.node?.name))
   const withoutSpare = disturbed.filter(({ nodeName }) => drains.get(nodeName ?? '')?.hasSpare === false)
+  const placed = pods.filter(({ nodeName }) => nodeName !== null)
+  const shortages = spec.job?.undo
+    ? []
+    : shortageFindings({ nodes: nodes.map(asReturned), pods: placed, policy: policies.workloads }, resizes)
   return {
-    findings: [...planImpact({ ...read, obstacles }), ...settleAdvice(services ?? []), ...notes, ...warnings],
+    ...(resizes.length > 0 && { capacity: poolCapacities(facts.members, pods, resizes) }),
+    findings: [
+      ...shortages,
+      ...planImpact({ ...read, obstacles }),
+      ...settleAdvice(services ?? []),
+      ...notes,
+      ...warnings,
+    ],
     unchecked: [...(services === null ? [BALANCERS_UNCHECKED] : []), ...volumes.unchecked],
     disturbed,
     unready: pods.filter(
@@ -113,24 +129,17 @@ async function readPods({ connections, attempt }: Step): Promise<{ pods: PodReco
   }
 }
 
-async function plannedDrains(
-  { connections: { machines }, attempt }: Step,
+function plannedDrains(
   pools: RolloutFacts['pools'],
   members: readonly Member[],
-): Promise<Map<string, PlannedDrain>> {
+  resizes: readonly Resize[],
+): Map<string, PlannedDrain> {
   const drains = new Map<string, PlannedDrain>()
-  const sizes = new Map<string, Size | null>()
+  const sizes = new Map(resizes.map(({ node, to, fallbacks }) => [node.name, [to, ...fallbacks]]))
   for (const { node, machine, need, pool: name } of members) {
     if (node === null || !need.drains) continue
     const pool = pools.find((one) => one.name === name)
-    const offerings = pool?.settings.offerings ?? []
-    const newSizes = new Map<string, Size>()
-    for (const offering of offerings.includes(machine.offering) ? [] : offerings) {
-      if (!sizes.has(offering))
-        sizes.set(offering, (await machines.sizeOf?.(machine, offering, attempt.signal)) ?? null)
-      const size = sizes.get(offering)
-      if (size) newSizes.set(offering, size)
-    }
+    const newSizes = new Map(sizes.get(node.name)?.map((size) => [size.offering, size]))
     const surge = pool?.limits?.maxSurge
     const hasSpare = isToDelete({ ...need, how: 'roll' }) && !(surge && 'count' in surge && surge.count === 0)
     drains.set(node.name, { hasSpare, size: machine, newSizes })

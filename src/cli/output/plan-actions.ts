@@ -1,5 +1,6 @@
 import type { PlannedGroup, PlanReport } from '../../api/activities.js'
 import { sayMoment } from '../../core/admission/hold.js'
+import { sayCapacity } from '../../core/capacity/pool-capacity.js'
 import type { ChangeDescription, PoolAction } from '../../core/description/description.js'
 import { sayIrreversible, sayPoolAction, sayTotals } from '../../core/description/say.js'
 import { counted, sayNames } from '../../core/progress.js'
@@ -19,7 +20,7 @@ export function actionLines(plan: PlanReport, isVerbose: boolean): string[] {
   const others = isVerbose ? [] : [...new Set(change.pools.map(({ pool }) => pool))].slice(FEW_POOLS)
   const rest = [`and ${counted(others.length, 'more pool')}: ${sayNames(others, 3)} (--verbose)`, 'all pools together:']
   return [
-    ...change.pools.flatMap((action) => (others.includes(action.pool) ? [] : poolBlock(action, change, schedule))),
+    ...change.pools.flatMap((action) => (others.includes(action.pool) ? [] : poolBlock(action, change, plan))),
     ...(others.length === 0 ? [] : indented([...rest, ...indented(sayTotals(change))])),
     ...ruleLines(schedule),
   ]
@@ -39,13 +40,15 @@ export function orderLines({ order = [] }: PlanReport): string[] {
   return order.flatMap(groupLines)
 }
 
-function poolBlock(action: PoolAction, change: ChangeDescription, schedule: Schedule | undefined): string[] {
+function poolBlock(action: PoolAction, change: ChangeDescription, { schedule, capacity = [] }: PlanReport): string[] {
   const [head, ...details] = sayPoolAction(action, change)
   const staged = action.kind === 'recover' ? undefined : schedule?.pools.find(({ pool }) => pool === action.pool)
   const stages = staged === undefined ? [] : [`stages: ${sayStages(staged.stages, schedule)}`]
   const title = `  pool ${action.pool}: ${head}`
   const named = action.names.map((_, index) => `${title} (${sayNames(action.names, index + 1, action.nodes)})`)
-  const lines = [...details, ...stages].map((line) => `    ${line}`)
+  const isLastOfPool = action === change.pools.findLast(({ pool }) => pool === action.pool)
+  const room = capacity.filter(({ pool }) => isLastOfPool && pool === action.pool).map(sayCapacity)
+  const lines = [...details, ...room, ...stages].map((line) => `    ${line}`)
   const fitting = named.filter((line) => line.length <= LINE).at(-1)
   return fitting ? [fitting, ...lines] : [title, `    ${sayNames(action.names, 1, action.nodes)}`, ...lines]
 }

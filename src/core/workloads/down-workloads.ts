@@ -10,6 +10,9 @@ import { belongsToNode, mayFit, type Room } from './room.js'
 import { repelsSuccessor, whyNoRoomBeside } from './successor-room.js'
 import { byWorkload, isServing, type WorkloadId } from './workload.js'
 
+const START_FIRST =
+  'To start the new pod first, set drain.startFirst: auto. This needs the role noderoll-start-first (deploy/start-first.yaml)'
+
 /** A workload whose Ready pods all run on one node that the rollout drains. */
 export interface Exposed {
   readonly id: WorkloadId
@@ -48,12 +51,20 @@ export function* downWorkloads(facts: ImpactFacts, rooms: readonly Room[]): Iter
     const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
     const line = `${id} will be down until a new pod is Ready: ${which} on ${node}`
     if (!isToMove(exposed, facts)) {
-      yield impact('workloadDown', id, line)
+      yield impact('workloadDown', id, line, mayStartFirst(exposed, facts, rooms) ? START_FIRST : null)
       continue
     }
     const why = whyNotMoved(exposed, facts, rooms)
     if (why !== null) yield impact('workloadDown', id, `${line}. drain.startFirst cannot move it, because ${why}`)
   }
+}
+
+function mayStartFirst(exposed: Exposed, facts: ImpactFacts, rooms: readonly Room[]): boolean {
+  return (
+    isToMove(exposed, { ...facts, policy: { ...facts.policy, startFirst: 'auto' } }) &&
+    (exposed.pod.volumes ?? []).every(({ servesManyNodes }) => servesManyNodes) &&
+    whyNotMoved(exposed, facts, rooms) === null
+  )
 }
 
 function isGuarded({ node, serving, pod }: Exposed, facts: ImpactFacts, rooms: readonly Room[]): boolean {

@@ -4,10 +4,10 @@ import { isAwaitedJob, podVerdict } from '../drain/filters.js'
 import { operatorKind } from '../drain/operator-budgets.js'
 import { graceSecondsOf, timeForGrace } from '../drain/slow-pods.js'
 import { type Finding, failingAt, impact, withRemedies } from '../findings/finding.js'
-import { type PodRecord, podName, type Resources } from '../pods.js'
+import { type PodRecord, podName } from '../pods.js'
 import { downWorkloads, exposedWorkloads, isToMove, repellingPods, whyNotMoved } from './down-workloads.js'
 import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
-import { freeAfterResize, isEnough, mayFit, type Room, roomOn } from './room.js'
+import { freeAfterResize, isEnough, mayFit, type Room, roomOn, sayResources } from './room.js'
 import { isFinished, workloadOf } from './workload.js'
 
 const MOST_OF_A_KIND = 20
@@ -187,8 +187,4 @@ function* movingPods(
     for (const pod of room.pods)
       if (pod.controller !== null && podVerdict(pod, facts.policy, facts).kind === 'evict') yield { pod, room, drain }
   }
-}
-
-function sayResources({ cpu, memoryMiB }: Resources): string {
-  return `${Number(Math.max(0, cpu).toFixed(3))} CPU and ${Math.round(Math.max(0, memoryMiB))} MiB`
 }

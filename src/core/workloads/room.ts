@@ -1,3 +1,4 @@
+import { allocatableAfter } from '../capacity/resize.js'
 import type { Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, type Resources, selectsLabels, tolerates } from '../pods.js'
@@ -18,12 +19,9 @@ export function roomOn(node: NodeRecord, pods: readonly PodRecord[]): Room {
   return { node, labels, pods, free: { cpu: free('cpu'), memoryMiB: free('memoryMiB') } }
 }
 
-/** Returns the resources of the drained node after a resize, if the system reserves as much as it does now. */
+/** Returns the resources of the drained node after a resize. */
 export function freeAfterResize({ node, pods }: Room, from: Size, to: Size): Resources {
-  const { free } = roomOn(node, pods.filter(belongsToNode))
-  const after = (resource: keyof Resources) =>
-    free[resource] + (to[resource] ?? Infinity) - (from[resource] ?? node[resource] ?? 0)
-  return { cpu: after('cpu'), memoryMiB: after('memoryMiB') }
+  return roomOn({ ...node, allocatable: allocatableAfter(node, from, to) }, pods.filter(belongsToNode)).free
 }
 
 export function belongsToNode(pod: PodRecord): boolean {
@@ -54,4 +52,8 @@ export function mayFit(pod: PodRecord, { node, labels, pods, free }: Room): bool
     (pod.volumes ?? []).every(allowsNode) &&
     !pods.some((other) => isAvoided(other) || hasItsPort(other))
   )
+}
+
+export function sayResources({ cpu, memoryMiB }: Resources): string {
+  return `${Number(Math.max(0, cpu).toFixed(3))} CPU and ${Math.round(Math.max(0, memoryMiB))} MiB`
 }

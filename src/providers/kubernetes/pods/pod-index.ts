@@ -1,7 +1,7 @@
 import type { PodRecord } from '../../../core/pods.js'
 import { isFinished, isServing, type WorkloadId, workloadOf } from '../../../core/workloads/workload.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
-import { podRecord, readPod, type WirePod } from './pod-record.js'
+import { MIRROR, podRecord, readPod, type WirePod } from './pod-record.js'
 
 export interface IndexedPod {
   readonly uid: string
@@ -9,7 +9,7 @@ export interface IndexedPod {
   readonly node: string
   readonly isServing: boolean
   readonly isSuspect: boolean
-  /** As JSON, which needs a fraction of the memory of its objects. Empty for a pod of no workload. */
+  /** As JSON, which needs a fraction of the memory of its objects. Empty for a finished pod of no workload. */
   readonly text: string
 }
 
@@ -17,14 +17,14 @@ export function indexedPod(item: unknown): IndexedPod {
   const wire = readPod(item)
   const pod = podRecord(wire, Date.now())
   const id = workloadOf(pod)
-  const metadata = { ...wire.metadata, annotations: pod.annotations }
+  const metadata = { ...wire.metadata, annotations: { ...pod.annotations, ...(pod.mirror && { [MIRROR]: '' }) } }
   return {
     uid: pod.uid,
     id,
     node: isFinished(pod) ? '' : (pod.nodeName ?? ''),
     isServing: isServing(pod),
     isSuspect: !isServing(pod) || pod.crash !== undefined,
-    text: id === null ? '' : JSON.stringify({ ...wire, metadata }),
+    text: id === null && isFinished(pod) ? '' : JSON.stringify({ ...wire, metadata }),
   }
 }
 
@@ -52,8 +52,8 @@ export class PodIndex {
 
   remove(uid: string): void {
     const pod = this.#pods.get(uid)
-    if (!pod?.id) return
     this.#pods.delete(uid)
+    if (!pod?.id) return
     const siblings = this.#byWorkload.get(pod.id)
     siblings?.delete(pod)
     if (siblings?.size === 0) this.#byWorkload.delete(pod.id)
@@ -65,6 +65,7 @@ export class PodIndex {
       const pods = this.#of(id)
       return pods.length < most || pods.some((pod) => pod.isSuspect)
     }
+    const recordOf = ({ text }: IndexedPod): PodRecord => podRecord(JSON.parse(text) as WirePod, nowMs())
     return {
       sinceMs: this.#sinceMs,
       workloads: () => [...this.#byWorkload.keys()],
@@ -72,7 +73,8 @@ export class PodIndex {
       workloadsOn: (name) => [
         ...new Set([...this.#pods.values()].flatMap(({ node, id }) => (node === name && id) || [])),
       ],
-      of: (id) => this.#of(id).map(({ text }): PodRecord => podRecord(JSON.parse(text) as WirePod, nowMs())),
+      of: (id) => this.#of(id).map(recordOf),
+      all: (mentioning = '') => [...this.#pods.values()].filter(({ text }) => text.includes(mentioning)).map(recordOf),
       mostReady: (id) => this.#mostReady.get(id) ?? 0,
       wants: (id, wanted) => {
         if (wanted === 0 && !this.#byWorkload.has(id)) this.#mostReady.delete(id)
@@ -86,8 +88,8 @@ export class PodIndex {
   }
 
   #add(pod: IndexedPod): void {
+    if (pod.text !== '') this.#pods.set(pod.uid, pod)
     if (pod.id === null) return
-    this.#pods.set(pod.uid, pod)
     this.#byWorkload.set(pod.id, (this.#byWorkload.get(pod.id) ?? new Set<IndexedPod>()).add(pod))
   }
 

@@ -5,6 +5,8 @@ import { NEEDS, podNeeds } from './pod-needs.js'
 import { POD_STATUS, podStatus } from './pod-status.js'
 import { runsToEnd } from './runs-to-end.js'
 
+export const MIRROR = 'kubernetes.io/config.mirror'
+
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
 /** A list that may be missing: the API server omits empty lists. */
@@ -78,7 +80,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     overdueSeconds: secondsSince(graceEndsMs, nowMs),
     graceSeconds: spec?.terminationGracePeriodSeconds ?? undefined,
     finalizers: metadata.finalizers ?? [],
-    mirror: 'kubernetes.io/config.mirror' in (metadata.annotations ?? {}),
+    mirror: MIRROR in (metadata.annotations ?? {}),
     controller:
       controller === undefined
         ? null

@@ -47,7 +47,7 @@ function impactOf(
   more: Partial<ImpactFacts> = {},
 ): string[] {
   return planImpact({
-    nodes: [aNode('w-1', { allocatable }), aNode('w-2', { allocatable, ...other })],
+    nodes: [aNode('w-1', { ...SIZE, allocatable }), aNode('w-2', { allocatable, ...other })],
     pods: pods.map(aPod),
     drains: new Map([['w-1', { hasSpare: false, size: SIZE, newSizes: new Map(), ...drain }]]),
     policy: DRAIN_POLICY,
@@ -115,6 +115,14 @@ describe('the impact of a plan', () => {
     expect(line).toEqual(
       why === null ? undefined : expect.stringMatching(`will be down.*cannot move it, because .*${why}`),
     )
+  })
+
+  it.each<[string, Partial<PodRecord>, boolean]>([
+    ['a Deployment', WEB, true],
+    ['a pinned pod', { ...WEB, nodeTerms: having({ 'metadata.name': 'w-1' }) }, false],
+    ['a volume for one node', { ...WEB, volumes: [{ isNodePath: false, nodeTerms: [] }] }, false],
+  ])('advises drain.startFirst and its role only if they can help: %s', (_, pod, helps) => {
+    expect(/will be down.*drain.startFirst: auto.*noderoll-start-first/.test(impactOf([pod]).join())).toBe(helps)
   })
 
   it('names a selected pod that keeps its successor out of its zone', () => {

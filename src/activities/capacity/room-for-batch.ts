@@ -1,0 +1,51 @@
+import { type Resize, shrinks } from '../../core/capacity/resize.js'
+import { blockingShortage, type Shortage } from '../../core/capacity/shortage.js'
+import type { Change } from '../../core/change/change.js'
+import { type Batch, isDrained, type RunningNode } from '../../core/choice/batch.js'
+import { asReturned } from '../../core/drain/ties.js'
+import { isMarked } from '../../core/model/marks.js'
+import type { ClusterNodes, Member } from '../../core/model/member.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { isCreatedSince } from '../../core/workloads/pod-health.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
+import { volumeReader } from '../drain/read-volumes.js'
+import type { Step } from '../run/define-step.js'
+import { readResizes } from './read-resizes.js'
+
+/** Returns why the pods would lack room after this batch and the nodes in progress have shrunk, or null. */
+export async function shortageAfter(
+  step: Step,
+  spec: RolloutSpec,
+  { members, outsiders, changes }: ClusterNodes & { readonly changes: readonly Change[] },
+  batch: Batch,
+  running: readonly RunningNode[] = [],
+): Promise<Shortage | null> {
+  const policy = workloadPolicy(spec)
+  if (spec.job?.undo || policy.recovery === 'ignore') return null
+  const membersOf = (jobs: readonly Pick<RunningNode, 'machineId'>[]): Member[] =>
+    members.filter(({ machine }) => jobs.some(({ machineId }) => machineId === machine.id))
+  // The pods of a node that is down do not run anyway, and its change may be the repair.
+  const chosen = membersOf(batch.nodes.filter(isDrained)).filter(({ node }) => node?.ready === 'ready')
+  if (!(await readResizes(step, chosen)).some(shrinks)) return null
+
+  const begun = [...chosen, ...membersOf(running.filter(({ isQueued }) => !isQueued))]
+  const withSpare = new Set([...batch.nodes, ...running].flatMap(({ node, surge }) => (surge ? node : [])))
+  const resizes = [...(await readResizes(step, begun)), ...begun.flatMap(unreportedResize)].map(
+    (one): Resize => ({ ...one, hasSpare: withSpare.has(one.node.name) }),
+  )
+  const nodes = members.flatMap((one) => (one.node && begun.includes(one) ? asReturned(one.node) : (one.node ?? [])))
+  // A pod that was Pending before the change has not lost its node to a drain.
+  const sinceMs = Math.min(...changes.map(({ since }) => Date.parse(since)))
+  const pods = (await step.connections.cluster.allPods('recent', step.attempt.signal))
+    .all()
+    .filter((pod) => pod.nodeName !== null || isCreatedSince(pod, sinceMs, Date.now()))
+  const facts = { nodes: [...nodes, ...outsiders], pods: await volumeReader(step).addTo(pods), policy }
+  return blockingShortage(facts, resizes)
+}
+
+/** The machine of a node in progress can have a size that its Node does not show yet. */
+function unreportedResize(member: Member): Resize[] {
+  const { pool, node, machine } = member
+  const isDue = member.need.differences.some(({ kind }) => kind === 'offerings')
+  return node && isMarked(node.marks) && !isDue ? [{ pool, node, from: machine, to: machine, fallbacks: [] }] : []
+}

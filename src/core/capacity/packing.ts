@@ -1,0 +1,111 @@
+import type { NodeRecord } from '../model/node.js'
+import { isWatched } from '../offer/offer-of-node.js'
+import type { PodRecord } from '../pods.js'
+import type { WorkloadPolicy } from '../spec.js'
+import { isPlaceholder } from '../workloads/pod-health.js'
+import { belongsToNode, isEnough, mayFit, type Room, roomOn } from '../workloads/room.js'
+import { isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
+import { allocatableAfter, type Resize } from './resize.js'
+
+export interface CapacityFacts {
+  /** A node that noderoll will return to service must be given in that state. */
+  readonly nodes: readonly NodeRecord[]
+  /** Pods without a node take room first, but never count as a shortage. */
+  readonly pods: readonly PodRecord[]
+  readonly policy: WorkloadPolicy
+}
+
+interface Bin {
+  /** The node without pods, and without a limit of CPUs and memory. */
+  readonly rules: Room
+  room: Room
+}
+
+const NO_NODE = ''
+
+/** Returns the pods that have a node now, and would find none after these resizes. */
+export function podsLeftOver(facts: CapacityFacts, resizes: readonly Resize[]): PodRecord[] {
+  const podsOn = byNode(facts.pods.filter(takesRoom))
+  const resized = new Map(resizes.map((one) => [one.node.name, one]))
+  const [bins, moving, tooLarge]: [Bin[], PodRecord[], PodRecord[]] = [[], [], []]
+  let holdsOwnPods = true
+  for (const node of facts.nodes) {
+    const [resize, pods] = [resized.get(node.name), podsOn.get(node.name) ?? []]
+    if (resize === undefined) {
+      bins.push(binOf(node, pods))
+      continue
+    }
+    const needed = pods.filter((pod) => (pod.mirror || workloadOf(pod) !== null) && isWatched(pod, facts.policy))
+    const leaving = needed.filter((pod) => !belongsToNode(pod))
+    const bin = binOf({ ...node, allocatable: allocatableAfter(node, resize.from, resize.to) }, [])
+    for (const pod of needed.filter(belongsToNode)) if (!add(bin, pod)) tooLarge.push(pod)
+    const trial: Bin = { ...bin }
+    holdsOwnPods &&= leaving.every((pod) => add(trial, pod))
+    moving.push(...leaving)
+    if (!resize.hasSpare) bins.push(bin)
+  }
+  if (holdsOwnPods) return tooLarge
+  schedule(podsOn.get(NO_NODE) ?? [], bins)
+  return [...tooLarge, ...schedule(moving, bins)]
+}
+
+/** A placeholder gives way to each other pod. A terminating pod of a ReplicaSet already has its successor. */
+export function takesRoom(pod: PodRecord): boolean {
+  return !isFinished(pod) && !isPlaceholder(pod) && !(pod.terminating && isReplacedAtOnce(workloadOf(pod) ?? ''))
+}
+
+export function byNode(pods: readonly PodRecord[]): Map<string, PodRecord[]> {
+  const groups = new Map<string, PodRecord[]>(pods.map(({ nodeName }) => [nodeName ?? NO_NODE, []]))
+  for (const pod of pods) groups.get(pod.nodeName ?? NO_NODE)?.push(pod)
+  return groups
+}
+
+/** Gives each pod the emptiest node, as the scheduler does. Pods with few nodes go first, then the large ones. */
+function schedule(pods: readonly PodRecord[], bins: readonly Bin[]): PodRecord[] {
+  const allowedFor = allowedBins(bins)
+  // A pod that no node accepts at any size does not lack room.
+  const queue = pods.map((pod) => ({ pod, allowed: allowedFor(pod) })).filter(({ allowed }) => allowed.length > 0)
+  queue.sort((a, b) => a.allowed.length - b.allowed.length || weightOf(b.pod) - weightOf(a.pod))
+  return queue.flatMap(({ pod, allowed }) => {
+    let [best, most]: [Bin | null, number] = [null, -Infinity]
+    for (const bin of allowed) {
+      const free = freeShare(bin.room)
+      if (free > most && mayFit(pod, bin.room)) [best, most] = [bin, free]
+    }
+    return best !== null && add(best, pod) ? [] : pod
+  })
+}
+
+function allowedBins(bins: readonly Bin[]): (pod: PodRecord) => readonly Bin[] {
+  const found = new Map<string, readonly Bin[]>()
+  return (pod) => {
+    const { tolerations, nodeTerms, volumes = [], extendedResources = [] } = pod
+    const needs = JSON.stringify([tolerations, nodeTerms, volumes.map((one) => one.nodeTerms), extendedResources])
+    const accepts = ({ rules }: Bin): boolean =>
+      mayFit(pod, rules) && extendedResources.every((name) => rules.node.resources?.[name])
+    const allowed = found.get(needs) ?? bins.filter(accepts)
+    found.set(needs, allowed)
+    return allowed
+  }
+}
+
+function binOf(node: NodeRecord, pods: readonly PodRecord[]): Bin {
+  const room = roomOn(node, pods)
+  return { room, rules: { ...room, pods: [], free: { cpu: Infinity, memoryMiB: Infinity } } }
+}
+
+function add(bin: Bin, pod: PodRecord): boolean {
+  if (!isEnough(bin.room.free, pod)) return false
+  bin.room = roomOn(bin.room.node, [...bin.room.pods, pod])
+  return true
+}
+
+function freeShare({ node, free }: Room): number {
+  const { cpu, memoryMiB } = node.allocatable ?? node
+  return free.cpu / (cpu || 1) + free.memoryMiB / (memoryMiB || 1)
+}
+
+/** Only for the order. General-purpose machines have 4 GiB for each CPU. */
+function weightOf({ requests }: PodRecord): number {
+  return Math.max(requests.cpu, requests.memoryMiB / 4096)
+}

@@ -1,0 +1,85 @@
+import { expectedFailure, type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
+import type { NodeRecord } from '../model/node.js'
+import { namesTheNode } from '../offer/placement.js'
+import { type PodRecord, podName } from '../pods.js'
+import { counted, sayNames } from '../progress.js'
+import type { Remedy } from '../remedies/remedy.js'
+import { belongsToNode, mayFit, type Room, roomOn, sayResources } from '../workloads/room.js'
+import { workloadOf } from '../workloads/workload.js'
+import { byNode, type CapacityFacts, podsLeftOver } from './packing.js'
+import { allocatableAfter, type Resize, shrinks, sumOf, withFallbacks } from './resize.js'
+
+export interface Shortage {
+  readonly why: string
+  readonly remedies: readonly Remedy[]
+  /** The workload that may add nodes for all these pods. */
+  readonly autoscaler: string | null
+}
+
+/** These add nodes for Pending pods. Azure's own autoscaler follows metrics, and does not see such pods. */
+const AUTOSCALER = /^Deployment \S+\/(\S+-)?(cluster-autoscaler|karpenter)(-(?!operator)\S+)?$/
+
+/** Returns why these nodes must not get their new size now, or null. */
+export function blockingShortage(facts: CapacityFacts, resizes: readonly Resize[]): Shortage | null {
+  const shortages = [resizes, ...withFallbacks(resizes)].map((one) => shortageOf(facts, one))
+  return shortages.find((one) => one?.autoscaler === null) ?? null
+}
+
+/** `resizes` has the order of the plan: a pool that grows helps only the pools after it. Names the first failure. */
+export function* shortageFindings(facts: CapacityFacts, resizes: readonly Resize[]): Iterable<Finding> {
+  const done: Resize[] = []
+  for (const pool of new Set(resizes.map((one) => one.pool))) {
+    const own = resizes.filter((one) => one.pool === pool)
+    const [first, ...fallbacks] = [own, ...withFallbacks(own)].map((one) => shortageOf(facts, one, done))
+    const fallback = fallbacks.find((one) => one?.autoscaler === null)
+    done.push(...own)
+    if (first?.autoscaler === null) {
+      const reason = `pool ${pool} would be too small, so noderoll will stop before it has changed all nodes: ${first.why}`
+      yield failingAt('placement', withRemedies(expectedFailure('poolTooSmall', pool, reason), first.remedies))
+      return
+    }
+    if (first) {
+      const remedy = `noderoll relies on ${first.autoscaler} to add them. Check that it covers these pods, and that its limits allow this`
+      yield warning('poolNeedsAutoscaler', pool, `pool ${pool} needs more nodes: ${first.why}`, remedy)
+    }
+    if (fallback) {
+      const reason = `a fallback size of pool ${pool} is too small, and can stop the rollout: ${fallback.why}`
+      yield warning('fallbackTooSmall', pool, reason, `Remove it from pools.${pool}.offering`)
+    }
+  }
+}
+
+function shortageOf(facts: CapacityFacts, own: readonly Resize[], earlier: readonly Resize[] = []): Shortage | null {
+  const [shrink, resizes] = [own.find(shrinks), [...earlier, ...own]]
+  const pods = shrink === undefined ? [] : podsLeftOver(facts, resizes)
+  if (shrink === undefined || pods.length === 0) return null
+  const names = sayNames([...new Set(pods.map((pod) => workloadOf(pod) ?? podName(pod)))], 3)
+  const amounts = sayResources(sumOf(pods.map(({ requests }) => requests)))
+  const rooms = furtherNodes(facts, resizes)
+  const needsOnlyNodes = pods.every((pod) => !belongsToNode(pod) && rooms.some((room) => mayFit(pod, room)))
+  const repair = `choose a larger size in pools.${shrink.pool}.offering, ${needsOnlyNodes ? 'add nodes, ' : ''}or lower the requests`
+  return {
+    why: `with offering ${shrink.to.offering}, no node has room for ${counted(pods.length, 'pod')} of ${names} (${amounts} in total)`,
+    remedies: [
+      { kind: 'repair', text: repair },
+      { kind: 'relax', text: 'select pods that may stay Pending in workloads.skip' },
+    ],
+    autoscaler: needsOnlyNodes ? autoscalerAmong(facts.pods) : null,
+  }
+}
+
+/** A further node is like one of the present nodes after the change, with its DaemonSets, but with another name. */
+function furtherNodes({ nodes, pods }: CapacityFacts, resizes: readonly Resize[]): Room[] {
+  const podsOn = byNode(pods.filter(belongsToNode))
+  const after = new Map(resizes.map(({ node, from, to }) => [node.name, allocatableAfter(node, from, to)]))
+  return nodes.map((node) => {
+    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => !namesTheNode(key, node)))
+    const allocatable = after.get(node.name) ?? node.allocatable ?? node
+    const further: NodeRecord = { ...node, name: '', labels, allocatable }
+    return roomOn(further, podsOn.get(node.name) ?? [])
+  })
+}
+
+function autoscalerAmong(pods: readonly PodRecord[]): string | null {
+  return pods.map((pod) => (pod.ready ? workloadOf(pod) : null)).find((id) => AUTOSCALER.test(id ?? '')) ?? null
+}
