@@ -14,6 +14,8 @@ export interface KubeletScript {
   rootFsDoesNotGrow: boolean
   /** The node reports the CPUs and memory of its first boot, even after a resize of the machine. */
   keepsSize: boolean
+  /** The kernel uses only these amounts, as with its parameters `maxcpus` and `mem`. */
+  usesOnly: { readonly cpu?: number; readonly memoryMiB?: number }
   /** The node gets these taints at each boot and keeps them until a client removes them. */
   bootTaints: readonly SimulatedTaint[]
   /** The name that the kubelet uses for its Node from the next boot on. Null means the machine's name. */
@@ -65,6 +67,7 @@ export const NO_ODDITIES: Readonly<KubeletScript> = {
   fastReboot: false,
   rootFsDoesNotGrow: false,
   keepsSize: false,
+  usesOnly: {},
   bootTaints: [],
   nodeName: null,
   doesNotRegister: false,

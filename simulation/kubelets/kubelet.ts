@@ -273,7 +273,10 @@ export class Kubelet {
       machineId: this.#systemUuid.replaceAll('-', ''),
       address: this.machine.ip,
       ...this.#host,
-      offering: this.#world.offering(this.script.keepsSize ? this.#offering : this.machine.offering),
+      offering: {
+        ...this.#world.offering(this.script.keepsSize ? this.#offering : this.machine.offering),
+        ...this.script.usesOnly,
+      },
       kubeletVersion: this.script.kubeletVersion,
       rootFsGiB: this.#rootFsGiB,
       pods: this.#world.podsPerNode,

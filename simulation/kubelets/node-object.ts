@@ -46,6 +46,7 @@ export interface NodeReport {
   readonly now: string
 }
 
+/** Only a new Node gets it. Source: pkg/nodemanager/nodemanager.go in kubernetes-sigs/cloud-provider-azure. */
 const OFFERING_LABEL = 'node.kubernetes.io/instance-type'
 
 /** Size of the file system, as a fraction of the disk size. */
@@ -60,7 +61,7 @@ export function newNode(machine: SimulatedMachine, report: NodeReport): unknown 
   return {
     apiVersion: 'v1',
     kind: 'Node',
-    metadata: { name: report.nodeName, labels: nodeLabels(machine) },
+    metadata: { name: report.nodeName, labels: { [OFFERING_LABEL]: machine.offering, ...nodeLabels(machine) } },
     spec: {
       providerID: machine.providerId,
       ...(machine.nodeTaints.length === 0 ? {} : { taints: machine.nodeTaints }),
@@ -74,7 +75,6 @@ export function nodeLabels(machine: SimulatedMachine): Record<string, string> {
     'kubernetes.io/hostname': machine.name,
     'kubernetes.io/os': 'linux',
     'kubernetes.io/arch': 'amd64',
-    [OFFERING_LABEL]: machine.offering,
     ...machine.nodeLabels,
   }
 }

@@ -18,7 +18,10 @@ export interface VerifyJob extends NodeJob {
   readonly formerPeers?: Offer
 }
 
-export type VerifiedNode = Pick<NodeRecord, 'name' | 'bootId'>
+export interface VerifiedNode extends Pick<NodeRecord, 'name' | 'bootId'> {
+  /** The labels that the uncordon corrects after a resize. */
+  readonly labels?: NodeRecord['labels']
+}
 
 export interface Healthy {
   readonly warnings: readonly string[]

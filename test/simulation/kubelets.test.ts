@@ -106,7 +106,7 @@ describe('simulated kubelets', () => {
     const after = await untilNode('rebooted', (seen) => bootIdOf(seen) !== bootIdOf(before))
 
     expect(after.status.capacity).toMatchObject({ cpu: '8', 'ephemeral-storage': '96Gi' })
-    expect(after.metadata.labels?.['node.kubernetes.io/instance-type']).toBe('large')
+    expect(after.metadata.labels?.['node.kubernetes.io/instance-type']).toBe('small')
   })
 
   it('report Unknown after a crash, and can keep a stopped node Ready if configured', async () => {

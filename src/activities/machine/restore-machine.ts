@@ -21,9 +21,7 @@ export const restoreMachine = defineStep<'restoreMachine'>(
     refusedAs: 'MachineFailed',
     logAs: 'restore',
     events: {
-      began: ({ node }) =>
-        warning('NoderollRestoring', `Restoring the previous offering ${node.was.offering}, then starting the machine`),
-      ended: startedEvent,
+      ended: (restored) => (restored.wasDown ? startedEvent(restored) : null),
       failedAs: 'NoderollRestoreFailed',
     },
   },
@@ -72,6 +70,8 @@ function needsRestore(job: NodeJob, now: Machine): boolean {
 async function restoreSettings(step: Step, job: NodeJob, now: Machine): Promise<{ readonly notRestored?: string }> {
   if (!needsRestore(job, now)) return {}
   const { offering, affinityGroups } = job.node.was
+  const text = `Restoring the previous offering ${offering}, then starting the machine`
+  step.tell({ name: job.node.node, uid: job.baseline.uid }, warning('NoderollRestoring', text))
   const attempt = { ...step.attempt, givenSeconds: step.attempt.givenSeconds / 2 }
   try {
     await changeSettings({ ...step, attempt }, job.node, { offering, rootDiskGiB: null, affinityGroups })

@@ -12,9 +12,9 @@ export const uncordonNode = defineStep<'uncordonNode'>(
 )
 
 export async function uncordon(job: UncordonJob, step: Step): Promise<Uncordoned> {
-  const { name, bootId } = job.verified
+  const { name, bootId, labels } = job.verified
   const changed = await changeNode(step, name, (now) =>
-    unlessRefused(returnToService(now, job, bootId, job.startupTaints)),
+    unlessRefused(returnToService(now, job, bootId, job.startupTaints, labels)),
   )
   if (changed === null) throw failure('VerifyFailed', 'the Node was deleted after it passed all checks')
   const { node, decision } = changed

@@ -6,6 +6,7 @@ import { type NodeNow, resizeWarnings } from '../../core/offer/losses.js'
 import { patienceSeconds } from '../../core/offer/other-causes.js'
 import type { VerifiedOffer } from '../../core/offer/verified-offers.js'
 import { type Fault, faultsOf, isDemanded, isLoss } from '../../core/safety/faults.js'
+import { cpuWarnings } from '../../core/safety/reported-size.js'
 import { NEW_TEMPLATE } from '../../core/workloads/judgement.js'
 import type { Step } from '../run/define-step.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -37,7 +38,7 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
   // Right after a boot, most pods are still starting. Do not read all their DaemonSets at each check.
   if (others.length > 0 && !hasWaited) return { why: others.map(({ why }) => why).sort(), warnings: [] }
   const why: string[] = []
-  const warnings = new Set(resizeWarnings(offer, now, limits.mayLose))
+  const warnings = new Set([...resizeWarnings(offer, now, limits.mayLose), ...cpuWarnings(node, now.machine, offer)])
   const startSeconds = patienceSeconds(limits.verifySeconds)
   // One of many checks would meet a short fault on another node. The last check alone hardly does.
   const hiccupSeconds = step.attempt.sinceScheduledMs() >= limits.verifySeconds * 1000 ? 0 : startSeconds / 2

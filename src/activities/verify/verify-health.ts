@@ -15,6 +15,7 @@ import { joinedNode } from '../node/my-node.js'
 import { normal } from '../node/node-events.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
+import { checkSizeLabels, kubeletAdvice } from './after-resize.js'
 import { checkOffer } from './check-offer.js'
 import { kubeletReport, watchRenewal } from './kubelet-report.js'
 import { checkEarlierFailure, checkNode, needsNode } from './node-checks.js'
@@ -41,6 +42,8 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   let offer: VerifiedOffer | undefined
   let pods: Kept<PodRecord> | null = null
   let wake: () => void = () => undefined
+  let advice: readonly string[] = []
+  const limit = timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed', 'the node did not pass all checks')
 
   const node = await waitFor<NodeRecord | null>(step.attempt, {
     slowestSeconds: input.needsKubeletReport ? 1 : 2,
@@ -56,17 +59,19 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
       ]
     },
     partlyWatched: job.type !== 'worker',
-    limit: timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed', 'the node did not pass all checks'),
+    limit: { ...limit, fail: (why) => limit.fail([...why, ...advice]) },
     look,
   }).finally(() => pods?.close())
   if (node === null) return { warnings: [...warnings], node: null }
   await checkRootFs(node)
+  const { labels, warning } = await checkSizeLabels(step, input, machine, node)
+  if (warning !== undefined) warnings.add(warning)
   const { name, bootId, kernel } = node
   const verified = `The node is Ready, and its machine has the configured settings (boot id ${bootId ?? 'unknown'})`
   step.tell(node, normal('NoderollVerified', verified))
   return {
     warnings: [...warnings, ...excuses],
-    node: { name, bootId },
+    node: { name, bootId, ...(labels && { labels }) },
     ...(offer && { offer }),
     ...(kernel && { kernel }),
   }
@@ -104,6 +109,7 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     const found = name === null ? null : await cluster.node(name, signal)
     const node = found === null ? null : await cordonAgain(found)
     const why = await checkNode(step, input, machine, node)
+    advice = kubeletAdvice(input, machine, node)
     if (why.length > 0) await mustNotBeRenamed(node)
     else if (node !== null) why.push(...(await whyOfferIsLacking(node)))
     if (why.length === 0 && node !== null) why.push(...(await checkEarlierFailure(step, input, node)))

@@ -33,7 +33,8 @@ export function withChanges(
     if (member.isAccepted) return reached
     // Without the wanted settings, a failed node would only fail again, and keep the selected nodes from their repair.
     const isLeftFailed = change.failure !== null && member.isUnselected && member.machine.power === 'running'
-    if (isLeftFailed && isOutOfDate(member)) return { ...reached, whySkipped: 'it has failed, and is not selected' }
+    const state = member.node?.marks.failure ? 'it has failed' : 'it is part of a failed change'
+    if (isLeftFailed && isOutOfDate(member)) return { ...reached, whySkipped: `${state}, and is not selected` }
     const isInherited = spec.settles === true || change.rollout === null
     // A spare that was never verified may be bad although it is Ready. It must not stand in for another machine.
     const isSuspect = reached.reach === 'added' && (member.node === null || spares.has(member.machine.id))

@@ -25,6 +25,7 @@ export function returnToService(
   { token, baseline }: BatchJob,
   verifiedBootId: string | null,
   startupTaints: readonly string[] | undefined,
+  labels?: NodeRecord['labels'],
 ): Transition | { readonly kind: 'notReady' } {
   const { attempt } = node.marks
   if (attempt !== null && attempt.token !== token) {
@@ -34,7 +35,9 @@ export function returnToService(
   // Check again: since its verification, the node may have restarted, become not Ready or received a taint.
   const isFit = whyUnfitForPods(node, null, baseline.before, startupTaints).length === 0
   if (node.ready !== 'ready' || node.bootId !== verifiedBootId || !isFit) return { kind: 'notReady' }
-  return isMarked(node.marks) ? { kind: 'change', change: clearMarksChange(node) } : NOTHING
+  if (!isMarked(node.marks)) return NOTHING
+  const change = clearMarksChange(node)
+  return { kind: 'change', change: labels ? { ...change, labels: { ...change.labels, ...labels } } : change }
 }
 
 /** Cordons a node whose change has failed, and records the step, the reason and the state of the machine (K2). */

@@ -10,6 +10,8 @@ export interface Offer {
   /** The size as the node reported it, and as the provider did. */
   readonly node?: Size | undefined
   readonly machine?: Size | undefined
+  /** For a group: these sizes of one old node. */
+  readonly sample?: Pick<Offer, 'node' | 'machine'> | undefined
   readonly offering?: string | undefined
   /** The UID of the Node. Missing for a group. */
   readonly uid?: string | undefined

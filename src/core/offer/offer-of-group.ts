@@ -17,6 +17,7 @@ export function offerOfGroup(nodes: readonly NodeRecord[], sample: readonly Offe
   return boundedOffer({
     ...(broken.length > 0 && { broken }),
     taints: (nodes[0]?.taints ?? []).filter((taint) => nodes.every((node) => node.taints.includes(taint))),
+    ...(first?.machine && { sample: { node: first.node, machine: first.machine } }),
     offering: first?.offering,
     atMs: first?.atMs,
     resources: usualResources(sample.filter(({ offering }) => offering === first?.offering)),

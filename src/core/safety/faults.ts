@@ -5,7 +5,7 @@ import { type Loss, lossesOf } from '../offer/losses.js'
 import { failingCriticalPods, ownNameOf } from '../offer/offer-of-node.js'
 import { type PodRecord, podName } from '../pods.js'
 import type { Limits } from '../spec.js'
-import { whyOldSize } from './reported-size.js'
+import { whyOldSize, whyTooLittleMemory } from './reported-size.js'
 
 /**
  * One way in which a node is not healthy. `name` tells it from others of its kind.
@@ -92,7 +92,7 @@ function* faultsOfNode({ node, machine }: Examined, { before, startupTaints = []
     const why = 'the kubelet cannot reach the container runtime; read the logs of both on the host'
     yield { kind: 'runtime', name: 'container runtime', why }
   }
-  const why = before && machine && whyOldSize(node, machine, before)
+  const why = before && machine && (whyOldSize(node, machine, before) ?? whyTooLittleMemory(node, machine, before))
   if (why) yield { kind: 'size', name: 'size', why }
 }
 

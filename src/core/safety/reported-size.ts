@@ -1,4 +1,5 @@
 import type { Size } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
 
 /** The reported memory of an unchanged machine can differ by this fraction from boot to boot. */
@@ -6,6 +7,44 @@ const SAME_MEMORY = 0.01
 
 /** A node reports at least this fraction of its machine's memory. The kernel and the firmware reserve the rest. */
 const LEAST_REPORTED = 0.8
+
+/** A node must keep this fraction of its earlier share of its machine. */
+const LEAST_OF_SHARE = 0.8
+
+/** So much of the reserved memory may be a fixed amount, such as a crash kernel. It weighs more on a small machine. */
+const MOST_FIXED_MIB = 512
+
+/** Returns null unless the node gets a much smaller share of its machine's memory than before. */
+export function whyTooLittleMemory(node: Size, machine: Size, before: Offer): string | null {
+  const shares = fallenShare('memoryMiB', node, machine, before)
+  if (shares === null) return null
+  return `the node gets only ${shares.now} % of its machine's memory (${Math.round(node.memoryMiB ?? 0)} of ${machine.memoryMiB} MiB) instead of ${shares.before} %; check the kernel parameter mem= and the memory balloon, then restart the machine`
+}
+
+/** Only a warning: with hyperthreads off, the share differs between families of machines. */
+export function cpuWarnings(node: NodeRecord, machine: Size | null, before: Offer): string[] {
+  const shares = machine && fallenShare('cpu', node, machine, before)
+  if (!machine || !shares) return []
+  return [
+    `${node.name} gets only ${shares.now} % of its machine's CPUs (${node.cpu} of ${machine.cpu}) instead of ${shares.before} %. Unless hyperthreads are off, check lscpu and the kernel parameters maxcpus and nr_cpus`,
+  ]
+}
+
+/** Returns both shares in percent. Null if the share has not fallen much, or is unknown. */
+function fallenShare(
+  resource: keyof Size,
+  node: Size,
+  machine: Size,
+  offer: Offer,
+): { readonly before: number; readonly now: number } | null {
+  const before = offer.sample ?? offer
+  const [has, size, had, oldSize] = [node, machine, before.node, before.machine].map((one) => one?.[resource])
+  if (!has || !size || !had || !oldSize) return null
+  const share = Math.min(1, had / oldSize)
+  const fixed = resource === 'memoryMiB' && size < oldSize ? Math.min(MOST_FIXED_MIB, (1 - share) * oldSize) : 0
+  if (has >= (size * share - fixed) * LEAST_OF_SHARE) return null
+  return { before: Math.round(100 * share), now: Math.round((100 * has) / size) }
+}
 
 /** Returns null unless the machine has a new size, and the node still reports the old one. */
 export function whyOldSize(node: Size, machine: Size, before: Offer): string | null {

@@ -14,9 +14,7 @@ export const restart: StrategyRules = {
   hasLimit: (type) => type === 'worker',
   whyUnchanged: ({ bootId }, before) => {
     if (bootId === null) return 'the boot id of the node is unknown'
-    return bootId === before
-      ? 'its kubelet has not reported a new boot id: the machine has not restarted, or the kubelet does not run'
-      : null
+    return bootId === before ? 'its kubelet has not reported a new boot id' : null
   },
   isUntouched: (machine, { offering }) =>
     machine.power === 'running' && differences(machine, { ...NO_SETTINGS, offerings: [offering] }).length === 0,

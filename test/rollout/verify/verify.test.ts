@@ -82,11 +82,7 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
 
   it.each([
     ['never becomes Ready', { neverReady: true }, 'the node is not ready'],
-    [
-      'has the same boot id after the restart',
-      { keepsBootId: true },
-      'its kubelet has not reported a new boot id: the machine has not restarted, or the kubelet does not run',
-    ],
+    ['has the same boot id after the restart', { keepsBootId: true }, 'its kubelet has not reported a new boot id'],
   ])('CKS-18, K2 leaves a node cordoned with a failure mark if it %s', async (_situation, oddity, said) => {
     await bed.startCluster({ workers: 3 })
     bed.cluster.cloud.onRequest({ call: 'start', machine: 'w-1' }, () => bed.cluster.kubelets.script('w-1', oddity))

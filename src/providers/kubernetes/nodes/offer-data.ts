@@ -17,6 +17,7 @@ export const OFFER = z.object({
   taints: z.array(TEXT),
   node: SIZE.optional(),
   machine: SIZE.optional(),
+  sample: z.object({ node: SIZE.optional(), machine: SIZE.optional() }).optional(),
   offering: TEXT.optional(),
   uid: TEXT.optional(),
   atMs: z.number().optional(),

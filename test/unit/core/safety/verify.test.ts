@@ -77,7 +77,7 @@ describe('the check of a node after its restart', () => {
       'B10 the node is Ready, but has the boot id from before the stop',
       WORKER,
       node({ bootId: 'b1', ready: 'ready' }),
-      ['its kubelet has not reported a new boot id: the machine has not restarted, or the kubelet does not run'],
+      ['its kubelet has not reported a new boot id'],
     ],
     [
       'B10 a new boot id proves the restart, even if the node was never seen as not ready',
@@ -125,7 +125,7 @@ describe('the check of a node after its restart', () => {
       'CKS-18 the node has not restarted yet, so its taints are ignored',
       WORKER,
       node({ bootId: 'b1', taints: [SHUTDOWN] }),
-      ['its kubelet has not reported a new boot id: the machine has not restarted, or the kubelet does not run'],
+      ['its kubelet has not reported a new boot id'],
     ],
     [
       'CKS-18 the etcd member is missing',

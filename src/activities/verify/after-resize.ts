@@ -1,0 +1,37 @@
+import type { VerifyJob } from '../../api/verify-activities.js'
+import type { Machine } from '../../core/model/machine.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import { SIZE_LABEL_SUFFIX, sizeLabelsFor, whyLabelsStay } from '../../core/offer/size-labels.js'
+import type { Step } from '../run/define-step.js'
+
+const STATE_FILES =
+  'read journalctl -u kubelet on the node. After a resize, a kubelet with a static CPU or memory manager starts only ' +
+  'if you delete /var/lib/kubelet/cpu_manager_state and /var/lib/kubelet/memory_manager_state'
+
+/** Returns the advice for a kubelet that has not come back from a resize. */
+export function kubeletAdvice(job: VerifyJob, machine: Machine | null, node: NodeRecord | null): string[] {
+  if (node === null || machine?.power !== 'running' || resizedFrom(job, machine) === null) return []
+  return node.ready !== 'ready' || node.bootId === job.baseline.bootId ? [STATE_FILES] : []
+}
+
+/** Returns the labels that the uncordon must correct, or a warning if that is not safe. */
+export async function checkSizeLabels(
+  { connections: { cluster }, attempt }: Step,
+  job: VerifyJob,
+  machine: Machine | null,
+  node: NodeRecord,
+): Promise<{ readonly labels?: NodeRecord['labels']; readonly warning?: string }> {
+  const old = machine && resizedFrom(job, machine)
+  if (machine === null || old === null) return {}
+  const labels = sizeLabelsFor(node, machine.offering)
+  if (Object.keys(labels).length === 0) return {}
+  const pods = await cluster.allPods('recent', attempt.signal)
+  const warning = whyLabelsStay(node, labels, old, pods.all(SIZE_LABEL_SUFFIX))
+  return warning === null ? { labels } : { warning }
+}
+
+/** Null for a new node, and for a machine that has kept its offering. */
+function resizedFrom({ baseline, node, peers }: VerifyJob, { offering }: Machine): string | null {
+  const old = [baseline.before?.offering, node.was.offering].find((one) => one !== undefined && one !== offering)
+  return peers === undefined ? (old ?? null) : null
+}
