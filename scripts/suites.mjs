@@ -75,6 +75,7 @@ export const SUITES = {
     'test/recipes/canary.test.ts',
     'test/local/',
     'test/cli/stock-lines.test.ts',
+    'test/cli/stock-ways-out.test.ts',
     // Rollouts.
     'test/rollout/jobs/many-hosts.test.ts',
     'test/rollout/replace/refusals.test.ts',

@@ -22,6 +22,7 @@ import type { PoolSettings } from '../core/model/pool.js'
 import type { PoolScope } from '../core/pools/pool-scope.js'
 import type { RefusedSetting } from '../core/pools/refused-settings.js'
 import type { Capacity, ClusterState } from '../core/record.js'
+import type { Remedy } from '../core/remedies/remedy.js'
 import type { OutcomeToStore } from '../core/safety/release.js'
 import type { DrainPolicy, Job, Limits, RolloutSpec, Target } from '../core/spec.js'
 import type { Schedule } from '../core/steering/schedule.js'
@@ -151,7 +152,10 @@ export interface ClusterStatus {
   /** The state of every node. Older noderoll versions do not set this field. */
   readonly account?: NodeAccount
   readonly pools: readonly PoolStatus[]
-  readonly marked: readonly Skip[]
+  /** `failure` is the reason of a failed node. `why` contains it. */
+  readonly marked: readonly (Skip & { readonly failure?: string })[]
+  /** The ways on for the open changes. Missing without them, during a rollout, and for older noderoll versions. */
+  readonly remedies?: readonly Remedy[]
   readonly problems: readonly string[]
   /** Older noderoll versions do not set this field. */
   readonly scope?: PoolScope

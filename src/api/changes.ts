@@ -48,7 +48,9 @@ export interface ChangeActivities {
    * Opens or continues a change for each pool of the rollout. `changedNodes` names the nodes that a release has changed
    * before it handed the rollout over.
    */
-  openChanges(input: WithSpec & { readonly changedNodes?: readonly string[] }): Promise<Opened>
+  openChanges(
+    input: WithSpec & { readonly changedNodes?: readonly string[]; readonly command?: readonly string[] | undefined },
+  ): Promise<Opened>
   recordChange(input: InCluster & { readonly events: readonly ChangeEvent[] }): Promise<void>
   readChanges(input: WithSpec): Promise<Owed>
   /** Gives each group its capacity back, and waits until its new machines are Ready nodes. */

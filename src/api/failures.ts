@@ -62,6 +62,8 @@ export interface Failed {
   readonly refused?: RefusedSetting
   /** The ways out that this step knows. */
   readonly remedies?: readonly Remedy[]
+  /** Set if the message contains its remedies: the same without them. */
+  readonly cause?: string
   /** Set if a drain was blocked because pods fail on changed nodes. */
   readonly harm?: string
 }
@@ -71,13 +73,14 @@ export function failedOf(error: unknown, step: string): Failed {
   const root = rootOf(error)
   const type = 'OutcomeUnknown'
   if (root instanceof ApplicationFailure) {
-    const { refused, remedies, harm }: Partial<Failed> = Object.assign({}, ...(root.details ?? []))
+    const { refused, remedies, cause, harm }: Partial<Failed> = Object.assign({}, ...(root.details ?? []))
     const known = FAILURE_TYPES.find((one) => one === root.type)
     return {
       type: known ?? type,
       message: root.message,
       ...(refused && { refused }),
       ...(remedies && { remedies }),
+      ...(cause && { cause }),
       ...(harm && { harm }),
     }
   }

@@ -2,6 +2,7 @@ import { styleText } from 'node:util'
 import type { Command } from 'commander'
 import type { Released } from '../api/activities.js'
 import { sayState } from '../core/cluster-state.js'
+import type { Reader } from '../core/remedies/reader.js'
 import type { GlobalOptions } from './input/options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import { readTarget } from './input/spec-file.js'
@@ -29,13 +30,13 @@ export function addRelease(program: Command): void {
       const target = await readTarget(specPathOf(spec, options), options.knownSpec)
       await connectedToCluster(target, options, async ({ noderoll, output }) => {
         const released = await noderoll.releaseCluster(target, takeOver === undefined ? {} : { takeOver })
-        output.answer(released, (answer) => releaseText(target.cluster, answer))
+        output.answer(released, (answer, reader) => releaseText(target.cluster, answer, reader))
       })
     })
 }
 
 /** Leaves out the last error: an interrupted rollout has stored none, so it belongs to an earlier one. */
-function releaseText(cluster: string, released: Released): string {
+function releaseText(cluster: string, released: Released, reader: Reader): string {
   const { givenBack, leftCordoned, state, unhealthy, openChanges = [] } = released
   return paragraphs(
     [
@@ -47,7 +48,7 @@ function releaseText(cluster: string, released: Released): string {
       ...leftCordoned.map(({ name, why }) => styleText('yellow', `${name} stays cordoned: ${why}`)),
     ],
     poolLines(released.pools),
-    changeLines(openChanges),
-    waysOn(cluster, openChanges),
+    changeLines(openChanges, reader),
+    waysOn(cluster, openChanges, reader),
   ).join('\n')
 }

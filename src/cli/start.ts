@@ -12,6 +12,7 @@ import {
   workflowIdOption,
 } from './input/options.js'
 import { verboseOption } from './input/plan-options.js'
+import { sameCommand } from './input/repeated-options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import { EXIT, type ExitCode } from './output/exit-codes.js'
 import type { Output } from './output/output.js'
@@ -68,9 +69,11 @@ async function start(spec: string | undefined, options: StartOptions): Promise<E
   if (options.local) throw new NoderollError('usage', 'the command start needs shared workers; use: noderoll run')
   return connectedToWorkers(options, async ({ noderoll, settings, output }) => {
     const by = recordedName(options)
+    const { checkRollout } = await import('../client/check-request.js')
     const rollout = await noderoll.startRollout(request, {
       ...(by === null ? {} : { by }),
       specFile: output.knownSpec.path,
+      command: sameCommand('start', checkRollout(request), options),
       ...(options.workflowId === undefined ? {} : { workflowId: options.workflowId }),
     })
     // The rollout has already started, so an error of this check must not end the command. After an error, assume that
@@ -100,7 +103,9 @@ async function start(spec: string | undefined, options: StartOptions): Promise<E
       return EXIT.done
     }
     const { result, error } = beginning
-    output.answer({ ...started, result }, (answer) => [...lines, '', resultText(answer.result)].join('\n'))
+    output.answer({ ...started, result }, (answer) =>
+      [...lines, '', resultText(answer.result, output.knownSpec)].join('\n'),
+    )
     if (error !== null) throw error
     return result.outcome === 'cancelled' ? EXIT.cancelled : EXIT.done
   })

@@ -1,25 +1,28 @@
 import type { Command } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import { sayProblems } from '../spec/say-problems.js'
+import { addJobOptions, type JobOptions, mustNameOneJob, withOptions } from './input/job-options.js'
 import type { GlobalOptions } from './input/options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 
 export function addValidate(program: Command): void {
-  addSpecArgument(program.command('validate'))
+  addJobOptions(addSpecArgument(program.command('validate')))
     .description('Check a spec without Temporal or a cluster')
     .action(async (spec: string | undefined, _, command: Command) => {
-      const options = command.optsWithGlobals<GlobalOptions & FileOption>()
+      const options = command.optsWithGlobals<GlobalOptions & FileOption & JobOptions>()
+      mustNameOneJob(options)
       const { parseStrictRollout } = await import('../client/strict-spec.js')
       const { withLines } = await import('../files/read-document.js')
       const { orderWarnings, readSpecDocument } = await import('./input/spec-document.js')
       const output = (await import('./output/output.js')).createOutput(options.output)
       const document = await readSpecDocument(specPathOf(spec, options))
-      const parsed = withLines(parseStrictRollout(document.value), document)
+      const request = withOptions(document.value, options)
+      const parsed = withLines(parseStrictRollout(request), document)
       if (!parsed.ok) {
         const { problems } = parsed
         throw new NoderollError('invalidSpec', `the spec is not valid: ${sayProblems(problems)}`, { problems })
       }
       for (const warning of orderWarnings(document)) output.note(`noderoll: ${warning}`)
-      output.answer(document.value, () => `the spec of ${parsed.value.target.cluster} is valid`)
+      output.answer(request, () => `the spec of ${parsed.value.target.cluster} is valid`)
     })
 }

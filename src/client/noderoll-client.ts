@@ -46,6 +46,8 @@ export interface StartOptions {
   readonly change?: ChangeDescription | undefined
   /** The file of the spec. The commands in notifications and in `noderoll list` name it. */
   readonly specFile?: string | undefined
+  /** The command of noderoll that starts the same rollout, with `SPEC` for its file. Advice for a retry names it. */
+  readonly command?: readonly string[] | undefined
 }
 
 export interface ReleaseOptions {
@@ -69,7 +71,7 @@ export class NoderollClient {
   async startRollout(request: RolloutRequest, options: StartOptions = {}): Promise<RolloutHandle> {
     const spec = checkRollout(request)
     const { cluster } = spec.target
-    const { by = null, specFile, workflowId = rolloutWorkflowId(cluster) } = options
+    const { by = null, specFile, command, workflowId = rolloutWorkflowId(cluster) } = options
     const started = await this.#ask({ what: `rollout of ${cluster}`, workflowId }, () =>
       this.#client.workflow.start(WORKFLOW.rollout, {
         taskQueue: this.#taskQueue,
@@ -78,7 +80,12 @@ export class NoderollClient {
         args: [request],
         staticSummary: staticSummary(spec, options.change),
         staticDetails: staticDetails(spec, by),
-        memo: { cluster, ...(by === null ? {} : { by }), ...(specFile && { specFile, specPath: resolve(specFile) }) },
+        memo: {
+          cluster,
+          ...(by === null ? {} : { by }),
+          ...(specFile && { specFile, specPath: resolve(specFile) }),
+          ...(command && { command }),
+        },
       }),
     )
     return this.rollout(cluster, workflowId, started.firstExecutionRunId)

@@ -99,7 +99,7 @@ export function membership(
         fix:
           machine.group !== undefined && ofGroup === undefined
             ? `wait until the machine joins the cluster. If scale set ${machine.group.id} belongs to no pool, list the other scale sets in machines.scaleSets`
-            : 'wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool. If it is dead, save its data and remove it, or skip it with --skip-node',
+            : 'wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool. If it is dead, save its data and remove it, or skip it with --skip-node (skipNodes)',
       })
     } else if (pool === undefined) unclaimed.push(machine)
     else members.push({ pool: pool.name, type: pool.type, machine, node: ofServers.get(machine.id) ?? null })

@@ -65,6 +65,8 @@ export interface Progress {
   /** Only if the query has asked for it. Older noderoll versions do not set this field. */
   readonly log?: StepLog
   readonly phase: Phase
+  /** Set in the phase `ended`. Missing for older noderoll versions. */
+  readonly outcome?: 'done' | 'stored' | 'cancelled' | 'failed' | undefined
   readonly paused: boolean
   readonly cancelRequested: 'no' | 'betweenBatches' | 'now'
   /** The most recently started batch. */
@@ -73,6 +75,8 @@ export interface Progress {
   readonly nodes: readonly NodeProgress[]
   readonly pools: readonly PoolCounts[]
   readonly done: { readonly count: number; readonly names: readonly string[] }
+  /** How many nodes have not begun. Missing for older noderoll versions. */
+  readonly toGo?: number | undefined
   readonly skipped: readonly Skip[]
   /** Warnings of the plan, for example that noderoll reduced `maxUnavailable`. */
   readonly notes: readonly string[]
@@ -127,21 +131,23 @@ export function headline(progress: Progress, hasBars = false): string {
   const running = isEnding ? 0 : nodes.filter(({ step }) => !isEnded(step)).length
   const where = batch === null || phase !== 'rolling' ? '' : ` ${batch.pool}${batch.recovery ? ' (recovery)' : ''}`
   return [
-    `${phase}${where}`,
+    `${progress.outcome ?? phase}${where}`,
     ...(running === 0 ? [] : [`${counted(running, 'node')} in progress`]),
     // The bars also count the nodes of earlier attempts, so a second number would contradict them.
     ...(hasBars ? [] : [`${done.count} done`]),
-    ...(pools.length === 0 ? [] : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress)]),
+    ...(pools.length === 0
+      ? []
+      : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress, running)]),
     ...(paused && phase !== 'paused' && !isEnding ? ['pause requested'] : []),
-    ...(cancelRequested === 'no' ? [] : ['cancel requested']),
+    ...(cancelRequested === 'no' || progress.outcome ? [] : ['cancel requested']),
   ].join(', ')
 }
 
-function sayToGo({ pools, skipped }: Progress): string {
+function sayToGo({ pools, skipped, toGo }: Progress, running: number): string {
   // The list of skipped nodes can be incomplete, and can contain nodes that are up to date.
   if (skipped.length > 0) return sayOutOfDate(pools)
   const others = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0) - leftToRoll(pools)
-  return `${leftToRoll(pools)} to go${others === 0 ? '' : `, ${others} left out`}`
+  return `${toGo ?? Math.max(0, leftToRoll(pools) - running)} to go${others === 0 ? '' : `, ${others} left out`}`
 }
 
 /** Counts all out-of-date machines, and those that this rollout leaves as they are. */
@@ -165,6 +171,7 @@ export function counted(count: number, what: string): string {
 
 /** Lists names, for example `w-1, w-2 and 3 more`. Set `of` to the total number if `names` is not complete. */
 export function sayNames(names: readonly string[], most = 5, of = names.length): string {
+  if (of === most + 1 && names.length === of) return names.join(', ')
   const shown = names.slice(0, most).join(', ')
   return of > most ? `${shown} and ${of - Math.min(most, names.length)} more` : shown
 }

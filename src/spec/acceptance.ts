@@ -10,9 +10,12 @@ const acceptSchema = z.strictObject({ spec: targetInSchema, id: text(64), by: te
 
 export type AcceptRequest = z.input<typeof acceptSchema>
 
+/** Also takes a spec that has `id`, `by` and `reason` beside its own fields. */
 export function parseAcceptance(
-  request: unknown,
+  written: unknown,
 ): Parsed<Pick<Acceptance, 'id' | 'by' | 'reason'> & { spec: unknown }> {
+  const { id, by, reason, ...spec }: Record<string, unknown> = Object(written)
+  const request = 'cluster' in spec && !('spec' in spec) ? { spec, id, by, reason } : written
   const parsed = read(acceptSchema, request)
   return parsed.ok ? { ok: true, value: { ...parsed.value, spec: (request as AcceptRequest).spec } } : parsed
 }

@@ -9,7 +9,14 @@ import { jobProblems, toJob } from './job.js'
 import { sizeProblems } from './limits.js'
 import { withRightPlace } from './misplaced.js'
 import { didYouMean, type Parsed, read } from './read.js'
-import { type CheckedRequest, poolSchema, rolloutSchema, targetInSchema, targetSchema } from './schema.js'
+import {
+  type CheckedRequest,
+  poolSchema,
+  rolloutSchema,
+  targetInSchema,
+  targetSchema,
+  withoutRolloutFields,
+} from './schema.js'
 import { steeringProblems, toSteering } from './steering.js'
 
 /** Checks a request and fills in the defaults. Reports all mistakes, not only the first one. */
@@ -66,7 +73,7 @@ export function targetIn(request: unknown): Target | null {
 
 /** Checks the request of `releaseCluster` and `clusterStatus`. */
 export function parseTarget(request: unknown): Parsed<{ target: Target; takeOver: string | null; page: number }> {
-  const parsed = read(targetSchema, request)
+  const parsed = read(targetSchema, withoutRolloutFields(request))
   if (!parsed.ok) return parsed
   const { takeOver = null, page } = parsed.value
   return { ok: true, value: { target: toTarget(parsed.value), takeOver, page } }

@@ -235,6 +235,13 @@ export const targetSchema = z.strictObject({
   page: z.int().min(0).default(0).describe('only for clusterStatus: page of the node names. The first page is 0'),
 })
 
+/** Lets each workflow take the spec of a rollout. An unknown field stays, so that a typo is still a mistake. */
+export function withoutRolloutFields(request: unknown): unknown {
+  if (typeof request !== 'object' || request === null || Array.isArray(request)) return request
+  const isIgnored = (field: string): boolean => Object.hasOwn(rolloutSchema.shape, field) && !(field in targetShape)
+  return Object.fromEntries(Object.entries(request).filter(([field]) => !isIgnored(field)))
+}
+
 /** Reads only the fields that define how noderoll reaches a cluster. Ignores all other fields. */
 export const targetInSchema = z.object(targetShape)
 

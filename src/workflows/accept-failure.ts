@@ -1,9 +1,11 @@
 import type { AcceptResult } from '../api/changes.js'
 import { withActivityErrors } from './activity-errors.js'
 import { step } from './steps.js'
+import { withFields } from './with-fields.js'
 
-/** Records that a person lives with one failure of a change: `{"spec": …, "id": "ID", "by": "NAME", "reason": "TEXT"}`. */
-export const acceptFailure = withActivityErrors(async (request: unknown): Promise<AcceptResult> => {
+/** Records that a person lives with one failure of a change. It needs the fields `id`, `by` and `reason`. */
+export const acceptFailure = withActivityErrors(async (spec: unknown, fields?: unknown): Promise<AcceptResult> => {
+  const request = withFields(spec, fields)
   const job = await step('checkAcceptance', { summary: 'check the request' }, { request })
   return step('acceptFailure', { summary: job.target.cluster }, job)
 })

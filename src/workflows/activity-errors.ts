@@ -1,6 +1,7 @@
 import { ActivityFailure, ApplicationFailure } from '@temporalio/common'
 import { isCancellation } from '@temporalio/workflow'
-import { failedOf } from '../api/failures.js'
+import { failedOf, failure } from '../api/failures.js'
+import { withoutStack } from './stop-message.js'
 
 /** If an activity fails, the workflow fails with the activity's message instead of "Activity task failed". */
 export function withActivityErrors<A extends unknown[], T>(
@@ -13,7 +14,7 @@ export function withActivityErrors<A extends unknown[], T>(
       if (!(error instanceof ActivityFailure) || isCancellation(error)) throw error
       const { type, message } = failedOf(error, error.activityType)
       const details = error.cause instanceof ApplicationFailure ? (error.cause.details ?? []) : []
-      throw ApplicationFailure.create({ type, message, nonRetryable: true, details: [...details] })
+      throw withoutStack(failure(type, message, ...details))
     }
   }
 }

@@ -12,6 +12,7 @@ import { rollCluster } from './roll-cluster.js'
 import { Rollout } from './rollout.js'
 import type { Display } from './state/display.js'
 import { stateFrom } from './state/rollout-state.js'
+import { forStarter } from './stop-message.js'
 
 /**
  * Rolls the nodes of one cluster. `request` is the spec (docs/spec.md). Fails with a `FailureType`. After
@@ -20,7 +21,8 @@ import { stateFrom } from './state/rollout-state.js'
 export const currentRollout = withActivityErrors(
   async (request: unknown, next: NextRun | null = null): Promise<RolloutResult> => {
     const { spec, state: carried, handedOver } = next === null ? { spec: null, state: {} } : readNextRun(next)
-    const state = stateFrom(spec?.target.cluster ?? clusterIn(request), carried)
+    const cluster = spec?.target.cluster ?? clusterIn(request)
+    const state = stateFrom(cluster, carried)
     const { display } = state
     handleRequests(state)
     display.monitor.start(spec)
@@ -35,7 +37,7 @@ export const currentRollout = withActivityErrors(
       if (!(error instanceof TemporalFailure)) throw error
       if (display.phase === 'starting') display.explainEnd(failedOf(error, 'the start of the rollout').message)
       await end(display, error)
-      throw error
+      throw forStarter(error, cluster)
     }
   },
 )
@@ -48,8 +50,7 @@ async function run(rollout: Rollout, handedOver: HandedOver | undefined): Promis
 
 /** Shows the phase `ended`, starts the last notification, and answers all pending updates. */
 async function end(display: Display, how: RolloutResult | TemporalFailure): Promise<void> {
-  display.enter('ended')
-  display.monitor.ended(how)
+  display.end(how)
   await CancellationScope.nonCancellable(() => condition(() => allHandlersFinished() && display.monitor.isIdle))
 }
 

@@ -4,17 +4,21 @@ import { type Failed, failure, RELEASE_COMMAND } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
 import type { PoolCounts, Skip } from '../core/choice/batch.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
-import { sayRemedies } from '../core/remedies/remedy.js'
+import { nextSteps } from '../core/remedies/again.js'
+import { UNDO } from '../core/remedies/for-changes.js'
+import { causesOf, sayCause, stopOf } from '../core/remedies/stop.js'
 import { waysOut } from '../core/remedies/ways-out.js'
 import { isRolled, type RolloutSpec } from '../core/spec.js'
+import { startingCommand } from './starter.js'
 import type { RolloutState } from './state/rollout-state.js'
+import { stopFailure, withoutStack } from './stop-message.js'
 
 /** The state in which noderoll left a failed node, as text for operators. */
 const OUTCOMES = {
   untouched: 'this step changed no node',
   stopped: 'noderoll changed no more nodes',
   undone: 'noderoll restored the old settings, and the changed nodes run with them again',
-  notUndone: 'the undo is not complete. To finish it, run noderoll undo --file SPEC',
+  notUndone: 'the undo is not complete',
   putBack: 'evicted pods stay on their new nodes',
   left: 'noderoll could not restore every node. Check the nodes that are still cordoned',
   asBefore: 'noderoll restored the old settings, and the node is back in service',
@@ -49,7 +53,11 @@ export type Ending =
   | { readonly kind: 'failed'; readonly failures: readonly BatchFailure[] }
 
 /** Returns why the rollout stopped and which nodes it skipped, as text for `lastError` (CKS-21, CKS-25), or null. */
-export function lastErrorOf(ending: Ending, { requests: { cancel }, fleet: { view } }: RolloutState): string | null {
+export function lastErrorOf(
+  ending: Ending,
+  { requests: { cancel }, fleet: { view } }: RolloutState,
+  cluster: string,
+): string | null {
   const failures = ending.kind === 'failed' ? ending.failures : []
   const quarantined = (view.quarantined ?? []).filter(({ name }) => !failures.some(({ node }) => node === name))
   const reasons: string[] = []
@@ -57,7 +65,7 @@ export function lastErrorOf(ending: Ending, { requests: { cancel }, fleet: { vie
     const by = ending.natively ? 'a Temporal client' : (cancel.by ?? 'the signal "cancel"')
     reasons.push(`cancelled by ${by} at ${cancel.at ?? new Date().toISOString()}`)
   }
-  if (failures.length > 0) reasons.push(sayFailures(failures))
+  reasons.push(...causesOf(failures.map(failedNode), cluster).map(sayCause))
   if (view.skipped.length > 0) reasons.push(`skipped: ${saySkips(view.skipped, skippedIn(view))}`)
   if (quarantined.length > 0) reasons.push(`still in quarantine: ${saySkips(quarantined, quarantined.length)}`)
   return reasons.length === 0 ? null : reasons.join('. ')
@@ -135,27 +143,15 @@ export function rolloutFailure(
     .filter((pool) => pool.outOfDate > 0 && pool.rolled !== false)
     .map((pool) => `${counted(pool.outOfDate, 'node')} in pool ${pool.pool}`)
   const skipped = result.skipped.map(({ name }) => name)
-  const remedies = waysOut(
-    result,
-    failures.flatMap((one) => one.remedies ?? []),
-  )
-  const message = [
-    `Rollout of ${result.cluster} stopped after ${counted(result.done.count, 'node')}: ${sayFailures(failures)}`,
+  const ofSteps = failures.flatMap((one) => (one.outcome === 'notUndone' ? UNDO : (one.remedies ?? [])))
+  const whole = { ...result, remedies: nextSteps({ ...result, remedies: waysOut(result, ofSteps) }, startingCommand()) }
+  const stop = stopOf(whole)
+  const state = [
+    ...stop.state,
     `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,
     ...(skipped.length === 0 ? [] : [`Skipped: ${sayNames(skipped, 10, skippedCount)}`]),
-    sayRemedies(remedies),
-  ].join('. ')
-  return failure(failures[0]?.type ?? 'OutcomeUnknown', message, { ...result, remedies })
-}
-
-/** Maximum number of failed nodes that an error message describes. */
-const MOST_FAILURES = 10
-
-function sayFailures(failures: readonly BatchFailure[]): string {
-  const left = failures.length - MOST_FAILURES
-  const said = failures.slice(0, MOST_FAILURES).map(sayFailure)
-  if (left > 0) said.push(`${left} more nodes failed; the result of the workflow lists all of them`)
-  return said.join('. ')
+  ]
+  return stopFailure(failures[0]?.type ?? 'OutcomeUnknown', result.cluster, { ...stop, state }, whole)
 }
 
 /** Builds the error of a failed final cleanup. Even if all nodes are done, the rollout may still hold the Lease. */
@@ -165,23 +161,12 @@ export function notReleased(result: RolloutResult, why: string): ApplicationFail
     `Rollout of ${result.cluster} ${ended} after ${counted(result.done.count, 'node')}, but its final cleanup failed: ${trimmed(why)}. ` +
     'The rollout may still hold the Lease, and nodes may still be cordoned. Fix the cause, then run ' +
     RELEASE_COMMAND
-  return failure('ReleaseIncomplete', message, { ...result, remedies: waysOut(result) })
+  return withoutStack(failure('ReleaseIncomplete', message, { ...result, remedies: waysOut(result) }))
 }
 
 function failedNode(failed: BatchFailure): FailedNode {
   const { node, step, type, message } = failed
   return { node, step, type, reason: message, outcome: sayOutcome(failed) }
-}
-
-export function withNode({ node, message }: FailedStep): string {
-  return message.includes(node) ? message : `${node}: ${message}`
-}
-
-function sayFailure(failed: BatchFailure): string {
-  const named = withNode(failed)
-  // Messages that start with `could not` already name the failed step.
-  const said = named.startsWith('could not') ? named : `${failed.step} failed: ${named}`
-  return `${trimmed(said)}; ${sayOutcome(failed)}`
 }
 
 function trimmed(sentence: string): string {

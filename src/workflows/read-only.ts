@@ -3,6 +3,7 @@ import { withActivityErrors } from './activity-errors.js'
 import { planSteering, withSteering } from './steering/plan.js'
 import { step } from './steps.js'
 import { activityFor, withCheckTime } from './task-steps.js'
+import { withFields } from './with-fields.js'
 
 /** Returns the changes that `clusterRollout` would make with this spec. Takes no Lease and writes nothing. */
 export const planRollout = withActivityErrors(async (request: unknown): Promise<PlanReport> => {
@@ -15,7 +16,8 @@ export const planRollout = withActivityErrors(async (request: unknown): Promise<
 })
 
 /** Returns the state and settings of a cluster, and its out-of-date nodes (CKS-06). Takes no Lease, writes nothing. */
-export const clusterStatus = withActivityErrors(async (request: unknown): Promise<ClusterStatus> => {
+export const clusterStatus = withActivityErrors(async (spec: unknown, fields?: unknown): Promise<ClusterStatus> => {
+  const request = withFields(spec, fields)
   const { target, page } = await step('checkTarget', { summary: 'check the request' }, { request })
   return step('readStatus', { summary: target.cluster }, { target, page })
 })

@@ -4,6 +4,7 @@ import { failedOf } from '../api/failures.js'
 import { withActivityErrors } from './activity-errors.js'
 import { afterTakeover, releaseLease, thisRollout } from './phases/begin.js'
 import { step } from './steps.js'
+import { withFields } from './with-fields.js'
 
 /** Time limit for the final cleanup of the cluster, in seconds. */
 const RELEASE_SECONDS = 24 * 3600
@@ -12,7 +13,8 @@ const RELEASE_SECONDS = 24 * 3600
  * Cleans up after a terminated rollout: uncordons each node if this is safe, and releases the Lease (CKS-24). With
  * `takeOver`, the operator confirms that the holder of the Lease no longer exists.
  */
-export const releaseCluster = withActivityErrors(async (request: unknown): Promise<Released> => {
+export const releaseCluster = withActivityErrors(async (spec: unknown, fields?: unknown): Promise<Released> => {
+  const request = withFields(spec, fields)
   const rollout = thisRollout()
   const { target, takeOver } = await step('checkTarget', { summary: 'check the request' }, { request })
   const summary = target.cluster

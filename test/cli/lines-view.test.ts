@@ -55,6 +55,7 @@ describe('the line-by-line view of a watched rollout', () => {
     const view = linesView({
       live: false,
       knownSpec: new KnownSpec(),
+      unsaid: (notes) => [...notes],
       answer: () => undefined,
       note: () => undefined,
       event: (value, text) => said.push(text(value)),
@@ -77,6 +78,7 @@ describe('the line-by-line view of a watched rollout', () => {
     const view = linesView({
       live: false,
       knownSpec: new KnownSpec(),
+      unsaid: (notes) => [...notes],
       answer: () => undefined,
       note: () => undefined,
       event,
@@ -114,6 +116,7 @@ describe('the line-by-line view of a watched rollout', () => {
     const output: Output = {
       live: false,
       knownSpec: new KnownSpec(),
+      unsaid: (notes) => [...notes],
       answer: () => undefined,
       note: () => undefined,
       event: (value, text) => events.push({ value, text: text(value) }),

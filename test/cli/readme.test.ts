@@ -23,7 +23,7 @@ const [SERVERS = '', STEERING = '', PROGRAM = ''] = [...SECTION.matchAll(/```\w+
 )
 
 describeRollout("the README's way with Temporal's own tools", {}, (bed) => {
-  /** A folder like a clone. Only the port of Temporal differs, because a developer's server may have the usual one. */
+  /** An empty folder. Only the port of Temporal differs, because a developer's server may have the usual one. */
   async function openTerminal(port: number) {
     const commands = await CommandBed.open()
     onTestFinished(() => commands.close())
@@ -34,10 +34,6 @@ describeRollout("the README's way with Temporal's own tools", {}, (bed) => {
     }
     for (const [name, script] of Object.entries(programs))
       await chmod(await commands.file(name, `#!/bin/sh\n${script}`), 0o755)
-    await commands.file(
-      'temporal.yaml',
-      (await readFile(join(ROOT, 'temporal.yaml'), 'utf8')).replace('7233', `${port}`),
-    )
     await commands.file('rollout.yaml', {
       ...bed.target(),
       rollout: true,
@@ -48,6 +44,7 @@ describeRollout("the README's way with Temporal's own tools", {}, (bed) => {
     await symlink(join(ROOT, 'node_modules'), join(cwd, 'node_modules'))
     const env = {
       HOME: cwd,
+      TEMPORAL_ADDRESS: `127.0.0.1:${port}`,
       PATH: `${cwd}:${process.env.PATH}`,
       NODEROLL_ACCESS_FILE: await commands.file('access.yaml', bed.access),
       NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,

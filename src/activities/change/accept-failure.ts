@@ -91,5 +91,5 @@ function sayUnknown(id: string, changes: readonly Change[]): string {
   )
   if (open.length === 0)
     return `the cluster has no open failure, so there is no failure ${id} to accept. Nothing was changed`
-  return `no open failure has the id ${id}: ${sayReasons(open)}. Each failed rollout has its own id. Read the failure with noderoll status, then accept that id`
+  return `no open failure has the id ${id}: ${sayReasons(open)}. Each failed rollout has its own id. Read the failure with noderoll status (clusterStatus), then accept that id`
 }

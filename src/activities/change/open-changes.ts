@@ -21,7 +21,7 @@ import { withinOwnPools } from './own-pools.js'
 /** Runs before the settings are stored, so that no change can exist without its record. */
 export const openChanges = defineStep<'openChanges', 'needsLease'>(
   { does: 'open the change of', refusedAs: 'SettingsRefused' },
-  async ({ spec: given, changedNodes }, step) => {
+  async ({ spec: given, changedNodes, command }, step) => {
     const { holder } = step
     await step.mustHoldLease()
     // A release has begun its job without an open change.
@@ -40,7 +40,8 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
       .filter((member) => named.has(nameOf(member)))
       .map(({ pool, machine }) => ({ kind: 'touched' as const, pool, machineId: machine.id }))
     const attempt = { holder, spec, goal: goalOf(spec), facts }
-    const again = spec.rollout ? commandOf(asked, step.world.ownLock ? process.cwd() : null)?.slice(1) : undefined
+    const same = command ?? commandOf(asked, step.world.ownLock ? process.cwd() : null)
+    const again = spec.rollout ? same?.slice(1) : undefined
     const opened = [...facts.hiddenChanges, ...withEvents(withOpened(attempt), events, holder)].map((change) =>
       isOwn(change, holder) ? { ...change, again } : change,
     )

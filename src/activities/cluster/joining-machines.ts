@@ -27,5 +27,7 @@ export function joiningInPlan({ facts }: { readonly facts: ClusterFacts }): Find
   const names = facts.problems.flatMap(({ mayBeJoining, of }) => (mayBeJoining && of ? of.name : []))
   if (names.length === 0) return []
   const why = `the rollout first waits up to preflight.timeout for machines without a Node: ${sayNames(names)}`
-  return [attention('machineJoining', sayNames(names), why, 'if one never joins, delete it, or use --skip-node')]
+  return [
+    attention('machineJoining', sayNames(names), why, 'if one never joins, delete it, or use --skip-node (skipNodes)'),
+  ]
 }

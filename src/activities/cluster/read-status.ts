@@ -7,6 +7,7 @@ import { isOutOfDate, nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
 import { bounded, MOST_NAMES } from '../../core/progress.js'
 import type { ClusterState } from '../../core/record.js'
+import { waysOnOf } from '../../core/remedies/again.js'
 import { releaseDecisions } from '../../core/safety/release.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type ClusterFacts, readFacts, reportPools, whyNotHealthy } from './facts.js'
@@ -25,6 +26,8 @@ export const readStatus = defineStep<'readStatus'>(
     const { lastError, capacity } = facts.record.value
     const pools = reportPools(facts).map((pool) => ({ ...pool, outOfDateNodes: outOfDateNodes(facts, pool.pool) }))
     const marked = releaseDecisions(facts.nodes.toSorted(byName), facts.machines)
+    const failed = facts.hiddenChanges.filter(({ failure }) => failure !== null)
+    const { openChanges } = showChanges([...failed, ...facts.changes], facts.members)
     const end = (page + 1) * MOST_NAMES
     const onPage = <T>(list: readonly T[]) => list.slice(page * MOST_NAMES, end)
     return {
@@ -41,13 +44,12 @@ export const readStatus = defineStep<'readStatus'>(
         name: node.name,
         pool: facts.members.find((member) => member.node?.name === node.name)?.pool ?? '',
         why: whyMarked(node, decision, working),
+        ...(node.marks.failure && { failure: node.marks.failure.reason }),
       })),
       account: accountOf(facts, null),
       scope: poolScope(facts, []),
-      ...showChanges(
-        [...facts.hiddenChanges.filter(({ failure }) => failure !== null), ...facts.changes],
-        facts.members,
-      ),
+      ...(openChanges && { openChanges }),
+      ...(openChanges && holder === null && { remedies: waysOnOf(target.cluster, openChanges) }),
       problems: bounded(notThisCluster(target, facts).map(sayFinding)),
       nextPage: Math.max(marked.length, ...pools.map(({ outOfDate }) => outOfDate)) > end ? page + 1 : null,
     }

@@ -10,13 +10,22 @@ const MOST_PROBLEMS = 20
 
 /** Throws `SettingsRefused` if a finding is a refusal. */
 export function refuseIfAny(findings: readonly Finding[]): void {
-  const problems = findings.filter(isRefusal).map(sayFinding)
-  if (problems.length === 0) return
+  const refusals = findings.filter(isRefusal)
+  if (refusals.length === 0) return
+  const problems = refusals.map(sayFinding)
+  const remedies = safestFirst(refusals.flatMap((one) => one.remedies ?? []))
+  const cause = sayRefusals(refusals.map((one) => (one.remedies ? one.reason : sayFinding(one))))
+  throw failure(
+    'SettingsRefused',
+    sayRefusals(problems),
+    problems,
+    ...(remedies.length > 0 ? [{ remedies, cause }] : []),
+  )
+}
+
+function sayRefusals(problems: readonly string[]): string {
   const left = problems.length - MOST_PROBLEMS
-  const more = left > 0 ? `. And ${left} more` : ''
-  const message = `${problems.slice(0, MOST_PROBLEMS).join('. ')}${more}. Nothing was changed`
-  const remedies = safestFirst(findings.filter(isRefusal).flatMap((one) => one.remedies ?? []))
-  throw failure('SettingsRefused', message, problems, ...(remedies.length > 0 ? [{ remedies }] : []))
+  return `${problems.slice(0, MOST_PROBLEMS).join('. ')}${left > 0 ? `. And ${left} more` : ''}. Nothing was changed`
 }
 
 export function providerIsBusy(operation: string): Finding {

@@ -25,7 +25,7 @@ export async function assessWithCordons(
   if (reasons.size === 0) return assessed
   const members = facts.members.map((member): PooledMachine => {
     const whySkipped = reasons.get(member.machine.name)
-    return whySkipped === undefined ? member : { ...member, whySkipped }
+    return whySkipped === undefined ? member : { ...member, whySkipped, keepsTiedPod: true }
   })
   // A limit now selects other nodes, which can be cordoned too.
   return assessWithCordons(step, { ...facts, members }, spec)

@@ -67,14 +67,21 @@ export async function readJob(
   path: string,
   options: JobOptions & Pick<GlobalOptions, 'knownSpec'>,
 ): Promise<RolloutRequest> {
+  mustNameOneJob(options)
+  return readRollout(path, options.knownSpec, (written) => withOptions(written, options))
+}
+
+export function mustNameOneJob(options: JobOptions): void {
   const [one, other] = kindOptions().filter((option) => option.attributeName() in options)
   if (one && other)
     throw new NoderollError('usage', `${one.long} cannot be used with ${other.long}; remove one of them`)
-  return readRollout(path, options.knownSpec, options.pool, (written) => withOptions(written, options))
 }
 
-function withOptions(written: Readonly<Record<string, unknown>>, options: JobOptions): object {
-  const { node, skipNode, limit, maxUnavailable, undo } = options
+/** Leaves a file that is no object as it is, so that its check can say so. */
+export function withOptions(value: unknown, options: JobOptions): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  const written: Readonly<Record<string, unknown>> = { ...value }
+  const { pool, node, skipNode, limit, maxUnavailable, undo } = options
   const reboot = options.reboot ?? (options.rebootIfRequired && 'ifRequired') ?? (options.replace && 'replace')
   // The file describes the change to undo. The nodes that it names may have been replaced since.
   const dropped = undo ? ['reboot', 'nodes', 'limit', 'removePools'] : []
@@ -87,6 +94,7 @@ function withOptions(written: Readonly<Record<string, unknown>>, options: JobOpt
     ...(reboot && { reboot, rollout: true }),
     ...withTaskOptions(written.task, options),
     ...(undo && { undo, rollout: true }),
+    ...(pool && { only: pool }),
   }
 }
 

@@ -2,6 +2,7 @@ import { userInfo } from 'node:os'
 import { type Command, Option } from 'commander'
 import type { ConnectionOptions } from '../../client/connection-settings.js'
 import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
+import { personalOptions } from './repeated-options.js'
 
 const FORMATS = ['text', 'json', 'yaml'] as const
 export type Format = (typeof FORMATS)[number]
@@ -31,9 +32,7 @@ export function addGlobalOptions(program: Command, knownSpec: KnownSpec): void {
     .option('--namespace <name>', 'Use this Temporal namespace (TEMPORAL_NAMESPACE)')
     .option('--task-queue <name>', 'Use this task queue (NODEROLL_TASK_QUEUE)')
     .option('--local', 'Bring a worker and a server, as the command run does')
-    .on('option:local', () => {
-      knownSpec.isLocal = true
-    })
+    .hook('preAction', (_, command) => knownSpec.useOptions(personalOptions(command.optsWithGlobals())))
     .addOption(
       new Option('-o, --output <format>', 'Output format: text, json or yaml (default: text)')
         .choices(FORMATS)

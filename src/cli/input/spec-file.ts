@@ -4,19 +4,16 @@ import { printableLine } from '../../core/printable.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
 
-/** Reads and checks a YAML or JSON spec. The path `-` means stdin. `only` and `change` apply the options of a command. */
+/** Reads and checks a YAML or JSON spec. The path `-` means stdin. `change` applies the options of a command. */
 export async function readRollout(
   path: string,
   known: KnownSpec,
-  only?: readonly string[],
-  change?: (written: Readonly<Record<string, unknown>>) => object,
+  change = (written: unknown): unknown => written,
 ): Promise<RolloutRequest> {
   const { orderWarnings, readSpecDocument } = await import('./spec-document.js')
   const document = await readSpecDocument(path)
   known.use(path)
-  const written = document.value
-  const isObject = typeof written === 'object' && written !== null && !Array.isArray(written)
-  const spec = isObject ? { ...(change?.({ ...written }) ?? written), ...(only && { only }) } : written
+  const spec = change(document.value)
   const { checkRollout } = await import('../../client/check-request.js')
   checkRollout(spec, document)
   for (const warning of orderWarnings(document)) process.stderr.write(`noderoll: ${printableLine(warning)}\n`)

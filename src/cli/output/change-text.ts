@@ -5,10 +5,10 @@ import type { Acceptance } from '../../core/change/change.js'
 import type { OpenChange } from '../../core/change/view.js'
 import type { ChangeDescription } from '../../core/description/description.js'
 import { counted, sayNames } from '../../core/progress.js'
-import { sharedCommand, withCommand } from '../../core/remedies/again.js'
+import { sharedCommand, waysOnOf } from '../../core/remedies/again.js'
+import { noderollCommand, type Reader } from '../../core/remedies/reader.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
 import { remediesOfChanges } from '../../core/remedies/ways-out.js'
-import { inShell } from '../../core/shell-word.js'
 import { paragraphs } from './layout.js'
 
 const MOST_LACKS = 6
@@ -16,7 +16,11 @@ const MOST_ACCEPTED_NAMES = 20
 const KIND_WORDS = { settings: 'change', reboot: 'reboot', replace: 'replacement', task: 'task' } as const
 
 /** Describes each change. `isSaid` is true for a failure whose message the command prints elsewhere. */
-export function changeLines(changes: readonly OpenChange[], isSaid = (_message: string): boolean => false): string[] {
+export function changeLines(
+  changes: readonly OpenChange[],
+  reader?: Reader,
+  isSaid = (_message: string): boolean => false,
+): string[] {
   const hasOwnCommands = sharedCommand(changes) === undefined
   return changes.flatMap(({ command, pool, kind, isUndone, since, failure, changed, lacks, accepted = [] }) => {
     const what = `open ${isUndone ? 'undo' : KIND_WORDS[kind]} of pool ${pool}`
@@ -29,26 +33,33 @@ export function changeLines(changes: readonly OpenChange[], isSaid = (_message: 
       ...accepted.map(({ by, id, reason }) => `  accepted: failure ${id}, by ${by}: ${reason}`),
       ...lacks.slice(0, MOST_LACKS).map((lack) => `  still open: ${lack}`),
       ...(lacks.length > MOST_LACKS ? [`  and ${lacks.length - MOST_LACKS} more; -o json lists them`] : []),
-      ...(command && hasOwnCommands ? ['  its command:', `    ${command.map(inShell).join(' ')}`] : []),
+      ...(command && hasOwnCommands
+        ? ['  its command:', `    ${noderollCommand(command, reader?.noderoll ?? {})}`]
+        : []),
     ]
   })
 }
 
 /** Lists the ways on for a cluster that no rollout holds. */
-export function waysOn(cluster: string, changes: readonly OpenChange[], last?: ChangeDescription): string[] {
-  return remedyLines(withCommand(remediesOfChanges(cluster, changes, last), sharedCommand(changes, last)))
+export function waysOn(
+  cluster: string,
+  changes: readonly OpenChange[],
+  reader?: Reader,
+  last?: ChangeDescription,
+): string[] {
+  return remedyLines(waysOnOf(cluster, changes, last), reader)
 }
 
 /** Lists the undo and the acceptances. */
-export function otherWays(cluster: string, changes: readonly OpenChange[]): string[] {
-  return remedyLines(remediesOfChanges(cluster, changes)).slice(1)
+export function otherWays(cluster: string, changes: readonly OpenChange[], reader?: Reader): string[] {
+  return remedyLines(remediesOfChanges(cluster, changes), reader).slice(1)
 }
 
 export function acceptanceLine({ id, by, at, reason }: Acceptance): string {
   return `${by} accepted failure ${id} at ${sayMoment(Date.parse(at))}: ${reason}`
 }
 
-export function acceptText(result: AcceptResult): string {
+export function acceptText(result: AcceptResult, reader?: Reader): string {
   const { cluster, accepted, nodes, losses = [], workloads, gates, openChanges = [] } = result
   const line = (what: string, names: readonly string[]): string | false =>
     names.length > 0 && `  ${what}: ${sayNames(names, MOST_ACCEPTED_NAMES)}`
@@ -61,7 +72,7 @@ export function acceptText(result: AcceptResult): string {
       line('workloads whose present state counts as normal', workloads),
       line('gates that do not count until they have passed once', gates),
     ],
-    changeLines(openChanges),
-    waysOn(cluster, openChanges),
+    changeLines(openChanges, reader),
+    waysOn(cluster, openChanges, reader),
   ).join('\n')
 }

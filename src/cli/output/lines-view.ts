@@ -39,7 +39,8 @@ export function linesView(output: Output): WatchView {
       const steps = log?.steps.filter(({ number }) => number > stepsShown) ?? []
       if (steps.length === 0 && isDeepStrictEqual(before, after)) return
       const lost = steps.slice(0, 1).flatMap(({ number, at }) => lostLines(after.cluster, number - stepsShown - 1, at))
-      const news = progressLines(before, { ...after, ...(log && { log: { ...log, steps } }) }, new Date().toISOString())
+      const fresh = { ...after, notes: output.unsaid(after.notes), ...(log && { log: { ...log, steps } }) }
+      const news = progressLines(before, fresh, new Date().toISOString())
       const text = [...lost, ...news].map(sayLine).join('\n')
       output.event({ kind: 'progress', progress }, () => text)
       before = after
@@ -108,5 +109,5 @@ function newReasons(was: NodeProgress | undefined, node: NodeProgress): readonly
  * line for each change.
  */
 function standing(progress: Progress): string {
-  return headline({ ...progress, nodes: [], skipped: [], expectedEnd: null })
+  return headline({ ...progress, nodes: [], toGo: undefined, skipped: [], expectedEnd: null })
 }

@@ -16,13 +16,15 @@ export interface Output {
   readonly live: boolean
   readonly knownSpec: KnownSpec
   /** Prints the result of a command, as text or as JSON. */
-  answer<T>(value: T, text: (value: T) => string): void
+  answer<T>(value: T, text: (value: T, reader: KnownSpec) => string): void
   /**
    * Writes one result of a command with several results: as text, one line of JSON, or one YAML document. Does not
    * write empty text.
    */
   event<T extends object>(value: T, text: (value: T) => string): void
   note(text: string): void
+  /** Returns the warnings that this command has not printed yet, and counts them as printed. */
+  unsaid(warnings: readonly string[]): string[]
 }
 
 /** Shows the progress of a rollout to a user or a program. */
@@ -45,13 +47,15 @@ function isLiveTerminal(): boolean {
 export function createOutput(format: Format, knownSpec: KnownSpec = new KnownSpec()): Output {
   const write = (text: string) => process.stdout.write(`${text}\n`)
   const writeText = (text: string) => write(foldLines(knownSpec.completeCommands(text), terminalWidth()))
+  const said = new Set<string>()
   return {
     live: format === 'text' && isLiveTerminal(),
     knownSpec,
+    unsaid: (warnings) => warnings.filter((one) => !said.has(one) && said.add(one)),
     answer: (value, text) => {
       if (format === 'json') write(printableJson(value, 2))
       else if (format === 'yaml') write(stringify(value).trimEnd())
-      else writeText(text(printableIn(value)))
+      else writeText(text(printableIn(value), knownSpec))
     },
     event: (value, text) => {
       const lines = format === 'text' ? text(printableIn(value)) : ''

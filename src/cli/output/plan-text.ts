@@ -1,9 +1,10 @@
 import { styleText } from 'node:util'
 import type { PlanReport } from '../../api/activities.js'
 import type { OpenChange } from '../../core/change/view.js'
-import { sayFinding } from '../../core/findings/finding.js'
+import { sayFinding, sayFindingTo } from '../../core/findings/finding.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
 import { counted, sayNames } from '../../core/progress.js'
+import { ANY_NODEROLL_USER, type Reader } from '../../core/remedies/reader.js'
 import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
 import { accountLines } from './account-text.js'
 import { capped, cappedByKind, type KindedLine } from './capped.js'
@@ -19,17 +20,23 @@ const CONTINUE = 'The next rollout of the pool continues this change'
 const FEW_NOTES = 3
 const FEW_CHANGES = 3
 
+interface View {
+  readonly verbose?: boolean
+  readonly knownSpec?: Reader
+}
+
 /** No paragraph depends on the length of another one. Without `verbose`, each long list ends with a count. */
-export function planText(plan: PlanReport, { verbose = false }: { readonly verbose?: boolean } = {}): string {
+export function planText(plan: PlanReport, { verbose = false, knownSpec = ANY_NODEROLL_USER }: View = {}): string {
   const { findings = [], predictedFailures = [], account } = plan
   const alarm = (title: string): string => styleText('bold', styleText('red', title))
   const byText = new Map(findings.map((one) => [sayFinding(one), one]))
   // A line without a finding comes from an older worker. Its kind is unknown, so it is always shown.
-  const kinded = (text: string): KindedLine => ({
-    text,
-    kind: byText.get(text)?.code ?? text,
-    subject: byText.get(text)?.subject,
-  })
+  const kinded = (text: string): KindedLine => {
+    const finding = byText.get(text)
+    return finding
+      ? { text: sayFindingTo(knownSpec, finding), kind: finding.code, subject: finding.subject }
+      : { text, kind: text }
+  }
   const listed = (texts: readonly string[]): string[] => cappedByKind(texts.map(kinded), verbose)
   const notes = notesOf(plan, verbose)
   return paragraphs(
@@ -44,7 +51,7 @@ export function planText(plan: PlanReport, { verbose = false }: { readonly verbo
     irreversibleLines(plan).map((line) => styleText('bold', line)),
     listed(plan.refusals).map((why) => styleText('red', `refused: ${why}`)),
     itemLines(alarm('EXPECTED TO FAIL'), '!', listed(predictedFailures.map(({ why }) => why))),
-    openChangeLines(plan, verbose),
+    openChangeLines(plan, verbose, knownSpec),
     itemLines(styleText('yellow', 'Attention'), '-', listed(attentionOf(plan, verbose))),
     itemLines('Notes', '-', verbose ? notes : capped(notes, FEW_NOTES, (count) => `and ${count} more`)),
     verbose && plan.change !== undefined ? orderLines(plan) : [],
@@ -65,15 +72,19 @@ function itemLines(title: string, bullet: string, items: readonly string[]): str
 }
 
 /** An undo takes over the open change, so it neither finishes that change nor waits for a repair. */
-function openChangeLines({ cluster, openChanges = [], change }: PlanReport, isVerbose: boolean): string[] {
+function openChangeLines(
+  { cluster, openChanges = [], change }: PlanReport,
+  isVerbose: boolean,
+  reader: Reader,
+): string[] {
   if (openChanges.length === 0) return []
   const shown = change?.isUndo ? openChanges.map((one) => (one.isUndone ? one : { ...one, lacks: [] })) : openChanges
   const stops = hasFailure(openChanges.filter((open) => !isBeside(change, open)))
-  const ways = change?.isUndo ? [] : [stops ? REPAIR : CONTINUE, ...otherWays(cluster, openChanges)]
+  const ways = change?.isUndo ? [] : [stops ? REPAIR : CONTINUE, ...otherWays(cluster, openChanges, reader)]
   const isFirstOfItsFailure = (one: OpenChange): boolean =>
     one.failure !== undefined && one === shown.find(({ failure }) => failure?.id === one.failure?.id)
   const whole = shown.filter((one, index) => isVerbose || index < FEW_CHANGES || isFirstOfItsFailure(one))
   const others = shown.filter((one) => !whole.includes(one)).map(({ pool }) => pool)
   const rest = others.length > 0 && `and ${counted(others.length, 'more open change')}: ${sayNames(others)} (--verbose)`
-  return paragraphs([...changeLines(whole), rest], ways)
+  return paragraphs([...changeLines(whole, reader), rest], ways)
 }

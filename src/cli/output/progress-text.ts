@@ -6,6 +6,7 @@ import type { ChangeDescription } from '../../core/description/description.js'
 import { sayChange } from '../../core/description/say.js'
 import { sayWaits } from '../../core/monitoring/waits.js'
 import { type NodeStep, type Progress, STEP_WORDS, headline as sayProgress } from '../../core/progress.js'
+import { isCancel } from '../../core/remedies/older-sentences.js'
 import { paragraphs, table, terminalWidth } from './layout.js'
 
 export function progressText(progress: Progress): string {
@@ -19,6 +20,7 @@ export function progressText(progress: Progress): string {
   return paragraphs(
     [
       `${styleText('bold', progress.cluster)}: ${headline(progress)}`,
+      progress.lastError !== null && lastErrorLine(progress.lastError),
       changeLine(progress.change),
       ...waitLines(progress),
     ],
@@ -27,7 +29,6 @@ export function progressText(progress: Progress): string {
     [
       ...progress.skipped.map((skip) => styleText('yellow', `skipped ${skip.name}: ${skip.why}`)),
       ...progress.notes.map((note) => `note: ${note}`),
-      progress.lastError !== null && lastErrorLine(progress.lastError),
     ],
   ).join('\n')
 }
@@ -51,7 +52,7 @@ export function waitLines(progress: Progress): string[] {
 
 /** The field `lastError` also records a cancel, which is not an error. */
 export function lastErrorLine(text: string): string {
-  return text.startsWith('cancelled by ') ? `the rollout was ${text}` : styleText('red', `last error: ${text}`)
+  return isCancel(text) ? `the rollout was ${text}` : styleText('red', `last error: ${text}`)
 }
 
 export const sayStep = (step: NodeStep) => STEP_WORDS[step] ?? step

@@ -4,7 +4,9 @@ import type { OpenChange } from '../../core/change/view.js'
 import { sayState } from '../../core/cluster-state.js'
 import { counted, sayNames } from '../../core/progress.js'
 import { nextSteps } from '../../core/remedies/again.js'
+import type { Reader } from '../../core/remedies/reader.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
+import { causeLines, repeats, stopOf } from '../../core/remedies/stop.js'
 import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
 import { accountLines } from './account-text.js'
 import { acceptanceLine, changeLines, waysOn } from './change-text.js'
@@ -12,7 +14,7 @@ import { paragraphs } from './layout.js'
 import { changeLine, lastErrorLine, poolLines } from './progress-text.js'
 
 /** Formats the result of a rollout, except the failed nodes. The function `failureText` formats failed nodes. */
-export function resultText(result: RolloutResult): string {
+export function resultText(result: RolloutResult, reader?: Reader): string {
   const { cluster, failed, lastError, leftCordoned, outcome, accepted = [], openChanges = [] } = result
   // Settings that are only stored are always open.
   const open = openChanges.filter(({ failure }) => outcome !== 'stored' || failure !== undefined)
@@ -21,7 +23,7 @@ export function resultText(result: RolloutResult): string {
     [
       headline(result),
       changeLine(result.change),
-      ...accountLines(result.account, ({ why }) => !result.skipped.some((skip) => skip.why.startsWith(why))),
+      ...accountLines(result.account, ({ why }) => !result.skipped.some((skip) => repeats(skip.why, why))),
       result.added !== undefined && `new nodes: ${sayNames(result.added.names, MOST_NEW_NODES, result.added.count)}`,
       ...accepted.map((one) => styleText('yellow', acceptanceLine(one))),
     ],
@@ -34,24 +36,20 @@ export function resultText(result: RolloutResult): string {
     // Print the last error only for a cancelled rollout. For other outcomes, the lines above or `failureText` already
     // contain it.
     [outcome === 'cancelled' && lastError !== null && lastErrorLine(lastError)],
-    changeLines(open.filter((one) => !isExplained(one, result))),
-    failed.length === 0 ? waysOn(cluster, open, result.change) : [],
+    changeLines(
+      open.filter((one) => !isExplained(one, result)),
+      reader,
+    ),
+    failed.length === 0 ? waysOn(cluster, open, reader, result.change) : [],
   ).join('\n')
 }
 
 /** After a failure, the account and `failureText` say what matters. `noderoll status` has the details. */
 function isExplained(open: OpenChange, { failed, change }: RolloutResult): boolean {
   const { failure } = open
-  return failed.some(({ reason }) => (failure ? isAbout(failure.message, reason) : !isBeside(change, open)))
+  return failed.some(({ reason }) => (failure ? repeats(failure.message, reason) : !isBeside(change, open)))
 }
 
-/** The stored message can start with the name of the node, and lacks the end of a long reason. */
-function isAbout(message: string, reason: string): boolean {
-  return message.includes(reason.slice(0, COMPARED_LENGTH))
-}
-
-const COMPARED_LENGTH = 500
-const MOST_FAILURES = 10
 const MOST_NEW_NODES = 20
 
 /** What only `noderoll run` knows about its failure. */
@@ -62,22 +60,10 @@ export interface RunDetails {
 }
 
 /** Explains why a rollout failed, the state of its nodes, and what to do next. */
-export function failureText(result: RolloutResult, { log = [], command }: RunDetails = {}): string {
-  const { cluster, failed, done, undone } = result
-  const kept = `${counted(done.count, 'node')} ${done.count === 1 ? 'was' : 'were'} done before, and noderoll has not undone that`
-  return [
-    `the rollout of ${cluster} failed`,
-    ...failed
-      .slice(0, MOST_FAILURES)
-      .flatMap(({ node, reason, outcome }) => [
-        `  ${reason.includes(node) ? '' : `${node}: `}${reason}`,
-        `  State: ${outcome}`,
-      ]),
-    ...(failed.length > MOST_FAILURES ? [`  and ${counted(failed.length - MOST_FAILURES, 'more node')}`] : []),
-    ...log.map((line) => `  ${line}`),
-    ...(done.count > 0 && undone === undefined ? [`  ${kept}`] : []),
-    ...remedyLines(nextSteps(result, command)).map((line) => `  ${line}`),
-  ].join('\n')
+export function failureText(result: RolloutResult, { log = [], command }: RunDetails = {}, reader?: Reader): string {
+  const { causes, state, remedies } = stopOf({ ...result, remedies: nextSteps(result, command) })
+  const lines = [...causes.flatMap(causeLines), ...log, ...state, ...remedyLines(remedies, reader)]
+  return [`the rollout of ${result.cluster} failed`, ...lines].join('\n  ')
 }
 
 function sayDone({ done, deleted = { count: 0, names: [] } }: RolloutResult): string {

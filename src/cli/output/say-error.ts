@@ -1,8 +1,9 @@
 import { inspect } from 'node:util'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { printable, printableIn, printableLine } from '../../core/printable.js'
+import type { Reader } from '../../core/remedies/reader.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
-import { problemLines } from '../../spec/say-problems.js'
+import { problemLines, sayProblems } from '../../spec/say-problems.js'
 import { Interrupted } from '../session/interrupts.js'
 import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
 import { KnownSpec } from './known-spec.js'
@@ -19,10 +20,10 @@ export function addRunDetails(error: NoderollError, details: RunDetails): void {
 /** Formats an error as one sentence. Uses several lines for failed nodes, or if a spec has several mistakes. */
 export function sayError(error: unknown, spec: KnownSpec = new KnownSpec()): string {
   if (process.env.NODEROLL_DEBUG && error instanceof Error) return printable(inspect(error))
-  return foldLines(`noderoll: ${spec.completeCommands(sentences(error))}`, terminalWidth(process.stderr))
+  return foldLines(`noderoll: ${spec.completeCommands(sentences(error, spec))}`, terminalWidth(process.stderr))
 }
 
-function sentences(error: unknown): string {
+function sentences(error: unknown, reader: Reader): string {
   if (error instanceof Interrupted) return 'interrupted'
   if (!(error instanceof NoderollError)) {
     const message = error instanceof Error ? error.message : String(error)
@@ -30,18 +31,19 @@ function sentences(error: unknown): string {
   }
   const { message, problems, result } = error
   const details = detailsOfErrors.get(error)
-  if (result !== null && result.failed.length > 0) return failureText(printableIn(result), details)
-  if (problems.length < 2) return [printableLine(message), ...afterRefusal(details)].join('\n  ')
-  const [head = ''] = message.split(': ')
-  return [`${head}:`, ...problemLines(problems).map((line) => `  ${line}`)].map(printableLine).join('\n')
+  if (result !== null && result.failed.length > 0) return failureText(printableIn(result), details, reader)
+  if (problems.length < 2) return [printableLine(message), ...afterRefusal(details ?? {}, reader)].join('\n  ')
+  return [message.replace(sayProblems(problems), '').trim(), ...problemLines(problems).map((line) => `  ${line}`)]
+    .map(printableLine)
+    .join('\n')
 }
 
 /** Other refusals have their own advice. That of a task's program cannot know what will help. */
-export function afterRefusal({ log = [], command }: RunDetails = {}): string[] {
+export function afterRefusal({ log = [], command }: RunDetails, reader: Reader): string[] {
   if (log.length === 0 || command === undefined) return [...log]
   return [
     ...log,
-    ...remedyLines([{ kind: 'repair', text: 'fix the cause, then start the same rollout again', command }]),
+    ...remedyLines([{ kind: 'repair', text: 'fix the cause, then start the same rollout again', command }], reader),
   ]
 }
 

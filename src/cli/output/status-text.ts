@@ -8,6 +8,8 @@ import { parseHolder, shortRunId } from '../../core/holder.js'
 import { sayLastSign, sayOwner } from '../../core/lock.js'
 import { HOST_OFFERING } from '../../core/model/machine.js'
 import { counted, sayNames } from '../../core/progress.js'
+import type { Reader } from '../../core/remedies/reader.js'
+import { causesOf, repeats, sayCause } from '../../core/remedies/stop.js'
 import { hasFailure } from '../../core/remedies/ways-out.js'
 import type { HolderNow } from '../session/open-rollout.js'
 import { accountLines } from './account-text.js'
@@ -17,19 +19,21 @@ import { signLines } from './lock-text.js'
 import { changeLine, headline, lastErrorLine, poolLines, waitLines } from './progress-text.js'
 import { scopeLines } from './scope-text.js'
 
-export function statusText(status: ClusterStatus & HolderNow): string {
+export function statusText(status: ClusterStatus & HolderNow, reader?: Reader): string {
   const { capacity, holder, nextPage, openChanges = [] } = status
   // A rollout stores its error when it releases the lock. Until then, the error belongs to an earlier rollout.
   const lastError = holder === null ? status.lastError : null
   const errors = [lastError ?? '', ...openChanges.map(({ failure }) => failure?.message ?? '')]
+  // After a failure, its cause and the count of the nodes say what is still open.
+  const changes = openChanges.map((one) => (one.failure ? { ...one, lacks: [] } : one))
   return paragraphs(
     [
       `${styleText('bold', status.cluster)}: ${sayNow(status)}`,
       lastError !== null && lastErrorLine(lastError),
       ...(holder === null ? [] : holderLines(holder, status)),
     ],
-    changeLines(openChanges, (message) => lastError?.includes(message) === true),
-    holder === null ? waysOn(status.cluster, openChanges) : [],
+    changeLines(changes, reader, (message) => repeats(lastError ?? '', message)),
+    holder === null ? waysOn(status.cluster, openChanges, reader) : [],
     accountLines(status.account, (one) => !isListed(one, status.pools)),
     poolLines(status.pools, status.account),
     [
@@ -43,7 +47,7 @@ export function statusText(status: ClusterStatus & HolderNow): string {
         ({ pool, outOfDateNodes: names }) =>
           names.length > 0 && `out of date in ${pool}: ${sayNames(names, names.length)}`,
       ),
-      ...status.marked.map(({ name, why }) => styleText('yellow', `${name}: ${withoutReason(why, errors)}`)),
+      ...markedLines(status, errors).map((line) => styleText('yellow', line)),
       ...status.problems.map((problem) => styleText('red', `problem: ${problem}`)),
       nextPage !== null && `to see more node names, add --page ${nextPage}`,
     ],
@@ -74,10 +78,15 @@ function sayNow({
   return `${unavailable === 0 ? 'healthy' : `${counted(unavailable, 'node')} unavailable`}, no rollout running`
 }
 
-/** Leaves out the reason of a failed node if an error above already gives it. */
-function withoutReason(why: string, errors: readonly string[]): string {
-  const [, what, reason] = /^(.*?): (.+)$/s.exec(why) ?? []
-  return reason !== undefined && errors.some((error) => error.includes(reason)) ? `${what} (see above)` : why
+/** Leaves out the failed nodes whose reason an error above already gives. The first line names them. */
+function markedLines({ marked, cluster }: ClusterStatus, errors: readonly string[]): string[] {
+  const failed = marked.flatMap(({ name, why, failure }) =>
+    failure === undefined || errors.some((error) => repeats(error, failure))
+      ? []
+      : { node: name, reason: `${name}: ${why}` },
+  )
+  const others = marked.filter(({ failure }) => failure === undefined)
+  return [...causesOf(failed, cluster).map(sayCause), ...others.map(({ name, why }) => `${name}: ${why}`)]
 }
 
 /** The last paragraph lists the nodes that differ from the settings of their pools. */

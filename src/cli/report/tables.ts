@@ -2,6 +2,7 @@ import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
 import { printableLine } from '../../core/printable.js'
 import { remedyLines } from '../../core/remedies/remedy.js'
+import { causesOf, repeats, sayCause } from '../../core/remedies/stop.js'
 import {
   type Period,
   type ReportedNode,
@@ -55,22 +56,19 @@ export function factsOf(report: RolloutReport): [name: string, value: string][] 
 }
 
 /** What a reader must see first. */
-export function alertsOf({ error, failed, isComplete, account }: RolloutReport, spec: KnownSpec): string[] {
+export function alertsOf({ cluster, error, failed, isComplete, account }: RolloutReport, spec: KnownSpec): string[] {
   const incomplete =
     'This report is incomplete: Temporal has deleted the first runs. Raise the retention of the namespace'
+  const causes = failed ? causesOf(failed, cluster).map(sayCause) : error === null ? [] : [error]
   return [
     ...(isComplete ? [] : [incomplete]),
-    ...(failed?.map(sayFailed) ?? (error === null ? [] : [error])).map((text) => spec.completeCommands(text)),
+    ...causes.map((text) => spec.completeCommands(text)),
     ...(account?.reasons.map(sayAccountReason) ?? []),
   ]
 }
 
-function sayFailed({ node, reason, outcome }: NonNullable<RolloutReport['failed']>[number]): string {
-  return `${reason.includes(node) ? '' : `${node}: `}${reason.replace(/\.$/, '')}. State: ${outcome}`
-}
-
 export function nextLines({ remedies = [] }: RolloutReport, spec: KnownSpec): string[] {
-  return remedyLines(remedies).map((line) => spec.completeCommands(printableLine(line)))
+  return remedyLines(remedies, spec).map(printableLine)
 }
 
 export function saySource({ workflowId, runIds }: RolloutReport): string {
@@ -82,12 +80,7 @@ export function saySource({ workflowId, runIds }: RolloutReport): string {
 export function problemTables(report: RolloutReport): Table[] {
   const { nodes, steps, error, failed: causes = [], accepted = [] } = report
   const said = [error, ...causes.map(({ reason }) => reason)].join('\n')
-  const warnings = report.warnings.filter(
-    (one) =>
-      !causes.some(
-        ({ node, outcome }) => one.startsWith(`${node} stays cordoned: `) && outcome.includes('stays cordoned'),
-      ),
-  )
+  const warnings = report.warnings.filter((one) => !causes.some(({ reason }) => repeats(one, reason)))
   const failed = [...nodes, { name: '(rollout)', steps }].flatMap(({ name, steps: own }) =>
     own
       .filter(({ outcome, note }) => outcome === 'failed' && !(note && said.includes(note)))

@@ -1,8 +1,8 @@
 import { checkRollout } from '../../client/check-request.js'
 import { NoderollError } from '../../client/noderoll-error.js'
-import { commandOf } from '../../core/remedies/again.js'
 import { TaskLogs } from '../../local/task-logs.js'
 import type { RolloutRequest } from '../../spec/schema.js'
+import { sameCommand } from '../input/repeated-options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import type { Output } from '../output/output.js'
 import { addRunDetails, afterRefusal } from '../output/say-error.js'
@@ -22,24 +22,18 @@ export async function explainingFailure(run: Run, act: () => Promise<ExitCode>):
   try {
     const code = await act()
     const lines = code === EXIT.refused ? await logs?.linesFor(run.record.objections()) : []
-    if (lines?.length) run.output.note(`\n${afterRefusal({ log: lines, command: ownCommand(run) }).join('\n')}`)
+    if (lines?.length)
+      run.output.note(`\n${afterRefusal({ log: lines, command: ownCommand(run) }, run.output.knownSpec).join('\n')}`)
     return code
   } catch (error) {
-    if (error instanceof NoderollError)
-      addRunDetails(error, { log: (await logs?.linesFor(error.message)) ?? [], command: ownCommand(run) })
+    if (!(error instanceof NoderollError)) throw error
+    const reasons = [error.message, ...(error.result?.failed.map(({ reason }) => reason) ?? [])].join('\n')
+    addRunDetails(error, { log: (await logs?.linesFor(reasons)) ?? [], command: ownCommand(run) })
     throw error
   }
 }
 
-/** Does not repeat the command line, because that can contain a key. */
+/** A continued rollout can have other options than this command. */
 function ownCommand({ request, options }: Run): string[] | undefined {
-  // The continued rollout can have other options than this command.
-  if (options.continue) return undefined
-  const { askBecomePass, becomePasswordFile, local, taskLog } = options
-  return commandOf(checkRollout(request), process.cwd())?.concat(
-    local ? ['--local'] : [],
-    taskLog === false ? ['--no-task-log'] : [],
-    askBecomePass ? ['--ask-become-pass'] : [],
-    becomePasswordFile === undefined ? [] : ['--become-password-file', becomePasswordFile],
-  )
+  return options.continue ? undefined : sameCommand('run', checkRollout(request), options)
 }

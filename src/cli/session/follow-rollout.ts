@@ -5,6 +5,7 @@ import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
 import { isComplete } from '../../core/account/account.js'
 import { sayMissed } from '../../core/account/say.js'
+import { counted } from '../../core/progress.js'
 import type { EndOptions } from '../input/options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import { linesView } from '../output/lines-view.js'
@@ -100,13 +101,24 @@ async function untilEnd(rollout: RolloutHandle, over: AbortSignal): Promise<End 
 function sayEnd({ result, error }: End, output: Output, { requireAll }: EndOptions): ExitCode {
   if (result !== null) {
     const end = error === null ? '' : '\n'
-    output.event({ kind: 'ended', result }, (ended) => `${resultText(ended.result)}${end}`)
+    output.event(
+      { kind: 'ended', result },
+      (ended) => `${resultText(withNewWarnings(ended.result, output), output.knownSpec)}${end}`,
+    )
   }
   if (error !== null) throw error
   if (result?.outcome === 'cancelled') return EXIT.cancelled
   if (!requireAll || isComplete(result?.account)) return EXIT.done
   output.note(`noderoll: the job is not complete (--require-all): ${sayMissed(result?.account)}`)
   return EXIT.incomplete
+}
+
+/** A log has each warning once. On a terminal, the progress has vanished, and the plan has scrolled away. */
+function withNewWarnings(result: RolloutResult, output: Output): RolloutResult {
+  if (output.live) return result
+  const warnings = output.unsaid(result.warnings)
+  const earlier = new Set(result.warnings).size - warnings.length
+  return { ...result, warnings: earlier === 0 ? warnings : [...warnings, `see ${counted(earlier, 'warning')} above`] }
 }
 
 async function pollProgress(rollout: RolloutHandle, view: WatchView, over: AbortSignal): Promise<void> {

@@ -16,6 +16,7 @@ import type { RolloutRequest } from '../../spec/schema.js'
 import { agrees, asksWithoutStdout } from '../input/agree.js'
 import { type EndOptions, type GlobalOptions, recordedName } from '../input/options.js'
 import { exitCodeOfPlan, type PlanViewOptions } from '../input/plan-options.js'
+import { sameCommand } from '../input/repeated-options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import type { WatchView } from '../output/output.js'
 import { planQuestion } from '../output/plan-summary.js'
@@ -97,7 +98,9 @@ async function showPlan(
 ): Promise<Offer | ExitCode> {
   const plan = await lock.plan(options)
   output.event({ kind: 'plan', plan }, (event) => planText(event.plan, options))
-  if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(planText(printableIn(plan), options)))
+  const shown = planText(printableIn(plan), options)
+  output.unsaid(plan.warnings.filter((one) => shown.includes(one)))
+  if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(shown))
   const code = exitCodeOfPlan(plan, options)
   const fault = plan.predictedFailures?.length ? 'expects a failure' : 'leaves out an unknown group'
   if (code === EXIT.predictedFailure)
@@ -125,9 +128,11 @@ async function roll(
     requestStop()
   })
   if (change) lock.describe(sayChange(change))
-  await noderoll.workOn(request, checkRollout(request).job?.task)
+  const spec = checkRollout(request)
+  await noderoll.workOn(request, spec.job?.task)
+  const command = sameCommand('run', spec, options)
   const rollout =
-    continued ?? (await noderoll.startRollout(request, { ...by, specFile: output.knownSpec.path, change }))
+    continued ?? (await noderoll.startRollout(request, { ...by, specFile: output.knownSpec.path, change, command }))
   lock.keep(rollout)
   void stopRequested.then(() => cancelNow(rollout, by, view))
 

@@ -225,7 +225,7 @@ export class HistoryLog {
     else if (terminated || event.workflowExecutionTimedOutEventAttributes) {
       const why = terminated ? terminated.reason || 'no reason given' : 'workflow timeout'
       this.#outcome = 'terminated'
-      this.#error = `The rollout was terminated (${why}). Nodes can stay cordoned until you run noderoll release`
+      this.#error = `The rollout was terminated (${why}). Nodes can stay cordoned until you run noderoll release --file SPEC`
     } else if (!event.workflowExecutionContinuedAsNewEventAttributes) return
     for (const step of this.#running.values()) Object.assign(step, { outcome: 'cancelled', end: this.#at })
     this.#running.clear()

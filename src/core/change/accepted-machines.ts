@@ -48,7 +48,7 @@ export function withAccepted(facts: GoalFacts, { job }: JobSpec, same: AcceptedI
     if (!accepted.has(member) && !(deadHosts.has(member.machine.name) && isDown(member))) return member
     const why = isDown(member)
       ? 'it is down, and its failure was accepted; noderoll includes it again when it is Ready'
-      : 'its failure was accepted; name it with --node to try again'
+      : 'its failure was accepted; name it with --node (nodes) to try again'
     return { ...member, isAccepted: true, whySkipped: member.whySkipped ?? why }
   })
 }

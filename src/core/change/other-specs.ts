@@ -8,7 +8,7 @@ import { type Change, type ChangeKind, needsApproval, sayKind } from './change.j
 import { hasTraces } from './reach.js'
 import { waysToEnd } from './ways-on.js'
 
-const ONLY_URGENT: Remedy = { kind: 'skip', text: 'name only the urgent nodes with --node' }
+const ONLY_URGENT: Remedy = { kind: 'skip', text: 'name only the urgent nodes with --node (nodes)' }
 
 /** Returns why only a spec for this pool may carry the change further, or null. */
 function whyReserved(change: Change): string | null {

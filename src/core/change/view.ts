@@ -68,7 +68,8 @@ function* lacksOf(change: Change, members: readonly Member[]): Iterable<string> 
   yield* degradedNodes([change], touched)
   yield* failedNodes(touched.filter(({ node }) => node?.ready === 'ready'))
   const accepted = members.filter((member) => isStillAccepted(change, member)).map(nameOf)
-  if (accepted.length > 0) yield `the repair of ${sayNames(accepted)}, whose failure was accepted; name it with --node`
+  if (accepted.length > 0)
+    yield `the repair of ${sayNames(accepted)}, whose failure was accepted; name it with --node (nodes)`
   const unverified = reachedBy(change, members, 'added').map(nameOf)
   if (unverified.length > 0) yield `the verification of ${sayNames(unverified)}`
   if (hooks.length > 0) yield `the call of hooks.afterVerify for ${sayNames(hooks.map(({ data }) => data.node))}`
@@ -76,8 +77,7 @@ function* lacksOf(change: Change, members: readonly Member[]): Iterable<string> 
   const isUnsoaked = (current?.soakSeconds ?? 0) > 0 && stage.machines.length > stage.soaked
   if (isUnsoaked || (failure?.soakSeconds ?? null) !== null) yield `the soak of stage ${stage.index + 1}`
   for (const { name } of failure?.gates ?? []) yield `a passing gate ${name}`
-  if (change.provenAt === null && workloads.length > 0)
-    yield `a check of ${counted(workloads.length, 'disturbed workload')}`
+  if (change.provenAt === null && workloads.length > 0) yield 'a check of the workloads'
   const left = members.filter((member) => isLeft(change, member))
   const reached = new Set(reachedBy({ ...change, accepted: { ...change.accepted, machines: [] } }, left))
   const [begun, others] = [[...reached].map(nameOf), left.filter((one) => !reached.has(one)).map(nameOf)]

@@ -44,14 +44,6 @@ export function passedBudgets(findings: readonly Finding[], forced: readonly str
   return findings.filter(({ code, subject }) => codes.includes(code) && !forced.includes(subject))
 }
 
-/** The same for a plan from a worker up to version 0.4.0, which has only sentences. Returns the other warnings. */
-export function withoutPassedBudgets(warnings: readonly string[]): string[] {
-  return warnings.filter((warning) => {
-    const budget = /^noderoll cannot drain .* disruption budget (\S+) never allows/.exec(warning)?.[1]
-    return budget === undefined || warnings.some((other) => other.includes(`protected by budget ${budget} `))
-  })
-}
-
 /** Removes nodes from the batch if a disruption budget allows too few evictions to drain them at the same time. */
 export function withoutSharedBudgets(
   batch: Batch,

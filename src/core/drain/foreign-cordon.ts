@@ -12,8 +12,6 @@ import { selectsPod } from './filters.js'
 import { toleratesCordon } from './returning.js'
 import { asReturned, tiedPods } from './ties.js'
 
-const CORDONED = 'another client has cordoned it'
-
 /** True if the rollout would drain this node, and then leave it with the cordon of another client. */
 export function staysCordoned(member: Member, only: RolloutSpec['only']): boolean {
   const { node, need } = member
@@ -33,12 +31,14 @@ export function whyKeepsPods(
     isWatched(pod, workloadPolicy(spec)) &&
     !spec.drain?.skip.some((selector) => selectsPod(selector, pod))
   const pod = tiedPods(pods, nodes.map(asReturned)).find(staysDown)
-  return pod ? `${CORDONED}, and pod ${podName(pod)} can run on no other node, so the pod would stay down` : null
+  return pod
+    ? `another client has cordoned it, and pod ${podName(pod)} can run on no other node, so the pod would stay down`
+    : null
 }
 
 /** Returns the way out for a node that `whyKeepsPods` keeps out of the rollout. Empty for all other nodes. */
-export function cordonRemedies({ whySkipped, node }: Member): Remedy[] {
-  if (node === null || !whySkipped?.startsWith(CORDONED)) return []
+export function cordonRemedies({ keepsTiedPod, node }: Member): Remedy[] {
+  if (node === null || !keepsTiedPod) return []
   return [
     { kind: 'repair', text: 'uncordon the node before the next rollout', command: ['kubectl', 'uncordon', node.name] },
   ]

@@ -1,5 +1,6 @@
 import type { PredictedFailure } from '../description/predicted-failure.js'
 import type { Problem } from '../model/problem.js'
+import type { Reader } from '../remedies/reader.js'
 import { type Remedy, safestFirst, sayRemedies } from '../remedies/remedy.js'
 
 /**
@@ -28,6 +29,8 @@ export interface Finding extends Cause {
   readonly fails?: PredictedFailure['kind'] | undefined
   /** `remedy` as data, the safest first. Missing if the advice is only text. */
   readonly remedies?: readonly Remedy[]
+  /** Set if a refusal can pass by itself: when a task has ended, or when a host has booted. */
+  readonly passesAfter?: 'task' | 'boot' | undefined
 }
 
 type Make = (code: string, subject: string, reason: string, remedy?: string | null) => Finding
@@ -54,6 +57,11 @@ export function failingAt(kind: PredictedFailure['kind'], finding: Finding): Fin
 export function withRemedies(finding: Finding, ways: readonly Remedy[]): Finding {
   const remedies = safestFirst(ways)
   return remedies.length === 0 ? finding : { ...finding, remedy: sayRemedies(remedies), remedies }
+}
+
+/** Says a finding with the commands of one reader. */
+export function sayFindingTo(reader: Reader, { reason, remedy, remedies }: Finding): string {
+  return sayFinding({ reason, remedy: remedies ? sayRemedies(remedies, reader) : remedy })
 }
 
 export function isRefusal({ level }: Finding): boolean {

@@ -152,9 +152,9 @@ function whyNoReboot({ machine, node, pool, type, need }: Member, { job }: JobSp
     const reason = 'noderoll replaces only workers in scale sets without machines.inPlace'
     return type === 'worker' && isToDelete({ ...need, how: 'roll' })
       ? null
-      : { reason, remedy: 'set reboot to true, or choose pools with --pool' }
+      : { reason, remedy: 'set reboot to true, or choose pools with --pool (only)' }
   }
-  const skip = 'or skip the node with --skip-node'
+  const skip = 'or skip the node with --skip-node (skipNodes)'
   const unfinished = {
     reason: 'an earlier rollout left a change unfinished',
     remedy: `finish that rollout first, ${skip}`,

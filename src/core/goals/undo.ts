@@ -155,7 +155,7 @@ function undoRefusals(facts: GoalFacts, spec: JobSpec, holder: string): Finding[
         'nothingToUndo',
         'undo',
         'undo: this rollout changed no stored setting',
-        `to undo the change of ${lastChange.at}, run noderoll undo`,
+        `to undo the change of ${lastChange.at}, run noderoll undo --file SPEC (undo: true)`,
       ),
     ]
   const changed = facts.pools.filter((pool) => undo.wanted(facts, spec, pool) !== null).map(({ name }) => name)

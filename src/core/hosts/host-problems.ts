@@ -29,7 +29,7 @@ export function unknownHosts(facts: HostsFacts, needsAll: boolean, { job, only }
   const touched = facts.members.filter(({ machine, node }) => node?.marks.acting || reaches.some((of) => of(machine)))
   const names = new Set(touched.map(({ machine }) => machine.name))
   const hosts = oneRoleOfEach(facts.members).filter(({ machine }) => !names.has(machine.name))
-  const fix = `fix the host or its login, or ${needsAll ? 'remove it from the inventory' : 'skip it with --skip-node'}`
+  const fix = `fix the host or its login, or ${needsAll ? 'remove it from the inventory' : 'skip it with --skip-node (skipNodes)'}`
   // A limit chooses among the hosts that are due, so it needs the answers of all.
   const isUnrelated = (member: Member): boolean =>
     isSilentWorker(member) && (!isRolled(only, member.pool) || (!!job?.nodes && !isNamedIn(job.nodes, member)))

@@ -63,7 +63,7 @@ export function unknownGroupWarnings({ inventory, nodes, members }: InventoryFac
     return {
       name,
       reason: `it does not know the group ${sayNames(groups, 2)} of ${inventory.name}`,
-      remedy: `Add these hosts, or their group as a child, to the group ${own}${also}, or use --skip-node`,
+      remedy: `Add these hosts, or their group as a child, to the group ${own}${also}, or use --skip-node (skipNodes)`,
     }
   })
   return byCause(found).map(({ names, reason, remedy }) =>

@@ -17,6 +17,6 @@ export function whyMarked(
   }
   if (decision.kind === 'leave') return decision.why
   return working === null
-    ? 'cordoned by a rollout that has ended; run noderoll release to return the node to service'
+    ? 'cordoned by a rollout that has ended; to return the node to service, run noderoll release --file SPEC (or the workflow releaseCluster)'
     : 'cordoned by an earlier rollout; the rollout that holds the lock will recover it'
 }

@@ -15,6 +15,8 @@ export interface PooledMachine {
   readonly node: NodeRecord | null
   /** Why the operator keeps this rollout away from the node. */
   readonly whySkipped?: string
+  /** True if it is skipped because a pod could not return to it, under the cordon of another client. */
+  readonly keepsTiedPod?: true
   /** True if the rollout skips the node because a person has accepted its failure. */
   readonly isAccepted?: true
   /** When the machine has had its turn in an earlier round of this job, which did not finish. */

@@ -1,17 +1,26 @@
 import type { PoolCounts } from '../choice/batch.js'
 import { sayChange } from '../description/say.js'
-import { inWebUi } from '../printable.js'
+import { inWebUi, printableLine } from '../printable.js'
 import { bounded, headline, type Progress, STEP_WORDS, sayReasons } from '../progress.js'
+import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../remedies/reader.js'
+import { adviceOf } from '../remedies/remedy.js'
+import { causeLines, type Stop } from '../remedies/stop.js'
 import { sayWaits } from './waits.js'
 
-/** Returns the progress as Markdown for Temporal's Web UI. Nodes that wait for something come first. */
-export function progressMarkdown(progress: Progress): string {
+/** Returns the progress as Markdown for Temporal's Web UI. A failure comes first, then the nodes that wait. */
+export function progressMarkdown(
+  progress: Progress,
+  reader: Reader = ANY_NODEROLL_USER,
+  stop: Stop | null = null,
+): string {
   const nodes = [...progress.nodes].sort((a, b) => Number(b.waitsFor.length > 0) - Number(a.waitsFor.length > 0))
   const lines = [`**${inWebUi(progress.cluster)}**: ${inWebUi(headline(progress))}`, '']
+  if (stop !== null) lines.push(...stopLines(stop, reader))
+  else if (progress.lastError !== null) lines.push(inWebUi(progress.lastError), '')
   if (progress.change) lines.push(`change: ${inWebUi(sayChange(progress.change))}`, '')
   const waits = sayWaits(progress)
   for (const line of waits.lines) lines.push(`- ${inWebUi(line)}`)
-  if (waits.command !== null) lines.push(`  ${inWebUi(waits.command)}`)
+  if (progress.hold) lines.push(...holdCommands(progress.hold, reader).flatMap(codeBlock))
   if (nodes.length > 0) {
     lines.push('', row(['node', 'step', 'since (UTC)', 'waits for']), '| --- | --- | --- | --- |')
     for (const { node, step, since, waitsFor } of bounded(nodes)) {
@@ -22,8 +31,19 @@ export function progressMarkdown(progress: Progress): string {
   for (const pool of progress.pools) lines.push(`- ${sayPool(pool)}`)
   for (const skip of progress.skipped) lines.push(`- skipped ${inWebUi(skip.name)}: ${inWebUi(skip.why)}`)
   for (const note of progress.notes) lines.push(`- note: ${inWebUi(note)}`)
-  if (progress.lastError !== null) lines.push('', `last error: ${inWebUi(progress.lastError)}`)
   return lines.join('\n')
+}
+
+function stopLines({ causes, state, remedies }: Stop, reader: Reader): string[] {
+  return [
+    ...[...causes.flatMap(causeLines), ...state].flatMap((line) => [inWebUi(line), '']),
+    ...adviceOf(remedies, reader).flatMap(({ text, commands }) => [inWebUi(text), ...commands.flatMap(codeBlock), '']),
+  ]
+}
+
+/** A command has one line, and begins with its program. So it cannot end the block. */
+function codeBlock(command: string): string[] {
+  return ['', '```', printableLine(command), '```']
 }
 
 /** Keeps a gap between the table columns in the Web UI. Markdown would remove a normal space at the end of a cell. */

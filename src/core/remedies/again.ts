@@ -2,8 +2,9 @@ import type { OpenChange } from '../change/view.js'
 import type { ChangeDescription } from '../description/description.js'
 import type { JobSpec } from '../spec.js'
 import { accessEntryOf } from '../tasks/task.js'
+import { withWorkflows } from './older-sentences.js'
 import type { Remedy } from './remedy.js'
-import { isBeside, type Stopped, waysOut } from './ways-out.js'
+import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
 
 const LONGEST_COMMAND = 1_000
 const REBOOTS = { always: '--reboot', ifRequired: '--reboot-if-required', replace: '--replace' } as const
@@ -35,7 +36,11 @@ export function commandOf({ job = {}, only, workerLimit }: JobSpec, runFolder: s
       workerLimit && ('count' in workerLimit ? workerLimit.count : `${workerLimit.percent}%`),
     ),
   ]
-  return command.join(' ').length > LONGEST_COMMAND ? undefined : command
+  return isShortCommand(command) ? command : undefined
+}
+
+export function isShortCommand(command: readonly string[]): boolean {
+  return command.join(' ').length <= LONGEST_COMMAND
 }
 
 /** Returns the command of these changes, if they all have the same. */
@@ -46,17 +51,22 @@ export function sharedCommand(changes: readonly OpenChange[], last?: ChangeDescr
 }
 
 /** Gives the command to the first remedy that asks to start the rollout again. */
-export function withCommand(remedies: readonly Remedy[], command: readonly string[] | undefined): Remedy[] {
-  const again = remedies.find((one) => one.command === undefined && /\bstart the [\w ]+ again\b/.test(one.text))
+function withCommand(remedies: readonly Remedy[], command: readonly string[] | undefined): Remedy[] {
+  const again = remedies.find((one) => one.command === undefined && one.workflow?.type === 'clusterRollout')
   return remedies.map((one) => (one === again && command ? { ...one, command } : one))
 }
 
-/** Returns the ways out of a failed rollout, for people. Without `command`, it takes that of the open change. */
+/** Returns the ways out of a failed rollout, also of an older worker. Without `command`, it takes that of the open change. */
 export function nextSteps(
   stopped: Stopped & { readonly remedies?: readonly Remedy[] },
   command?: readonly string[],
 ): Remedy[] {
   const { change, undone, openChanges = [], remedies = waysOut(stopped) } = stopped
   const own = openChanges.filter((one) => !isBeside(change, one) && change?.pools.some(({ pool }) => pool === one.pool))
-  return withCommand(remedies, command ?? (undone === undefined ? sharedCommand(own) : undefined))
+  return withCommand(withWorkflows(remedies), command ?? (undone === undefined ? sharedCommand(own) : undefined))
+}
+
+/** Returns the ways on for open changes that no rollout works on. `last` is what the last rollout has done. */
+export function waysOnOf(cluster: string, changes: readonly OpenChange[], last?: ChangeDescription): Remedy[] {
+  return withCommand(remediesOfChanges(cluster, changes, last), sharedCommand(changes, last))
 }

@@ -1,9 +1,13 @@
+import type { WorkflowCall } from './reader.js'
 import type { Remedy } from './remedy.js'
+
+export const UNDO_ROLLOUT: WorkflowCall = { type: 'clusterRollout', fields: { undo: true } }
 
 export const UNDO: Remedy = {
   kind: 'undo',
   text: 'go back to the last good settings',
   command: ['noderoll', 'undo', '--file', 'SPEC'],
+  workflow: UNDO_ROLLOUT,
 }
 
 export function acceptRemedy(cluster: string, id: string): Remedy {
@@ -11,5 +15,6 @@ export function acceptRemedy(cluster: string, id: string): Remedy {
     kind: 'accept',
     text: 'live with the failure',
     command: ['noderoll', 'accept', cluster, id, '--reason', 'TEXT'],
+    workflow: { type: 'acceptFailure', fields: { id, by: 'NAME', reason: 'TEXT' } },
   }
 }

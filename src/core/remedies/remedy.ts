@@ -1,4 +1,11 @@
-import { inShell } from '../shell-word.js'
+import {
+  ANY_NODEROLL_USER,
+  noderollCommand,
+  type Reader,
+  sayCommand,
+  temporalCommand,
+  type WorkflowCall,
+} from './reader.js'
 
 /**
  * The kinds of remedies, the safest first. After each, except `undo`, the operator starts the same rollout again.
@@ -24,7 +31,11 @@ export interface Remedy {
   readonly command?: readonly string[]
   /** Fields to merge into the spec. The items of a list are additions. */
   readonly spec?: Readonly<Record<string, unknown>>
+  /** Does the same as a `command` of noderoll, for users of Temporal's tools. The operator fills in `NAME` and `TEXT`. */
+  readonly workflow?: WorkflowCall
 }
+
+export const SAME_ROLLOUT: WorkflowCall = { type: 'clusterRollout' }
 
 const MOST_OF_A_KIND = 3
 
@@ -34,26 +45,41 @@ export function safestFirst(remedies: readonly Remedy[]): Remedy[] {
   return KINDS.flatMap((kind) => distinct.filter((one) => one.kind === kind).slice(0, MOST_OF_A_KIND))
 }
 
-function sayRemedy({ text, command }: Remedy): string {
-  return command ? `${text}: ${sayCommand(command)}` : text
+function sayRemedy(remedy: Remedy, reader: Reader = ANY_NODEROLL_USER): string {
+  return [remedy.text, ...commandsOf(remedy, reader)].join(': ')
 }
 
 /** For a message of one line. */
-export function sayRemedies(remedies: readonly Remedy[]): string {
+export function sayRemedies(remedies: readonly Remedy[], reader?: Reader): string {
   return remedies
-    .map(sayRemedy)
+    .map((one) => sayRemedy(one, reader))
     .join('. Or ')
     .replace(/^./, (first) => first.toUpperCase())
 }
 
-/** For a terminal. Each command has a line of its own, so that the user can copy it. */
-export function remedyLines(remedies: readonly Remedy[]): string[] {
-  return remedies.flatMap(({ text, command }, index) => {
-    const line = `${index === 0 ? 'Next:' : 'Or'} ${text}`
-    return command ? [`${line}:`, `  ${sayCommand(command)}`] : [line]
+/** Returns a sentence for each remedy, and the lines that its reader can copy into a shell. */
+export function adviceOf(remedies: readonly Remedy[], reader: Reader): { text: string; commands: string[] }[] {
+  return remedies.map((remedy, index) => {
+    const commands = commandsOf(remedy, reader)
+    const text = `${index === 0 ? 'Next:' : 'Or'} ${remedy.text}${sayFields(remedy, reader)}`
+    return { text: commands.length === 0 ? text : `${text}:`, commands }
   })
 }
 
-function sayCommand(command: readonly string[]): string {
-  return command.map(inShell).join(' ')
+/** For plain text. Each command has a line of its own, so that the user can copy it. */
+export function remedyLines(remedies: readonly Remedy[], reader: Reader = ANY_NODEROLL_USER): string[] {
+  return adviceOf(remedies, reader).flatMap(({ text, commands }) => [text, ...commands.map((one) => `  ${one}`)])
+}
+
+function sayFields({ spec, workflow }: Remedy, { noderoll, temporal }: Reader): string {
+  const fields = { ...spec, ...(workflow?.type === 'clusterRollout' && workflow.fields) }
+  if (temporal === undefined || Object.keys(fields).length === 0) return ''
+  return `. ${noderoll ? "With Temporal's tools, first" : 'First'} add ${JSON.stringify(fields).slice(1, -1)} to rollout.json`
+}
+
+function commandsOf({ command, workflow }: Remedy, { noderoll, temporal }: Reader): string[] {
+  const stock = temporal && workflow ? [temporalCommand(workflow, temporal)] : []
+  if (command === undefined) return stock
+  if (command[0] !== 'noderoll') return [sayCommand(command), ...stock]
+  return noderoll || stock.length === 0 ? [noderollCommand(command, noderoll ?? {}), ...stock] : stock
 }

@@ -1,7 +1,7 @@
 import type { OpenChange } from '../change/view.js'
 import type { ChangeDescription } from '../description/description.js'
-import { acceptRemedy, UNDO } from './for-changes.js'
-import { type Remedy, safestFirst } from './remedy.js'
+import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.js'
+import { type Remedy, SAME_ROLLOUT, safestFirst } from './remedy.js'
 
 /** The fields of a result that decide how the operator can go on. */
 export interface Stopped {
@@ -19,6 +19,7 @@ const RELEASE: Remedy = {
   kind: 'release',
   text: 'fix the cause, then clean up. Until then, the cluster can stay locked and nodes can stay cordoned',
   command: ['noderoll', 'release', '--file', 'SPEC'],
+  workflow: { type: 'releaseCluster' },
 }
 
 /** Returns the remedies of a failed rollout. `ofSteps` are those that its failed steps have named. */
@@ -29,10 +30,13 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
     openChanges.filter((open) => !isBeside(change, open)),
   )
   if (state === null) return [RELEASE, ...others]
+  // The same spec would repeat the change that this rollout has begun to undo.
+  if (stopped.undone !== undefined && openChanges.some(({ isUndone }) => isUndone))
+    return [{ ...UNDO, text: 'fix the cause, then finish the undo' }, ...others]
   const [first, ...later] = safestFirst(ofSteps)
   if (first?.kind !== 'repair' && first?.kind !== 'wait')
-    return safestFirst([usualRemedy(stopped), ...ofSteps, ...others])
-  return safestFirst([{ ...first, text: `${first.text}, then ${AGAIN}` }, ...later, ...others])
+    return safestFirst([{ ...usualRemedy(stopped), workflow: SAME_ROLLOUT }, ...ofSteps, ...others])
+  return safestFirst([{ ...first, text: `${first.text}, then ${AGAIN}`, workflow: SAME_ROLLOUT }, ...later, ...others])
 }
 
 /** True if a rollout with this description only works beside the open change, so that their remedies differ. */
@@ -44,11 +48,12 @@ export function isBeside(change: ChangeDescription | undefined, open: OpenChange
 export function remediesOfChanges(cluster: string, changes: readonly OpenChange[], last?: ChangeDescription): Remedy[] {
   if (changes.length === 0) return []
   const rollout = changes.every((open) => isBeside(last, open)) ? 'start the rollout of the settings again' : AGAIN
-  const again = changes.every(({ isUndone }) => isUndone) ? 'start the undo again' : rollout
+  const isUndo = changes.every(({ isUndone }) => isUndone)
+  const again = isUndo ? 'start the undo again' : rollout
   const next: Remedy = hasFailure(changes)
     ? { kind: 'repair', text: `fix the cause, then ${again}` }
     : { kind: 'retry', text: `${again}. It continues with what is still open` }
-  return [next, ...undoOrAccept(cluster, changes)]
+  return [{ ...next, workflow: isUndo ? UNDO_ROLLOUT : SAME_ROLLOUT }, ...undoOrAccept(cluster, changes)]
 }
 
 export function hasFailure(changes: readonly OpenChange[]): boolean {

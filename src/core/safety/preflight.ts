@@ -63,7 +63,7 @@ export function nodeHoldups(batch: Batch, facts: ClusterNodes, options: Prefligh
   if (unreadyWorkers.length > options.tolerateUnready && facts.members.some(({ machine }) => machine.host))
     why.push(
       facts.members.some((one) => isSilentWorker(one) && one.whySkipped === undefined)
-        ? `to continue beside these nodes, use --skip-node, or set preflight.tolerateUnready to ${unreadyWorkers.length}`
+        ? `to continue beside these nodes, use --skip-node (skipNodes), or set preflight.tolerateUnready to ${unreadyWorkers.length}`
         : `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length}`,
     )
   for (const node of facts.outsiders) {

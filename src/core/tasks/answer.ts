@@ -8,9 +8,6 @@ const MOST_WARNINGS = 10
 /** The exit codes of the program `timeout`. */
 const TIMED_OUT = [124, 137]
 
-/** Why a host cannot answer yet. This passes by itself. */
-export const STILL_RUNNING = 'a program of an earlier rollout is still running'
-
 /** Reads the end of the program `check`. Other output can contain secrets, so an error names only the file `log`. */
 export function answerIn(exitCode: number, lastLine: string, log: string): CheckAnswer {
   const unknown = (what: string): CheckAnswer => ({ kind: 'unknown', why: `check ${what}; read ${log} on the host` })

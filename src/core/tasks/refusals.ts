@@ -11,9 +11,7 @@ import { isHalfChanged } from './progress.js'
 import type { Task } from './task.js'
 import { upgradeProblems } from './versions.js'
 
-const SKIP = 'or skip the node with --skip-node'
-/** A host on which a task has begun may only be rebooting. */
-export const BEGUN_HOST_UNREAD = 'could not read the host'
+const SKIP = 'or skip the node with --skip-node (skipNodes)'
 
 /** Returns why noderoll cannot run the task on the selected hosts. */
 export function hostRefusals(facts: GoalFacts, { only }: JobSpec, task: Task): Finding[] {
@@ -26,12 +24,13 @@ export function hostRefusals(facts: GoalFacts, { only }: JobSpec, task: Task): F
   if (task.kubernetesVersion !== null && facts.task !== undefined)
     for (const { name, why } of upgradeProblems(facts, only, facts.task.apiServers, task.kubernetesVersion))
       found.push({ name, reason: why, remedy: null })
-  return byCause(found).map(({ names, reason, remedy }) =>
-    refusal('cannotRunTask', names, `task ${task.name} on ${names}: ${reason}`, remedy),
-  )
+  return byCause(found).map(({ names, reason, remedy, passesAfter }) => ({
+    ...refusal('cannotRunTask', names, `task ${task.name} on ${names}: ${reason}`, remedy),
+    passesAfter,
+  }))
 }
 
-function whyNoTask({ machine, node, reach }: Member, facts: GoalFacts): Cause | null {
+function whyNoTask({ machine, node, reach }: Member, facts: GoalFacts): (Cause & Pick<Finding, 'passesAfter'>) | null {
   const { host, whyUnknown = 'it reports no boot id' } = machine
   if (host === undefined)
     return { reason: 'this provider cannot run programs on its machines', remedy: 'use the provider ssh' }
@@ -39,8 +38,9 @@ function whyNoTask({ machine, node, reach }: Member, facts: GoalFacts): Cause | 
     return { reason: 'an earlier rollout left a change unfinished', remedy: `finish that rollout first, ${SKIP}` }
   // The general check of hosts leaves out those that a change has touched. But no check can run on them either.
   if (host.bootId === undefined && (reach || node?.marks.acting))
-    return { reason: `${BEGUN_HOST_UNREAD} (${whyUnknown})`, remedy: `fix the host, ${SKIP}` }
+    return { reason: `could not read the host (${whyUnknown})`, remedy: `fix the host, ${SKIP}`, passesAfter: 'boot' }
   const answer = facts.task?.answers.get(machine.name)
+  if (answer?.isBusy) return { reason: answer.why, remedy: null, passesAfter: 'task' }
   return answer?.kind === 'refused' || answer?.kind === 'unknown' ? { reason: answer.why, remedy: null } : null
 }
 

@@ -1,7 +1,5 @@
 import { type Finding, isRefusal } from '../findings/finding.js'
 import type { RolloutSpec } from '../spec.js'
-import { STILL_RUNNING } from './answer.js'
-import { BEGUN_HOST_UNREAD } from './refusals.js'
 
 /** Says what a takeover waits for, if each refusal of its plan can still end by itself. Otherwise, returns nothing. */
 export function takeoverWaits(
@@ -10,11 +8,10 @@ export function takeoverWaits(
   waitedSeconds: number,
 ): string[] {
   const refusals = findings.filter(isRefusal)
-  const waits = refusals.flatMap(({ code, subject, reason }) => {
-    if (code !== 'cannotRunTask') return []
-    if (reason.includes(STILL_RUNNING) && waitedSeconds < (job?.task?.timeoutSeconds ?? 0))
+  const waits = refusals.flatMap(({ subject, passesAfter }) => {
+    if (passesAfter === 'task' && waitedSeconds < (job?.task?.timeoutSeconds ?? 0))
       return 'the task of the silent rollout still runs on a host; waiting for its end'
-    if (reason.includes(BEGUN_HOST_UNREAD) && waitedSeconds < limits.machineSeconds)
+    if (passesAfter === 'boot' && waitedSeconds < limits.machineSeconds)
       return `waiting for ${subject} to answer over SSH, because the silent rollout may have begun a reboot`
     return []
   })

@@ -43,6 +43,8 @@ export interface CheckDetails {
 export interface HostAnswer extends CheckAnswer, CheckDetails {
   /** True if the last `apply` of this task on the host has not succeeded. */
   readonly isUnfinished?: boolean
+  /** True while a program of an earlier rollout still runs, so that the host cannot answer yet. */
+  readonly isBusy?: boolean
   readonly reboot?: RebootSignal
 }
 

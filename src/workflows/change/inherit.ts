@@ -5,13 +5,18 @@ import type { HandedOver } from '../next-run.js'
 import { asStepOf, failureOf } from '../node/step-failed.js'
 import type { Ending } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
+import { startingCommand } from '../starter.js'
 import type { RolloutState } from '../state/rollout-state.js'
 import { step } from '../steps.js'
 import { withCheckTime } from '../task-steps.js'
 
 /** Opens the changes of a rollout, and takes over what earlier attempts have left. Returns the spec that applies. */
 export async function inherit(spec: RolloutSpec, rollout: RolloutId, state: RolloutState): Promise<RolloutSpec> {
-  const opened = await step('openChanges', withCheckTime(spec, spec.target.cluster), { spec, rollout })
+  const opened = await step('openChanges', withCheckTime(spec, spec.target.cluster), {
+    spec,
+    rollout,
+    command: startingCommand(),
+  })
   state.change.inherit(opened.inheritance)
   state.display.warn(opened.warnings)
   return { ...spec, ...opened.spec }

@@ -1,7 +1,8 @@
 import type { FailureType } from '../../api/failures.js'
 import { failureIdOf } from '../../core/change/change.js'
+import { withNode } from '../../core/remedies/stop.js'
 import { currentStage } from '../../core/steering/stages.js'
-import { type BatchFailure, withNode } from '../outcome.js'
+import type { BatchFailure } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
 import { openGates } from '../steering/gates.js'
 
@@ -32,7 +33,7 @@ export function noteFailure(rollout: Rollout): void {
   const failure = {
     id: failureIdOf(rollout.id),
     type: cause.type,
-    message: (cause.node === cluster ? cause.message : withNode(cause)).slice(0, LONGEST_MESSAGE),
+    message: withNode(cause.node, cause.message, cluster).slice(0, LONGEST_MESSAGE),
     at: new Date().toISOString(),
     nodes: failures.filter(({ outcome }) => AFTER_ACT.includes(outcome)).map(({ node }) => node),
     soakSeconds: null,

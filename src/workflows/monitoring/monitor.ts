@@ -1,6 +1,5 @@
 import type { TemporalFailure } from '@temporalio/common'
-import { CancellationScope, condition, isCancellation, setHandler, sleep, upsertMemo } from '@temporalio/workflow'
-import { failedOf } from '../../api/failures.js'
+import { CancellationScope, condition, setHandler, sleep, upsertMemo } from '@temporalio/workflow'
 import { metricsQuery } from '../../api/monitoring.js'
 import type { RolloutResult } from '../../api/results.js'
 import type { NodeAccount } from '../../core/account/account.js'
@@ -14,8 +13,13 @@ import { blockedAtMs, whyBlocked } from '../../core/monitoring/blocked.js'
 import type { Notification, Subscription } from '../../core/monitoring/notification.js'
 import { startTiming, type Timing, withProgress } from '../../core/monitoring/timing.js'
 import { counted, type Progress, sayOutOfDate, skippedIn } from '../../core/progress.js'
+import { holdCommands } from '../../core/remedies/reader.js'
+import { remedyLines } from '../../core/remedies/remedy.js'
+import { causeLines, type Stop } from '../../core/remedies/stop.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
+import { team } from '../starter.js'
+import { resultIn } from '../stop-message.js'
 import { notify } from './notify.js'
 
 const TITLES: Readonly<Record<Notification['event'], string>> = {
@@ -102,11 +106,11 @@ export class Monitor {
     this.recordHold(hold?.kind === 'pause' ? null : hold)
   }
 
-  ended(end: RolloutResult | TemporalFailure): void {
-    const { done, startedAt, lastError } = this.rollout.progress()
+  ended(end: RolloutResult | TemporalFailure, stop: Stop | null): void {
+    const { cluster, done, startedAt, lastError } = this.rollout.progress()
     const total = `${counted(done.count, 'node')} done in ${sayTimeSpan((Date.now() - Date.parse(startedAt)) / 1000)}`
     const remarks = lastError === null ? [] : [lastError]
-    const account = accountIn(end)
+    const { account } = resultIn(end)
     const nodes = account === undefined ? [] : [sayAccount(account), ...account.reasons.map(sayAccountReason)]
     const send = (event: Notification['event'], first: string, ...rest: string[]): void =>
       this.send(event, [first, ...nodes, ...rest], this.subscriptions, account)
@@ -114,8 +118,11 @@ export class Monitor {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
       const state = `${total}${left}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
       send(end.outcome === 'cancelled' ? 'cancelled' : 'done', state, ...remarks, ...end.warnings.slice(0, 5))
-    } else if (isCancellation(end)) send('cancelled', total, ...remarks)
-    else send('failed', failedOf(end, 'the rollout').message)
+    } else if (stop === null) send('cancelled', total, ...remarks)
+    else {
+      const lines = [...stop.causes.flatMap(causeLines), ...stop.state, ...remedyLines(stop.remedies, team(cluster))]
+      this.send('failed', [...lines, ...nodes], this.subscriptions, account)
+    }
     this.subscriptions = []
   }
 
@@ -133,7 +140,9 @@ export class Monitor {
     if (hold?.kind !== 'approval') return
     const limit = hold.until === null ? [] : [`Without an approval, the rollout stops at ${hold.until}`]
     const request = [...(hold.warning === undefined ? [] : [hold.warning]), hold.reason, ...(hold.details ?? [])]
-    this.send('needsApproval', [...request, `To approve, run: ${hold.command}`, ...limit])
+    const commands = holdCommands(hold, team(this.rollout.progress().cluster))
+    const ways = commands.map((command, index) => `${index === 0 ? 'To approve, run' : 'Or run'}: ${command}`)
+    this.send('needsApproval', [...request, ...ways, ...limit])
   }
 
   private async reportBlocks(subscription: Subscription, index: number): Promise<never> {
@@ -171,10 +180,4 @@ export class Monitor {
       () => this.starting--,
     )
   }
-}
-
-/** The error of a failed or cancelled rollout has its result in the details. */
-function accountIn(end: RolloutResult | TemporalFailure): NodeAccount | undefined {
-  if ('outcome' in end) return end.account
-  return (end as { readonly details?: readonly Partial<RolloutResult>[] }).details?.[0]?.account
 }

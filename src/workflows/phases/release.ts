@@ -51,7 +51,7 @@ async function cleanUp(
 ): Promise<Concluded | { readonly why: string }> {
   const { display, fleet, id } = rollout
   const { target, limits, job, only } = rollout.spec
-  display.explainEnd(lastErrorOf(ending, rollout))
+  display.explainEnd(lastErrorOf(ending, rollout, target.cluster))
   display.enter('releasing')
   const outcome = {
     lastError: display.lastError,

@@ -1,19 +1,25 @@
+import type { TemporalFailure } from '@temporalio/common'
 import { setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
 import type { Drained, PlanReport } from '../../api/activities.js'
 import { SEARCH_ATTRIBUTES } from '../../api/messages.js'
+import type { RolloutResult } from '../../api/results.js'
 import type { SteeringPlan } from '../../api/steering.js'
 import { type Hold, sayHold } from '../../core/admission/hold.js'
 import { batchNodeName, leftToRoll } from '../../core/choice/batch.js'
 import { averageSeconds } from '../../core/choice/node-times.js'
 import type { ChangeDescription } from '../../core/description/description.js'
-import { passedBudgets, withoutPassedBudgets } from '../../core/drain/disruption-budgets.js'
+import { passedBudgets } from '../../core/drain/disruption-budgets.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
 import { bounded, expectedEnd, type Phase, type Progress, skippedIn } from '../../core/progress.js'
+import { withoutPassedBudgets } from '../../core/remedies/older-sentences.js'
+import type { Stop } from '../../core/remedies/stop.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import { expectedSteeredEnd } from '../../core/steering/expected-end.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/steering/policy.js'
 import { Monitor, type Monitored } from '../monitoring/monitor.js'
+import { starter } from '../starter.js'
+import { stopIn } from '../stop-message.js'
 import type { Fleet } from './fleet.js'
 import type { Requests } from './requests.js'
 import type { Steering } from './steering.js'
@@ -44,6 +50,8 @@ export class Display {
   warnings: readonly string[]
   hold: Hold | null
   lastError: string | null = null
+  private outcome: Progress['outcome']
+  private stop: Stop | null = null
   private cluster: string
   private policy: SteeringPolicy | undefined
   private readonly sources: Sources
@@ -180,28 +188,37 @@ export class Display {
     this.lastError = lastError
   }
 
+  end(how: RolloutResult | TemporalFailure): void {
+    this.stop = stopIn(how, this.cluster)
+    this.outcome = 'outcome' in how ? how.outcome : this.stop ? 'failed' : 'cancelled'
+    this.enter('ended')
+    this.monitor.ended(how, this.stop)
+  }
+
   show(): void {
     this.shownAtMs = Date.now()
     const progress = this.progress()
-    setCurrentDetails(progressMarkdown(progress))
+    setCurrentDetails(progressMarkdown(progress, starter(this.cluster), this.stop))
     this.monitor.see(progress)
   }
 
   progress(): Progress {
     const { hold } = this
     const { paused, cancel } = this.sources.requests
-    const { batch, batchNumber, view, done, nodes } = this.sources.fleet
+    const { batch, batchNumber, view, done, nodes, toGo } = this.sources.fleet
     const change = this.plan?.change ?? this.description
     return {
       cluster: this.cluster,
       ...(change && { change }),
       phase: this.phase,
+      ...(this.outcome && { outcome: this.outcome }),
       paused,
       cancelRequested: cancel.kind,
       batch: batch && { number: batchNumber, pool: batch.pool, recovery: batch.recovery },
       nodes: nodes.shown,
       pools: view.counts,
       done,
+      toGo,
       skipped: bounded(view.skipped),
       notes: bounded(this.notes()),
       waitsFor: [...(hold === null ? [] : [sayHold(hold)]), ...nodes.waitsFor],

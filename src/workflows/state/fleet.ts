@@ -3,6 +3,7 @@ import {
   type BatchNode,
   batchNodeName,
   type FleetView,
+  leftToRoll,
   type Position,
   START_POSITION,
   takesDown,
@@ -40,6 +41,8 @@ export class Fleet {
   nodeTimes: NodeTimes
   turns: Turns
   slowStarts: Readonly<Record<string, SlowStart>>
+  /** How many nodes are done, in progress or to go. */
+  private total: number
   private tried: Omit<Position, 'maxUnavailable'>
   private readonly requests: Requests
   private readonly show: () => void
@@ -55,6 +58,7 @@ export class Fleet {
     this.nodeTimes = earlier.nodeTimes ?? {}
     this.turns = earlier.turns ?? NO_TURNS
     this.slowStarts = earlier.slowStarts ?? {}
+    this.total = this.done.count + leftToRoll(this.view.counts)
     this.tried = earlier.position ?? START_POSITION
     this.requests = requests
     this.show = show
@@ -71,7 +75,15 @@ export class Fleet {
     return { ...this.tried, maxUnavailable: this.requests.maxUnavailable }
   }
 
+  get toGo(): number {
+    return Math.max(0, this.total - this.done.count - this.nodes.running.length)
+  }
+
   look(view: FleetView): void {
+    // A node in progress is out of date at first, and then no longer. So only a count without such nodes is exact.
+    const running = this.nodes.running.length
+    const most = this.done.count + running + leftToRoll(view.counts)
+    this.total = running === 0 ? most : Math.min(this.total, most)
     this.view = view
     this.show()
   }

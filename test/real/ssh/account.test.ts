@@ -49,6 +49,16 @@ describeRollout('the account of hosts', {}, (bed) => {
     expect(await repository.installedOn(second)).toBe('openssl=2')
   })
 
+  it('refuses a spec without a job, in the plan and before the lock', async () => {
+    await ssh.start({ nodes: ['w-1'] })
+    await bed.startWorker()
+    const spec = bed.spec({ machines: await withInventory({ workers: ['w-1'] }) })
+
+    expect((await planOf(bed, spec)).refusals).toEqual([expect.stringMatching(/names no job; add --task patch/)])
+    expect(await bed.roll(spec)).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining('no job') })
+    expect(await bed.record()).toBeFalsy()
+  })
+
   it('leaves out a worker in an unknown group beside a known one', async () => {
     await ssh.start({ nodes: ['w-1', 'w-2'] })
     await bed.startWorker()

@@ -1,19 +1,32 @@
 import { expect, it } from 'vitest'
+import { personalOptions } from '../../../src/cli/input/repeated-options.js'
 import { KnownSpec } from '../../../src/cli/output/known-spec.js'
-import { createProgram } from '../../../src/cli/program.js'
+import { noderollCommand } from '../../../src/core/remedies/reader.js'
+
+const spec = new KnownSpec()
+spec.useOptions(personalOptions({ local: true, namespace: 'ops', yes: true }))
+spec.use('a.yaml')
 
 it.each([
-  ['noderoll accept prod 0e89cd84 --reason TEXT', 'noderoll accept prod 0e89cd84 --reason TEXT --file a.yaml --local'],
-  ['run: noderoll status --file SPEC', 'run: noderoll status --file a.yaml --local'],
-  ['noderoll release --file SPEC --take-over x', 'noderoll release --file a.yaml --local --take-over x'],
-  ['run noderoll undo, or wait', 'run noderoll undo --file a.yaml --local, or wait'],
-  ['noderoll start --file SPEC', 'noderoll start --file a.yaml'],
-  ['noderoll status shows it', 'noderoll status shows it'],
-])('with --local, the advice "%s" becomes "%s"', (advice, printed) => {
-  const spec = new KnownSpec()
-  createProgram(spec).parseOptions(['status', '--local'])
-  spec.use('a.yaml')
+  [
+    'noderoll accept prod 0e89cd84 --reason TEXT',
+    'noderoll accept prod 0e89cd84 --reason TEXT --file a.yaml --namespace ops --local',
+  ],
+  ['noderoll run --file SPEC --reboot', 'noderoll run --file a.yaml --reboot --namespace ops --local'],
+  ['noderoll start --file SPEC', 'noderoll start --file a.yaml --namespace ops'],
+])('the command "%s" becomes "%s"', (command, printed) => {
+  expect(noderollCommand(command.split(' '), spec.noderoll)).toBe(printed)
+  expect(spec.completeCommands(printed)).toBe(printed)
+})
 
+it.each([
+  [
+    'noderoll release --file SPEC --take-over x',
+    'noderoll release --file a.yaml --namespace ops --local --take-over x',
+  ],
+  ['run noderoll undo, or wait', 'run noderoll undo --file a.yaml --namespace ops --local, or wait'],
+  ['noderoll status shows it', 'noderoll status shows it'],
+])('the sentence "%s" becomes "%s"', (advice, printed) => {
   expect(spec.completeCommands(advice)).toBe(printed)
   expect(spec.completeCommands(printed)).toBe(printed)
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
 import { findingsOf } from '../../../src/cli/output/older-findings.js'
-import { passedBudgets, withoutPassedBudgets } from '../../../src/core/drain/disruption-budgets.js'
+import { passedBudgets } from '../../../src/core/drain/disruption-budgets.js'
 import {
   attention,
   expectedFailure,
@@ -12,6 +12,7 @@ import {
   warning,
 } from '../../../src/core/findings/finding.js'
 import { listsOf, withoutPredictions } from '../../../src/core/findings/lists.js'
+import { withoutPassedBudgets } from '../../../src/core/remedies/older-sentences.js'
 
 const FINDINGS = [
   attention('waitsFirst', 'cluster', 'the rollout waits'),

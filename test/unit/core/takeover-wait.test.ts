@@ -1,8 +1,6 @@
 import { expect, it } from 'vitest'
 import { checkRollout } from '../../../src/client/check-request.js'
 import { refusal, warning } from '../../../src/core/findings/finding.js'
-import { STILL_RUNNING } from '../../../src/core/tasks/answer.js'
-import { BEGUN_HOST_UNREAD } from '../../../src/core/tasks/refusals.js'
 import { takeoverWaits } from '../../../src/core/tasks/takeover-wait.js'
 
 const spec = checkRollout({
@@ -13,8 +11,8 @@ const spec = checkRollout({
   machineTimeout: '100s',
   rollout: true,
 })
-const busy = refusal('cannotRunTask', 'w-1', STILL_RUNNING)
-const down = refusal('cannotRunTask', 'w-2', BEGUN_HOST_UNREAD)
+const busy = { ...refusal('cannotRunTask', 'w-1', 'busy'), passesAfter: 'task' as const }
+const down = { ...refusal('cannotRunTask', 'w-2', 'silent'), passesAfter: 'boot' as const }
 
 it.each([
   ['waits for a task and a reboot', [busy, down, warning('kuredRuns', 'kured', 'kured runs')], 99, 2],

@@ -2,6 +2,7 @@ import { byCause } from '../../../core/findings/by-cause.js'
 import { type Finding, refusal } from '../../../core/findings/finding.js'
 import { goalOf } from '../../../core/goals/table.js'
 import { unknownHosts } from '../../../core/hosts/host-problems.js'
+import { noJobRefusals } from '../../../core/hosts/no-job.js'
 import { saidOnce } from '../../../core/said-once.js'
 import { clusterVersions } from '../../../core/strategies/services/cluster-versions.js'
 import { skewProblems } from '../../../core/strategies/services/version-skew.js'
@@ -22,6 +23,7 @@ export async function hostRefusals({ step: { connections, attempt }, spec, facts
   const unknown = spec.job?.hasBegun ? [] : unknownHosts(facts, goalOf(spec).installsRelease, spec)
   const refused = byCause(problems.map(({ machine, why }) => ({ name: machine, reason: why, remedy: null })))
   return [
+    ...noJobRefusals(machines, spec),
     ...saidOnce('hostUnknown', unknown),
     ...refused.map(({ names, reason }) => refusal('hostRefused', names, `${reason} (${names})`)),
   ]

@@ -1,7 +1,9 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../../api/failures.js'
+import { compareNames } from '../../../core/choice/order.js'
 import { outOfDate } from '../../../core/choice/work.js'
-import { bounded, sayNames, sayReasons } from '../../../core/progress.js'
+import { bounded } from '../../../core/progress.js'
+import { causesOf, sayCause } from '../../../core/remedies/stop.js'
 import { cannotLoseANode } from '../../../core/safety/quorum.js'
 import type { TaskHost } from '../../../core/tasks/task.js'
 import { taskOf } from '../../../core/tasks/task.js'
@@ -57,21 +59,16 @@ export const prepareTask = defineStep<'prepareTask', 'needsLease'>(
         else failures.push({ host: host.machineName, message: error.message })
       })
     })
-    if (failures.length > 0) throw failure('SettingsRefused', `${sayOnce(failures)}. No node was drained`)
+    if (failures.length > 0)
+      throw failure('SettingsRefused', `${sayOnce(failures, spec.target.cluster)}. No node was drained`)
     const earlier = await readEarlierEffects(step, facts, callOf)
     return { warnings: bounded(warnings), ...(earlier.length > 0 && { earlier }) }
   },
 )
 
-/** A broken repository fails on all hosts, with messages that differ only in the host at their end. */
-function sayOnce(failures: readonly Failed[]): string {
-  const hostsByCause = new Map<string, string[]>()
-  for (const { host, message } of failures) {
-    const isAtEnd = message.endsWith(` on ${host}`)
-    const cause = isAtEnd ? message.slice(0, -host.length) : message
-    hostsByCause.set(cause, isAtEnd ? [...(hostsByCause.get(cause) ?? []), host] : [])
-  }
-  return sayReasons(
-    [...hostsByCause].map(([cause, hosts]) => (hosts.length === 0 ? cause : cause + sayNames(hosts.sort()))),
-  )
+/** A broken repository fails on all hosts in the same way. */
+function sayOnce(failures: readonly Failed[], cluster: string): string {
+  const failed = failures.map(({ host, message }) => ({ node: host, reason: message }))
+  failed.sort((a, b) => compareNames(a.node, b.node))
+  return causesOf(failed, cluster).map(sayCause).join('; ')
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { printableLine } from '../../../core/printable.js'
-import { answerIn, detailsIn, STILL_RUNNING } from '../../../core/tasks/answer.js'
+import { answerIn, detailsIn } from '../../../core/tasks/answer.js'
 import type { Effect } from '../../../core/tasks/effect.js'
 import type { HostAnswer } from '../../../core/tasks/task.js'
 import type { Deadline } from '../../../ports/deadline.js'
@@ -31,7 +31,7 @@ export class SshTasks implements Tasks {
   async check(call: TaskCall, signal: Deadline): Promise<HostAnswer> {
     const output = await this.#withFiles(call, CHECK, [environmentOf(call)], signal)
     const busy = whyBusy(output)
-    if (busy !== null) return { kind: 'unknown', why: busy }
+    if (busy !== null) return { kind: 'unknown', why: busy, isBusy: true }
     const [, unfinished, code, said = '', details = ''] =
       /^(unfinished\n)?exit (\d+)\nsaid ([^\n]*)(.*)$/s.exec(output) ?? []
     const log = `${TASKS}/${call.name}/check.log`
@@ -106,5 +106,5 @@ function unitOf(run: TaskRun): string {
 function whyBusy(output: string): string | null {
   const unit = /^busy (\S+)/.exec(output)?.[1]
   if (unit === undefined) return null
-  return `${STILL_RUNNING}; wait for its end. A stop can leave packages half installed, so end it only if it hangs: systemctl stop ${printableLine(unit)}`
+  return `a program of an earlier rollout is still running; wait for its end. A stop can leave packages half installed, so end it only if it hangs: systemctl stop ${printableLine(unit)}`
 }

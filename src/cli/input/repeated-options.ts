@@ -1,0 +1,49 @@
+// Advice repeats the options of a call. It leaves out `--yes`, so that a person sees the plan of a retry.
+import { printableLine } from '../../core/printable.js'
+import { commandOf, isShortCommand } from '../../core/remedies/again.js'
+import type { NoderollUser } from '../../core/remedies/reader.js'
+import type { JobSpec } from '../../core/spec.js'
+
+/** For each option, its flag. */
+type Flags = Readonly<Record<string, string>>
+
+const CONNECTION: Flags = {
+  env: '--env',
+  envFile: '--env-file',
+  address: '--address',
+  namespace: '--namespace',
+  taskQueue: '--task-queue',
+}
+const OWN_WORKER: Flags = {
+  local: '--local',
+  askBecomePass: '--ask-become-pass',
+  becomePasswordFile: '--become-password-file',
+}
+const RUN: Flags = {
+  strict: '--strict',
+  requireAll: '--require-all',
+  takeOverSilent: '--take-over-silent',
+  report: '--report',
+}
+const START: Flags = { watch: '--watch', requireAll: '--require-all' }
+
+/** These options belong to one computer, so a rollout does not store them. */
+export function personalOptions(options: object): Omit<NoderollUser, 'file'> {
+  return { connection: wordsOf(options, CONNECTION), ownWorker: wordsOf(options, OWN_WORKER) }
+}
+
+/** Returns the command that starts the same job in the same way, or undefined if it is too long to print. */
+export function sameCommand(name: 'run' | 'start', spec: JobSpec, options: object): string[] | undefined {
+  const command = commandOf(spec, name === 'run' ? process.cwd() : null)?.concat(
+    wordsOf(options, name === 'run' ? RUN : START),
+    'taskLog' in options && options.taskLog === false ? ['--no-task-log'] : [],
+  )
+  return command && isShortCommand(command) ? command : undefined
+}
+
+function wordsOf(options: object, flags: Flags): string[] {
+  const values: Readonly<Record<string, unknown>> = { ...options }
+  return Object.entries(flags).flatMap(([name, flag]) =>
+    [values[name] ?? []].flat().flatMap((value) => (value === true ? flag : [flag, printableLine(String(value))])),
+  )
+}

@@ -1,0 +1,28 @@
+// Releases have stored and sent some facts only as sentences. This is the one place that reads them back.
+import { SPEC_OPTION } from './reader.js'
+import { type Remedy, SAME_ROLLOUT } from './remedy.js'
+
+/** Up to version 0.5.0, only the text said which remedy starts the rollout again. */
+export function withWorkflows(remedies: readonly Remedy[]): readonly Remedy[] {
+  if (remedies.some(({ workflow }) => workflow !== undefined)) return remedies
+  const again = remedies.find((one) => one.command === undefined && /\bstart the [\w ]+ again\b/.test(one.text))
+  return remedies.map((one) => (one === again ? { ...one, workflow: SAME_ROLLOUT } : one))
+}
+
+/** Up to version 0.5.0, some commands had no place for the spec. */
+export function withSpecOption(text: string): string {
+  return text.replace(/\brun:? noderoll (?:release|undo)\b(?! -)/g, `$& ${SPEC_OPTION}`)
+}
+
+/** Version 1 of the ConfigMap stores a cancel in its field `lastError`. */
+export function isCancel(lastError: string): boolean {
+  return lastError.startsWith('cancelled by ')
+}
+
+/** Like `passedBudgets`, for a plan up to version 0.4.0. Returns the other warnings. */
+export function withoutPassedBudgets(warnings: readonly string[]): string[] {
+  return warnings.filter((warning) => {
+    const budget = /^noderoll cannot drain .* disruption budget (\S+) never allows/.exec(warning)?.[1]
+    return budget === undefined || warnings.some((other) => other.includes(`protected by budget ${budget} `))
+  })
+}

@@ -1,0 +1,23 @@
+// Any client can write the memo, so each of its values is checked.
+import { workflowInfo } from '@temporalio/workflow'
+import { isShortCommand } from '../core/remedies/again.js'
+import type { Reader } from '../core/remedies/reader.js'
+
+/** Returns the command of noderoll that has started this rollout, with `SPEC` for its file. */
+export function startingCommand(): readonly string[] | undefined {
+  const command = workflowInfo().memo?.command
+  const areWords = Array.isArray(command) && command.every((word) => typeof word === 'string')
+  return areWords && command[0] === 'noderoll' && isShortCommand(command) ? command : undefined
+}
+
+/** Advice is for the tool that has started the rollout. */
+export function starter(cluster: string): Reader {
+  const { memo, namespace, taskQueue, workflowId } = workflowInfo()
+  if (typeof memo?.specFile === 'string') return { noderoll: { file: ['--file', memo.specFile] } }
+  return startingCommand() ? { noderoll: {} } : { temporal: { cluster, namespace, taskQueue, workflowId } }
+}
+
+/** A notification reaches a whole team, which may use noderoll although a Schedule has started the rollout. */
+export function team(cluster: string): Reader {
+  return { noderoll: {}, ...starter(cluster) }
+}

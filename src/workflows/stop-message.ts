@@ -1,0 +1,43 @@
+import { ActivityFailure, ApplicationFailure, type TemporalFailure } from '@temporalio/common'
+import { isCancellation } from '@temporalio/workflow'
+import { type FailureType, failedOf, failure } from '../api/failures.js'
+import type { RolloutResult } from '../api/results.js'
+import { remedyLines } from '../core/remedies/remedy.js'
+import { causeLines, type Stop, stopOf } from '../core/remedies/stop.js'
+import { starter } from './starter.js'
+
+/** Builds the error of a rollout. Temporal's tools show its message as it is, so each command has a line of its own. */
+export function stopFailure(type: FailureType, cluster: string, stop: Stop, ...details: unknown[]): ApplicationFailure {
+  const lines = [...stop.causes.flatMap(causeLines), ...stop.state, ...remedyLines(stop.remedies, starter(cluster))]
+  return withoutStack(failure(type, `Rollout of ${cluster} failed: ${lines.join('\n')}`, ...details))
+}
+
+/** The Temporal CLI prints the stack of an error, which repeats the message, and shows no cause. */
+export function withoutStack(error: ApplicationFailure): ApplicationFailure {
+  error.stack = ''
+  return error
+}
+
+/** The error of a failed or cancelled rollout has its result in the details. */
+export function resultIn(end: RolloutResult | TemporalFailure): Partial<RolloutResult> {
+  if ('outcome' in end) return end
+  return (end as { readonly details?: readonly Partial<RolloutResult>[] }).details?.[0] ?? {}
+}
+
+/** Returns null unless the rollout has failed. */
+export function stopIn(end: RolloutResult | TemporalFailure, cluster: string): Stop | null {
+  if ('outcome' in end || isCancellation(end)) return null
+  const result = resultIn(end)
+  if (result.failed?.length) return stopOf({ ...result, cluster })
+  const { message, cause, remedies = [] } = failedOf(end, 'the rollout')
+  return { causes: [{ reason: cause ?? message }], state: [], remedies: cause === undefined ? [] : remedies }
+}
+
+/** A step words its refusal for users of noderoll. Returns an error whose ways out suit the starter. */
+export function forStarter(error: TemporalFailure, cluster: string): TemporalFailure {
+  const stop = stopIn(error, cluster)
+  const isRefusal = error instanceof ActivityFailure && error.cause instanceof ApplicationFailure
+  if (!isRefusal || starter(cluster).noderoll || !stop?.remedies.some((one) => one.workflow ?? one.spec)) return error
+  const { details } = error.cause as ApplicationFailure
+  return stopFailure(failedOf(error, 'the rollout').type, cluster, stop, ...(details ?? []))
+}

@@ -1,0 +1,64 @@
+import { expect, it } from 'vitest'
+import { hasOffering, makeChangeBad, offerings } from '../support/open-change/bad-change.js'
+import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { stockShell } from '../support/temporal/stock-shell.js'
+
+const RESULT = 'temporal workflow result --workflow-id cluster-rollout/prod'
+
+describeRollout('a user with only the Temporal CLI', {}, (bed) => {
+  /** Fails at w-1. `follow` does what one way out of the printed error says. */
+  async function meetFailure() {
+    await bed.startCluster({ workers: 3 })
+    await bed.startWorker()
+    const isBad = hasOffering('large')
+    const repair = makeChangeBad(bed, (machine) => isBad(machine) && machine.name === 'w-1', { neverReady: true })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, verify: { timeout: '6s', settle: 0 } })
+    const { type, save } = await stockShell(bed)
+    await save(spec)
+    await type(
+      `temporal workflow start --type clusterRollout --task-queue ${bed.taskQueue} --workflow-id cluster-rollout/prod --input-file rollout.json`,
+    )
+    const printed = await type(`${RESULT} || true`)
+    async function follow(way: string) {
+      const [, sentence = '', command = 'false'] = new RegExp(`(${way}.*):\\n +(.*)`).exec(printed) ?? []
+      const [, fields = ''] = /add (.*) to rollout.json/.exec(sentence) ?? []
+      await save({ ...spec, ...JSON.parse(`{${fields}}`) })
+      return type(command.replace('NAME', 'ada').replace('TEXT', 'w-1 goes to repair'))
+    }
+    return { printed, repair, follow, type }
+  }
+
+  it('CKS-27 reads the cause once, repairs it, and retries', async () => {
+    const { printed, repair, follow, type } = await meetFailure()
+    const details = await type('temporal workflow metadata --workflow-id cluster-rollout/prod')
+
+    repair()
+    await follow('Next: fix the cause')
+
+    expect(printed.match(/Rollout of prod failed: could not verify w-1/g)).toHaveLength(1)
+    expect(printed).not.toMatch(/noderoll (start|run|undo|accept)|SPEC/)
+    expect(details).toMatch(/\*\*prod\*\*: failed.*could not verify w-1.*Next: .*temporal workflow start.*pool worker/s)
+    expect(await type(RESULT)).toMatch(/"outcome":\s*"done"/)
+    expect(offerings(bed)).toEqual(['large', 'large', 'large'])
+  })
+
+  it('CKS-27 undoes the change', async () => {
+    const { follow, type } = await meetFailure()
+    expect(offerings(bed)).toEqual(['large', 'small', 'small'])
+
+    await follow('Or go back')
+
+    expect(await type(RESULT)).toMatch(/"outcome":\s*"done"/)
+    expect(offerings(bed)).toEqual(['small', 'small', 'small'])
+  })
+
+  it('CKS-27, CKS-31 accepts the failure, and changes the other nodes', async () => {
+    const { follow, type } = await meetFailure()
+
+    expect(await follow('Or live with')).toMatch(/"nodes":\s*\["w-1"\]/)
+    await follow('Next:')
+
+    expect(await type(RESULT)).toMatch(/"reason":\s*"w-1 goes to repair".*"outcome":\s*"done"/)
+    expect(offerings(bed)).toEqual(['large', 'large', 'large'])
+  })
+})
