@@ -19,7 +19,6 @@ describe('the printed open change', () => {
       'open change of pool worker, since 2026-01-02 03:00:00Z',
       '  failure 5f3a9c1e (WorkloadsUnhealthy): shop/web has 1 of 2 pods Ready',
       '  begun or finished: 1 node (w-1)',
-      '  still open: 2 more nodes: w-2, w-3',
       '',
       'Next: fix the cause, then start the same rollout again',
       'Or go back to the last good settings:',

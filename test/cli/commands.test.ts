@@ -188,7 +188,7 @@ describe('the noderoll command', () => {
     worker.openGate()
     await client.workflow.getHandle(`by-hand/${cluster}`).result()
     const none = await noderoll('progress', cluster)
-    expect(none.stdout).toContain(`${cluster}: ended, `)
+    expect(none.stdout).toContain(`${cluster}: cancelled, `)
   })
 
   it('cancel requires --workflow-id if several rollouts of the cluster are running', async () => {

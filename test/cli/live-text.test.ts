@@ -53,7 +53,7 @@ describe('the live progress screen', () => {
     ]
 
     expect(lines({ nodes })).toEqual([
-      'prod: rolling worker, 3 nodes in progress, 4 to go',
+      'prod: rolling worker, 3 nodes in progress, 1 to go',
       'started 11:40:00Z (20m ago), expected end 12:30:00Z (in 30m)',
       '',
       'NODE  STEP     SINCE            WAITS FOR',

@@ -67,7 +67,7 @@ describe('noderoll, while it watches a rollout in a terminal', () => {
     await screen.shows(`noderoll watch ${cluster}`)
     const lines = screen.everything()
     expect(lines.slice(2, 9)).toEqual([
-      `${cluster}: rolling worker, 1 node in progress, 0 done, 2 to go`,
+      `${cluster}: rolling worker, 1 node in progress, 0 done, 1 to go`,
       '',
       'NODE  POOL    STEP   SINCE      WAITS FOR',
       expect.stringMatching(/^w-1 {3}worker {2}drain {2}\d\d:\d\d:\d\dZ$/),

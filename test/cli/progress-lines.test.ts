@@ -39,7 +39,7 @@ describe('the lines that noderoll watch prints', () => {
   it('contain the complete progress at first', () => {
     expect(progressLines(null, progress({ notes: ['maxUnavailable is clamped to 2'] }), NOW)).toEqual([
       '11:59:30Z w-1 drain',
-      '12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 3 to go',
+      '12:00:00Z prod: rolling worker, 1 node in progress, 0 done, 2 to go',
       '12:00:00Z note: maxUnavailable is clamped to 2',
     ])
   })
@@ -125,7 +125,7 @@ describe('progress as text', () => {
     )
 
     expect(text.split('\n')).toEqual([
-      'prod: rolling worker, 2 nodes in progress, 0 done, 3 to go',
+      'prod: rolling worker, 2 nodes in progress, 0 done, 1 to go',
       '',
       'NODE                     POOL    STEP   SINCE      WAITS FOR',
       'w-1                      worker  drain  11:59:30Z',
@@ -146,7 +146,7 @@ describe('progress as text', () => {
     const going = progress({ paused: true, expectedEnd: '2026-11-30T12:30:00.000Z' })
 
     expect(headline(going)).toBe(
-      'rolling worker, 1 node in progress, 0 done, 3 to go, pause requested, expected end 12:30:00Z',
+      'rolling worker, 1 node in progress, 0 done, 2 to go, pause requested, expected end 12:30:00Z',
     )
   })
 })

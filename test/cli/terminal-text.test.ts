@@ -124,7 +124,7 @@ describe('a terminal with 80 columns', () => {
 
   it('shows the progress', () => {
     expect(shown(progressText(progressOf(resize, 'resize')))).toEqual([
-      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 to go, expected end',
+      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 3 to go, expected end',
       '  04:00:00Z',
       'change: resize 6 of 9 nodes: offering Standard_D2s_v5 → Standard_D4s_v5',
       '',
@@ -139,7 +139,7 @@ describe('a terminal with 80 columns', () => {
   })
 
   it('shows a failure, and does not claim that the earlier nodes were restored', () => {
-    expect(shown(failureText(failureOf(resize, {})))).toEqual([
+    expect(shown(failureText(failureOf(resize, {}), {}, { noderoll: { file: ['--file', 'prod.yaml'] } }))).toEqual([
       'the rollout of prod-eu failed',
       '  could not drain w-3: pod shop/cart-7f9c5d4b8-abcde is protected by budget',
       '    shop/cart (needs 2 healthy, has 2)',
@@ -235,7 +235,7 @@ describe('a terminal with 80 columns', () => {
     outOfDateNodes: [],
   } as const
   const settings = { offerings: ['host'], rootDiskGiB: null, affinityGroups: [] }
-  const failed = { name: 'w-2', pool: 'worker', why: 'failed: the disk is full' }
+  const failed = { name: 'w-2', pool: 'worker', why: 'the step "verify" failed: the disk is full' }
   it.each<[string, Partial<Parameters<typeof statusText>[0]>]>([
     ['healthy, no rollout running', { pools: [{ ...pool, settings }] }],
     ['1 node unavailable, no rollout running', { pools: [{ ...pool, settings, unavailable: 1 }] }],

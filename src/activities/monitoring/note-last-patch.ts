@@ -1,6 +1,6 @@
 import type { ReleaseInput } from '../../api/activities.js'
 import { isComplete, type NodeAccount } from '../../core/account/account.js'
-import { sayMissed } from '../../core/account/say.js'
+import { sayMissed } from '../../core/account/say-missed.js'
 import { PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 

@@ -8,6 +8,7 @@ import { parseHolder, shortRunId } from '../../core/holder.js'
 import { sayLastSign, sayOwner } from '../../core/lock.js'
 import { HOST_OFFERING } from '../../core/model/machine.js'
 import { counted, sayNames } from '../../core/progress.js'
+import { failureIn } from '../../core/remedies/older-sentences.js'
 import type { Reader } from '../../core/remedies/reader.js'
 import { causesOf, repeats, sayCause } from '../../core/remedies/stop.js'
 import { hasFailure } from '../../core/remedies/ways-out.js'
@@ -80,12 +81,13 @@ function sayNow({
 
 /** Leaves out the failed nodes whose reason an error above already gives. The first line names them. */
 function markedLines({ marked, cluster }: ClusterStatus, errors: readonly string[]): string[] {
-  const failed = marked.flatMap(({ name, why, failure }) =>
+  const nodes = marked.map((one) => ({ ...one, failure: one.failure ?? failureIn(one.why) }))
+  const failed = nodes.flatMap(({ name, why, failure }) =>
     failure === undefined || errors.some((error) => repeats(error, failure))
       ? []
       : { node: name, reason: `${name}: ${why}` },
   )
-  const others = marked.filter(({ failure }) => failure === undefined)
+  const others = nodes.filter(({ failure }) => failure === undefined)
   return [...causesOf(failed, cluster).map(sayCause), ...others.map(({ name, why }) => `${name}: ${why}`)]
 }
 

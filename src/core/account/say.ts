@@ -1,4 +1,3 @@
-import { EXCLUDE_KEY } from '../goals/selection.js'
 import { counted, sayNames } from '../progress.js'
 import type { AccountReason, NodeAccount } from './account.js'
 
@@ -18,15 +17,4 @@ export function sayGroup(group: keyof typeof WORDS): string {
 /** Returns, for example, `not checked: c-1, c-2, c-3 (no host in hosts.ini)`. */
 export function sayAccountReason({ group, names, count, why }: AccountReason): string {
   return `${WORDS[group]}: ${sayNames(names, undefined, count)} (${why})`
-}
-
-/** Says why a job is not complete, and what to do. */
-export function sayMissed(account: NodeAccount | undefined): string {
-  if (account?.missed === undefined)
-    return 'this rollout has not counted the nodes. Start it again, with rollout: true and current workers'
-  const { count, names } = account.missed
-  return (
-    `${sayNames(names, undefined, count)} ${count === 1 ? 'is' : 'are'} out of date or not checked. ` +
-    `Fix the cause, or leave a node out on purpose: with skipNodes (--skip-node), or the annotation ${EXCLUDE_KEY}=true`
-  )
 }

@@ -3,8 +3,11 @@ import type { Progress } from '../progress.js'
 
 const WAYS_ON: Readonly<Partial<Record<Hold['kind'], string>>> = { pause: 'continue', approval: 'approve' }
 
+/** Some reasons are sentences that already say who waits. */
 export function sayWait(why: string, subject?: string): string {
-  return `${subject === undefined ? '' : `${subject} `}waits for: ${why}`
+  const start = subject === undefined ? '' : `${subject} `
+  if (!/\bwaits? /.test(why)) return `${start}waits for: ${why}`
+  return subject === undefined || why.startsWith(start) ? why : `${subject}: ${why}`
 }
 
 /** Says what the whole rollout waits for. `command` ends a hold, and needs a line of its own. */

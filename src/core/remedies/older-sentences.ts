@@ -14,6 +14,11 @@ export function withSpecOption(text: string): string {
   return text.replace(/\brun:? noderoll (?:release|undo)\b(?! -)/g, `$& ${SPEC_OPTION}`)
 }
 
+/** Up to version 0.5.0, a status had the reason of a failed node only in this sentence. */
+export function failureIn(whyMarked: string): string | undefined {
+  return /^the step "\w+" failed: (.+)$/s.exec(whyMarked)?.[1]
+}
+
 /** Version 1 of the ConfigMap stores a cancel in its field `lastError`. */
 export function isCancel(lastError: string): boolean {
   return lastError.startsWith('cancelled by ')

@@ -31,8 +31,8 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   )
   if (state === null) return [RELEASE, ...others]
   // The same spec would repeat the change that this rollout has begun to undo.
-  if (stopped.undone !== undefined && openChanges.some(({ isUndone }) => isUndone))
-    return [{ ...UNDO, text: 'fix the cause, then finish the undo' }, ...others]
+  if (ofSteps.includes(UNDO))
+    return [{ ...UNDO, text: 'fix the cause, then finish the undo' }, ...others.filter((one) => one !== UNDO)]
   const [first, ...later] = safestFirst(ofSteps)
   if (first?.kind !== 'repair' && first?.kind !== 'wait')
     return safestFirst([{ ...usualRemedy(stopped), workflow: SAME_ROLLOUT }, ...ofSteps, ...others])

@@ -68,15 +68,16 @@ describe('a webhook', () => {
 it('Slack receives foreign text as plain text within its limits', async () => {
   const message = {
     title: '<!channel>',
-    lines: ['<https://example.com|click>', '&'.repeat(4_000)],
+    lines: ['<https://example.com|click>', '&'.repeat(4_000), 'Next: retry'],
     link: 'https://ui/a',
   }
   await httpEndpoints({ team: receiver.slack }).postToSlack('team', message, deadline())
 
   const body = receiver.calls[0]?.body
   expect(JSON.stringify(body).match(/<.*?>/g)).toEqual(["<https://ui/a|Open in Temporal's Web UI>"])
-  expect(body.blocks[1].text).toMatchObject({ type: 'plain_text', text: expect.stringMatching(/&amp;…$/) })
-  expect(body.blocks[1].text.text.length).toBeLessThanOrEqual(3_000)
+  expect(body.blocks[2].text).toMatchObject({ type: 'plain_text', text: expect.stringMatching(/&amp;…$/) })
+  expect(body.blocks[2].text.text.length).toBeLessThanOrEqual(3_000)
+  expect(body.blocks[3].text.text).toBe('Next: retry')
 })
 
 it('a login page does not count as an empty result of Prometheus', async () => {

@@ -78,7 +78,7 @@ describe("a rollout in Temporal's Web UI", () => {
       'roll prod-eu: worker',
       'prod-eu on simulated, started by on-call',
       'pool worker: offering large or huge, root disk 80 GiB; at most 2 of its nodes at a time',
-      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 to go',
+      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 3 to go',
       'change: resize 6 nodes: offering small → large or huge, root disk 50 → 80 GiB',
       'pool worker: 5 of 6 machines out of date',
       'RUNNING',
@@ -139,14 +139,14 @@ describe("a rollout in Temporal's Web UI", () => {
     cloud.finishOperation(cloud.machine('w-3').operation ?? 'missing')
     await bed.kube.api.ok('DELETE', `${BUDGETS}/web`)
     const end = await bed.endOf(handle)
-    const details = await ui.look('user-metadata', ['prod-eu: ended, 3 done, 3 out of date, cancel requested'])
+    const details = await ui.look('user-metadata', ['prod-eu: cancelled, 3 done, 3 out of date'])
     const table = await ui.table()
     const result = await ui.look('timeline', ['"outcome": "cancelled"', 'release • rollout cancelled', 'COMPLETED'])
     const attributes = await ui.look('search-attributes', ['NoderollPhase'])
 
     expect(event).toContain('cancel')
     expect(end).toMatchObject({ kind: 'completed', result: { outcome: 'cancelled', done: { count: 3 } } })
-    expect(details).toContain('last error: cancelled by')
+    expect(details).toContain('cancelled by')
     expect(table.slice(1).map(([node, step]) => [node?.trim(), step?.trim()])).toEqual([
       ['w-2', 'done'],
       ['w-3', 'done'],
@@ -155,5 +155,21 @@ describe("a rollout in Temporal's Web UI", () => {
     expect(attributes).toContain('"NoderollPhase": "ended"')
     const changed = new Set(bed.acts().map((act) => act.split(' ').at(-1)))
     expect([...changed].sort()).toEqual(['w-1', 'w-2', 'w-3'])
+  })
+
+  it('begins a failed rollout with its cause, and gives commands that can be pasted', async () => {
+    bed.cluster.kubelets.script('w-4', { neverReady: true })
+    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, verify: { timeout: '5s', settle: 0 } })
+    const options = { taskQueue: TASK_QUEUE, workflowId: handle.workflowId, args: [{ ...spec, cluster: CLUSTER }] }
+    const failed = await bed.client.workflow.start('clusterRollout', options)
+    await bed.endOf(failed)
+    await ui.close()
+    ui = await WebUiPage.open(temporal.uiUrl ?? '', failed.workflowId, failed.firstExecutionRunId)
+
+    const text = await ui.look('user-metadata', ['prod-eu: failed', 'FAILED'])
+    await ui.picture('web-ui-failed.png')
+
+    expect(text).toMatch(/prod-eu: failed.*could not verify w-4.*State: .*Next: .*pool worker/s)
+    expect(text).toContain(`--input "$(cat rollout.json)" --input '{"id":`)
   })
 })

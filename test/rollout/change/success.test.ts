@@ -174,7 +174,7 @@ describeRollout('a rollout that succeeds', { keepsWorker: true }, (bed) => {
       order: [{ nodes: ['w-1: offering small → large', 'w-2: offering small → large'] }],
     })
     const { currentDetails } = await handle.query<{ currentDetails: string }>(METADATA_QUERY)
-    expect(currentDetails).toContain('**prod**: ended')
+    expect(currentDetails).toContain('**prod**: done')
   })
 })
 

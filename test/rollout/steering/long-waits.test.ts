@@ -112,7 +112,7 @@ it('keeps a question, its approval and a soak through a worker crash and continu
   const question = await untilHold(handle, 'approval')
   await untilNextRun(handle)
   expect(await untilHold(handle, 'approval')).toEqual(question)
-  expect(JSON.stringify(await handle.query('__temporal_workflow_metadata'))).toContain('noderoll approve prod')
+  expect(JSON.stringify(await handle.query('__temporal_workflow_metadata'))).toContain('update execute --name approve')
 
   await handle.signal('pause')
   const stale = await commands.run(['approve', 'prod', 'worker/1/00000000'])

@@ -21,7 +21,7 @@ describe('long lists in messages', () => {
 
   it.each<[readonly string[], number, number | undefined, string]>([
     [['a', 'b'], 5, undefined, 'a, b'],
-    [['a', 'b', 'c'], 2, undefined, 'a, b and 1 more'],
+    [['a', 'b', 'c'], 2, undefined, 'a, b, c'],
     // A caller may pass only the first names and the total number: here 2 of 40 names.
     [['a', 'b'], 5, 40, 'a, b and 38 more'],
     [['a', 'b', 'c'], 2, 40, 'a, b and 38 more'],

@@ -61,6 +61,8 @@ describe('the progress page in Markdown', () => {
       [
         '**prod**: rolling worker, 2 nodes in progress, 4 done, 2 out of date',
         '',
+        'drain of w-1',
+        '',
         '- waits for: node w-9 is not ready',
         '',
         '| node_ | step_ | since (UTC)_ | waits for |',
@@ -71,8 +73,6 @@ describe('the progress page in Markdown', () => {
         '- pool worker: 2 of 5 machines out of date, 1 unavailable',
         '- skipped cp-1: the only one of its type',
         '- note: pool worker: maxUnavailable 9 becomes 4 of 5 workers',
-        '',
-        'last error: drain of w-1',
       ]
         .join('\n')
         .replaceAll('_', NO_BREAK_SPACE),
@@ -159,7 +159,7 @@ describe('the progress page in Markdown', () => {
     expect(lines).toContain(`- skipped w-2: ${kept}`)
     expect(lines).toContain(`- note: ${kept}`)
     expect(lines).toContain(`- waits for: ${kept}`)
-    expect(lines.at(-1)).toBe(`last error: ${kept}`)
+    expect(lines[2]).toBe(kept)
   })
 
   it('shows at most 100 nodes, with waiting nodes first', () => {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { sayNames } from '../../../src/core/progress.js'
 import { nextSteps } from '../../../src/core/remedies/again.js'
 import { holdCommands } from '../../../src/core/remedies/reader.js'
 import { remedyLines } from '../../../src/core/remedies/remedy.js'
@@ -37,8 +36,4 @@ it('finds the retry in a result of version 0.5.0', () => {
   const remedies = [{ kind: 'repair', text: 'fix the cause, then start the same rollout again' }] as const
   const command = ['noderoll', 'run']
   expect(nextSteps({ cluster: 'prod', state: 'Alert', failed: [], remedies }, command)).toMatchObject([{ command }])
-})
-
-it('names a last node instead of counting it', () => {
-  expect([sayNames(['a', 'b', 'c'], 2), sayNames(['a', 'b'], 2, 3)]).toEqual(['a, b, c', 'a, b and 1 more'])
 })

@@ -169,7 +169,7 @@ describe('the request of releaseCluster and clusterStatus', () => {
   it.each<[string, Request, string[]]>([
     ['an empty takeOver', { takeOver: '' }, ['takeOver']],
     ['a negative page number', { page: -1 }, ['page']],
-    ['pools', { pools: {} }, ['pools']],
+    ['an unknown field', { pool: {} }, ['pool']],
     ['no cluster', { cluster: undefined }, ['cluster']],
   ])('CKS-23 is refused with %s', (_, more, expected) => {
     expect(problemsOf(parseTarget({ ...target, ...more })).map((problem) => problem.where)).toEqual(expected)

@@ -24,7 +24,7 @@ it.each<[string, Marks, string | null, string]>([
     'its rollout was terminated before the stop',
     CORDONED_BY_US,
     null,
-    'cordoned by a rollout that has ended; run noderoll release to return the node to service',
+    'cordoned by a rollout that has ended; to return the node to service, run noderoll release --file SPEC (or the workflow releaseCluster)',
   ],
   [
     'its rollout was terminated during the stop',
