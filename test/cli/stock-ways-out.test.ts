@@ -55,6 +55,7 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
   it('CKS-27, CKS-31 accepts the failure, and changes the other nodes', async () => {
     const { follow, type } = await meetFailure()
 
+    bed.breaksOnPurpose('w-1', 'its failure is accepted')
     expect(await follow('Or live with')).toMatch(/"nodes":\s*\["w-1"\]/)
     await follow('Next:')
 
