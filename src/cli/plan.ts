@@ -32,7 +32,7 @@ export function addPlan(program: Command): void {
         throw new NoderollError('usage', `${flag} needs a spec: ${why}; remove ${argument}, or name a file`)
       }
       const asked = subject.kind === 'cluster' ? subject.cluster : await readJob(subject.file, options)
-      if (typeof asked !== 'string') sayFirstLine(asked.cluster, options.output)
+      if (typeof asked !== 'string') sayFirstLine(asked, options.output)
       const connect = subject.kind === 'cluster' ? connected : connectedToRead
       await connect(options, async ({ noderoll, output }) => {
         const plan =

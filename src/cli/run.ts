@@ -42,7 +42,7 @@ export function addRun(program: Command): void {
 }
 
 export async function run(request: RolloutRequest, options: RunOptions & RecordOptions): Promise<ExitCode> {
-  sayFirstLine(request.cluster, options.output)
+  sayFirstLine(request, options.output)
   const { runRollout } = await import('./session/run-rollout.js')
   const { RunRecord } = await import('./session/run-record.js')
   const { explainingFailure } = await import('./session/explain-failure.js')

@@ -9,18 +9,19 @@ export function cloudIdOf({ providerId }: Pick<NodeRecord, 'providerId'>): strin
   return providerId === null || NO_CLOUD.test(providerId) ? null : providerId
 }
 
-/** Returns a function that finds the machines of a Node that has no providerID of a cloud. */
+/** Returns a function that finds the machines of a Node by `Machine.guest`. */
 export function matchGuests<M extends Pick<Machine, 'guest'>>(machines: readonly M[]): (node: NodeRecord) => M[] {
   const [byHostName, byUuid] = [new Map<string, M[]>(), new Map<string, M[]>()]
   for (const machine of machines) {
     if (machine.guest === undefined) continue
     const { hostName, systemUuids } = machine.guest
-    byHostName.set(hostName, [...(byHostName.get(hostName) ?? []), machine])
-    for (const uuid of systemUuids) byUuid.set(uuid, [machine])
+    if (hostName !== undefined) byHostName.set(hostName, [...(byHostName.get(hostName) ?? []), machine])
+    for (const uuid of new Set(systemUuids)) byUuid.set(uuid, [...(byUuid.get(uuid) ?? []), machine])
   }
   return (node) => {
-    if (cloudIdOf(node) !== null) return []
     // A Node can have any name, and the machines of another cluster can have the same names.
-    return (node.systemUuid === null ? byHostName.get(node.name) : byUuid.get(node.systemUuid.toLowerCase())) ?? []
+    const found =
+      (node.systemUuid === null ? byHostName.get(node.name) : byUuid.get(node.systemUuid.toLowerCase())) ?? []
+    return found.filter(({ guest }) => cloudIdOf(node) === null || guest?.hostName === undefined)
   }
 }

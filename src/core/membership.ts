@@ -222,6 +222,8 @@ export function matchMachines(nodes: readonly NodeRecord[], machines: readonly M
   const byMachineName = new Map<string, Machine[]>()
   for (const machine of machines) {
     const { name, providerId } = machine
+    // A VM with the name of a Node can be another VM. Its system UUID decides.
+    if (providerId === null && machine.guest !== undefined) continue
     // Azure sometimes returns the same id with different upper-case and lower-case letters (B22).
     const key = providerId?.toLowerCase() ?? name
     const map = providerId === null ? byMachineName : byProviderId

@@ -2,8 +2,6 @@ import { attention, type Finding, warning } from './findings/finding.js'
 import type { Machine } from './model/machine.js'
 import { sayNames } from './progress.js'
 
-const TAG = 'To leave out the others, set machines.tag'
-
 /** A stopped machine may be a real node whose Node was deleted, so an operator must see its name. */
 export function unclaimedWarnings(unclaimed: readonly Machine[]): Finding[] {
   const stopped = unclaimed.filter(({ mayBeForeign, power }) => mayBeForeign && power === 'stopped')
@@ -13,7 +11,7 @@ export function unclaimedWarnings(unclaimed: readonly Machine[]): Finding[] {
       'machineWithoutNode',
       namesOf(stopped),
       `noderoll does not start or change these stopped machines, because they have no Node: ${namesOf(stopped)}`,
-      `If one belongs to the cluster, start it yourself. ${TAG}`,
+      `If one belongs to the cluster, start it yourself${tagAdvice(stopped)}`,
     ),
   ]
 }
@@ -37,9 +35,13 @@ export function unclaimedNotes(unclaimed: readonly Machine[]): Finding[] {
       'machineWithoutNode',
       namesOf(running),
       `noderoll does not change these machines, because they have no Node: ${namesOf(running)}`,
-      `If one belongs to the cluster, check its kubelet. ${TAG}`,
+      `If one belongs to the cluster, check its kubelet${tagAdvice(running)}`,
     ),
   ]
+}
+
+function tagAdvice(machines: readonly Machine[]): string {
+  return machines.some(({ hasNoTags }) => hasNoTags) ? '' : '. To leave out the others, set machines.tag'
 }
 
 function namesOf(machines: readonly Machine[]): string {

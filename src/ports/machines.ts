@@ -14,7 +14,8 @@ import type { Tasks } from './tasks.js'
 export type Operation = string | null
 
 export type OperationState =
-  | { readonly kind: 'running' }
+  /** `why` says what the operation waits for. `fix` says what to do if it never ends. */
+  | { readonly kind: 'running'; readonly why?: string; readonly fix?: string }
   | { readonly kind: 'done' }
   /**
    * - `capacity`: the provider lacks machines of this size.

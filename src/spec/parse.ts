@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import type { MachineType } from '../core/model/machine.js'
 import type { MaxUnavailable, PoolSpec } from '../core/model/pool.js'
 import type { Problem } from '../core/model/problem.js'
+import { inUsualSpelling } from '../core/program/size-name.js'
 import { defaultEtcdAccess, type RolloutSpec, type Target } from '../core/spec.js'
 import { withBatchTimeout } from './batch-timeout.js'
 import { drainProblems, toDrainPolicy } from './drain.js'
@@ -191,7 +192,7 @@ function toSpec(request: CheckedRequest): RolloutSpec {
     ...(request.overrideMaxUnavailable && { workerLimit: request.overrideMaxUnavailable }),
     startStopped,
     selfHosted,
-    pools: Object.entries(request.pools).map(([name, pool]) => toPool(name, pool)),
+    pools: Object.entries(request.pools).map(([name, pool]) => toPool(name, pool, request.machines.provider)),
     tolerateUnready: preflight.tolerateUnready,
     zones: request.zones === 'together' ? 'together' : undefined,
     ...(request.slowStart && { slowStart: true }),
@@ -216,7 +217,9 @@ function toSpec(request: CheckedRequest): RolloutSpec {
   }
 }
 
-function toPool(name: string, { type, select, offering, ...pool }: CheckedPool): PoolSpec {
+function toPool(name: string, { type, select, offering, ...pool }: CheckedPool, provider: string): PoolSpec {
+  const spelled = (names: string[]): string[] =>
+    provider === 'program' ? [...new Set(names.map(inUsualSpelling))] : names
   const { maxSurge, maxUnavailable, minAvailable } = pool
   const limits = {
     ...(maxSurge === undefined ? {} : { maxSurge }),
@@ -229,7 +232,7 @@ function toPool(name: string, { type, select, offering, ...pool }: CheckedPool):
     select:
       select?.kind === 'rest' && typeOf(name, type) === 'control' ? { kind: 'controlPlaneRole' } : (select ?? null),
     asked: {
-      offerings: offering === undefined ? null : [offering].flat(),
+      offerings: offering === undefined ? null : spelled([offering].flat()),
       rootDiskGiB: pool.rootDiskGiB ?? null,
       affinityGroups: pool.affinityGroups ?? null,
       ...(pool.imageVersion === undefined ? {} : { imageVersion: pool.imageVersion }),

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import type { Access } from '../core/access/access.js'
 import { plainAddress } from '../core/access/address.js'
 import type { Problem } from '../core/model/problem.js'
+import { LIBVIRT } from '../core/program/libvirt-uri.js'
 import { RECIPES } from '../core/tasks/task.js'
 import { bytesOfFile } from '../files/bytes.js'
 import { asProblem, FileError } from '../files/file-error.js'
@@ -20,6 +21,9 @@ const apiServer = z.string().refine(isApiServer, 'must be https://address:port')
 
 const isTask = (text: string): boolean => isAbsolute(text) || RECIPES.some((recipe) => recipe === text)
 const task = z.string().refine(isTask, `must be ${RECIPES.join(', ')} or an absolute path`)
+const program = z
+  .string()
+  .refine((text) => text === LIBVIRT || isAbsolute(text), `must be ${LIBVIRT} or an absolute path`)
 
 export const accessFile = z.strictObject({
   kubeconfigs: paths,
@@ -31,6 +35,8 @@ export const accessFile = z.strictObject({
   urls: addresses,
   gateResources: z.array(gateResource).optional(),
   tasks: z.array(task).optional(),
+  programs: z.array(program).optional(),
+  programTargets: z.array(z.string().min(1)).optional(),
   namedEndpoints: namedEndpoints.optional(),
 })
 

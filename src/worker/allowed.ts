@@ -2,6 +2,7 @@ import { realpathSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import { type Access, accessProblems, isListed, type Reference } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
+import { LIBVIRT } from '../core/program/libvirt-uri.js'
 import type { KubernetesAccess } from '../core/spec.js'
 import { accessEntryOf, type Task } from '../core/tasks/task.js'
 import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
@@ -12,6 +13,7 @@ export function notAllowed(references: readonly Reference[], kubernetes: Kuberne
     ...access,
     kubeconfigs: [...ownKubeconfigs(), ...(access.kubeconfigs ?? [])].map(realPath),
     files: access.files?.map(realPath),
+    programs: access.programs?.map((program) => (program === LIBVIRT ? program : realPath(program))),
   }
   const unlisted = references
     .filter((one) => !isListed(withPath(one, realPath), real))
@@ -35,7 +37,8 @@ export function taskNotAllowed(task: Task, { tasks = [] }: Access): Problem[] {
 
 function withPath(reference: Reference, change: (path: string) => string): Reference {
   const { part, value } = reference
-  return part === 'kubeconfigs' || part === 'files' ? { ...reference, value: change(value) } : reference
+  const isPath = part === 'kubeconfigs' || part === 'files' || (part === 'programs' && value !== LIBVIRT)
+  return isPath ? { ...reference, value: change(value) } : reference
 }
 
 /** Resolves symbolic links. If this fails, returns the absolute path. Reading the file then reports the error. */

@@ -16,7 +16,7 @@ interface AnyMachinesUnderTest {
   /** Disconnects the provider from its cloud: from now on, no request gets a response. */
   cutOff(): Promise<void>
   /** From now on, the provider's cloud accepts every request but never responds. */
-  fallSilent(): void
+  fallSilent(): unknown
   /** From now on, requests to Kubernetes fail. Missing if the provider has no Kubernetes client. */
   readonly cutOffKubernetes?: () => void
   close(): Promise<void>
@@ -101,7 +101,7 @@ export function anyMachinesContract(
       'reports the cloud as unreachable within 20 s if requests get no response',
       () =>
         using(async ({ machines, change, id, fallSilent }) => {
-          fallSilent()
+          await fallSilent()
           const caller = deadline()
           const began = performance.now()
 

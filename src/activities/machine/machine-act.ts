@@ -76,6 +76,7 @@ export async function ensureMachine(
   let lastError = ''
   let restsUntil = 0
   let refused = ''
+  let fix: string | undefined
   let why: readonly string[] = ['the provider did not respond']
   return inTime(attempt, seconds, overdue, (within) =>
     waitFor<Machine>(within, {
@@ -92,6 +93,7 @@ export async function ensureMachine(
   function overdue(): Error {
     const isUntouched = act.isUntouched?.() ?? false
     const last = why.join('; ')
+    if (fix !== undefined) return failure('OutcomeUnknown', `${last} within machineTimeout. ${fix}`)
     if (!isUntouched && (sent > 0 || refused === ''))
       return failure('OutcomeUnknown', `the provider did not confirm the change within machineTimeout: ${last}`)
     const unchanged = isUntouched ? 'The machine was not changed. ' : ''
@@ -105,8 +107,9 @@ export async function ensureMachine(
   async function look(within: Attempt): Promise<Seen<Machine>> {
     if (operation !== null) {
       const state = await machines.operation(operation, within.signal)
+      fix = state.kind === 'running' ? state.fix : undefined
       if (state.kind === 'running')
-        return { why: [`${request} is in progress at the provider`], usualMs: times.get(timeOf) }
+        return { why: [state.why ?? `${request} is in progress at the provider`], usualMs: times.get(timeOf) }
       if (state.kind === 'capacity')
         throw new PortError('capacity', `the provider has no capacity to ${act.does}: ${state.why}`)
       if (state.kind === 'done') isComplete = true

@@ -1,7 +1,13 @@
 import { printableLine } from '../../core/printable.js'
+import type { RolloutRequest } from '../../spec/schema.js'
 import type { Format } from '../input/options.js'
 
 /** Answers a person before the SDKs load, which takes seconds. A program that asks for JSON or YAML gets no such line. */
-export function sayFirstLine(cluster: string, format: Format): void {
-  if (format === 'text') process.stderr.write(`noderoll: reading cluster ${printableLine(cluster)}\n`)
+export function sayFirstLine(
+  { cluster, machines }: Pick<RolloutRequest, 'cluster' | 'machines'>,
+  format: Format,
+): void {
+  // A spec from another person can name any program, and it runs with the rights of this user.
+  const through = 'program' in machines ? ` with the program ${machines.program}` : ''
+  if (format === 'text') process.stderr.write(`noderoll: reading cluster ${printableLine(cluster + through)}\n`)
 }

@@ -21,10 +21,17 @@ export interface Access {
   readonly gateResources?: readonly string[] | undefined
   /** The names of recipes, and folders that are tasks or contain them. A task runs as root on the hosts. */
   readonly tasks?: readonly string[] | undefined
+  /** `libvirt`, and executables. A program runs with all rights of the worker, so a folder allows nothing. */
+  readonly programs?: readonly string[] | undefined
+  /** The texts that a spec may pass to a program, such as the URIs of hypervisors. */
+  readonly programTargets?: readonly string[] | undefined
   readonly namedEndpoints?: NamedEndpoints | undefined
 }
 
 type Part = Exclude<keyof Access, 'namedEndpoints'>
+
+/** An entry of these parts allows only exactly its own text. */
+const EXACT: readonly Part[] = ['gateResources', 'programs', 'programTargets']
 
 /** A file, address, resource or Azure subscription in a field of the spec. */
 export interface Reference {
@@ -57,10 +64,15 @@ function inOptions(where: string, options: Readonly<Record<string, unknown>>, na
     [options[option] ?? []].flat().map((value) => ({
       where: `${where}.${option}`,
       part,
-      // Remove the name from `name=https://address:port`, because the access file contains only the address.
-      value: part === 'sshHosts' ? sshAddress(String(value)) : String(value).replace(/^[^=/]+=(?=https?:)/, ''),
+      value: asEntry(part, String(value)),
     })),
   )
+}
+
+function asEntry(part: Part, value: string): string {
+  if (EXACT.includes(part)) return value
+  // Remove the name from `name=https://address:port`, because the access file contains only the address.
+  return part === 'sshHosts' ? sshAddress(value) : value.replace(/^[^=/]+=(?=https?:)/, '')
 }
 
 /** Returns `address:port` for `name=address` or `user@address`, with or without a port. */
@@ -73,7 +85,7 @@ function sshAddress(text: string): string {
 export function isListed({ part, value }: Reference, access: Access): boolean {
   const listed = access[part]
   if (part === 'azureSubscriptions') return listed?.some((id) => id.toLowerCase() === value.toLowerCase()) ?? true
-  if (part === 'gateResources') return listed?.includes(value) ?? false
+  if (EXACT.includes(part)) return listed?.includes(value) ?? false
   if (part === 'sshHosts')
     return listed?.some((host) => isSameAddress(`https://${value}`, `https://${sshAddress(host)}`)) ?? false
   if (part === 'kubeconfigs' || part === 'files' || part === 'tasks')

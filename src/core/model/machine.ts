@@ -45,8 +45,13 @@ export interface Machine extends Size {
   readonly hasTempDisk?: true
   /** True if the provider cannot tell whether the machine belongs to the cluster. It may be a jump host or a database. */
   readonly mayBeForeign?: true
-  /** The host name and the possible system UUIDs, in lower case. They find a Node that lacks the providerID. */
-  readonly guest?: { readonly hostName: string; readonly systemUuids: readonly string[] }
+  /** True if the spec cannot select the machines of the cluster by a tag. */
+  readonly hasNoTags?: true
+  /**
+   * The host name and the possible system UUIDs, in lower case. They find a Node that lacks the providerID. Without a
+   * host name, no name counts, and the UUID finds a Node with any providerID.
+   */
+  readonly guest?: { readonly hostName?: string; readonly systemUuids: readonly string[] }
   readonly group?: GroupFacts
   readonly host?: HostFacts
 }

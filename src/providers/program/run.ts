@@ -1,0 +1,56 @@
+import { spawn } from 'node:child_process'
+
+const MOST_MIB = 8
+
+/** The program gave no valid answer. The message completes the sentence "the program …". */
+export class ProgramFault extends Error {}
+
+const WHY_NOT_STARTED: Readonly<Record<string, string>> = {
+  ENOENT: 'does not exist on this worker, or the interpreter in its first line does not',
+  EACCES: 'is not an executable file (chmod +x)',
+}
+
+export interface Ended {
+  readonly stdout: string
+  /** Null after exit code 0. */
+  readonly crash: string | null
+}
+
+/** Runs a command without a shell. Drops its stderr, which can contain secrets. */
+export function runProgram(
+  [file = '', ...args]: readonly string[],
+  input: string,
+  env: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<Ended> {
+  signal.throwIfAborted()
+  return new Promise((resolve, reject) => {
+    // In a process group of its own, the program does not get the user's Ctrl-C, and its children can be ended with it.
+    const child = spawn(file, args, { env, detached: true, stdio: ['pipe', 'pipe', 'ignore'] })
+    const end = (reason: unknown): void => {
+      reject(reason)
+      child.stdout.destroy()
+      try {
+        if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
+      } catch {
+        // The group has already ended.
+      }
+    }
+    const abort = (): void => end(signal.reason)
+    signal.addEventListener('abort', abort)
+    child.on('error', ({ code = '' }: NodeJS.ErrnoException) =>
+      reject(new ProgramFault(WHY_NOT_STARTED[code] ?? `could not start (${code})`)),
+    )
+    let stdout = ''
+    child.stdout.setEncoding('utf8').on('data', (text: string) => {
+      stdout += text
+      if (stdout.length > MOST_MIB * 2 ** 20) end(new ProgramFault(`printed more than ${MOST_MIB} MiB`))
+    })
+    child.on('close', (code, killedBy) => {
+      signal.removeEventListener('abort', abort)
+      resolve({ stdout, crash: code === 0 ? null : `ended with ${killedBy ?? `exit code ${code}`}` })
+    })
+    // A program need not read its input.
+    child.stdin.on('error', () => undefined).end(`${input}\n`)
+  })
+}

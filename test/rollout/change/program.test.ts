@@ -1,0 +1,71 @@
+import { chmod } from 'node:fs/promises'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import type { RolloutRequest } from '../../../src/spec/schema.js'
+import { isCordoned } from '../../support/rollout/batch-nodes.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { CLUSTER } from '../../support/rollout/rollout-bed.js'
+import { folderWith } from '../../support/ssh/folder-with.js'
+
+/** A driver for the simulated cloud, which has named sizes, providerIDs and operations. */
+const driverWith = (fault: string): string => `#!${process.execPath}
+import { json } from 'node:stream/consumers'
+const { targets: [url], id, change } = await json(process.stdin)
+const verb = process.argv[2]
+const answer = (fields) => { console.log(JSON.stringify({ version: 1, ...fields })); process.exit() }
+${fault}
+if (verb === 'describe') {
+  const { machines } = await (await fetch(url + '/clusters/${CLUSTER}/machines')).json()
+  answer({ machines: machines.filter((one) => !id || one.id === id).map((one) => ({ ...one, busy: one.operation })) })
+}
+const machine = url + '/machines/' + encodeURIComponent(id)
+if (verb === 'resize') await fetch(machine + '/offering', { method: 'PUT', body: JSON.stringify(change) })
+else await fetch(machine + '/' + verb, { method: 'POST' })
+answer({})
+`
+
+describeRollout('a rollout through a program', {}, (bed) => {
+  async function specWith(fault = ''): Promise<Partial<RolloutRequest>> {
+    const { access } = await bed.startCluster({ workers: 2 })
+    const program = join(await folderWith({ 'driver.mjs': driverWith(fault) }), 'driver.mjs')
+    await chmod(program, 0o700)
+    bed.access = { ...bed.access, programs: [program], programTargets: [access.url] }
+    await bed.startWorker()
+    const machines = { provider: 'program', program, targets: [access.url] }
+    return { machines, pools: { worker: { offering: 'large' } }, nodes: ['w-1'], batchTimeout: '5m' }
+  }
+  const done = { kind: 'completed', result: { done: { count: 1 } } }
+
+  it('resizes a node, undoes that, and reboots it', async () => {
+    const spec = await specWith()
+
+    expect(await bed.roll(spec)).toMatchObject(done)
+    expect(bed.cluster.cloud.machine('w-1').offering).toBe('large')
+    expect(await bed.roll({ ...spec, undo: true })).toMatchObject(done)
+    expect(await bed.roll({ ...spec, reboot: true })).toMatchObject(done)
+
+    expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'small', power: 'running' })
+    expect(bed.acts().filter((act) => act.startsWith('stop'))).toEqual(Array(3).fill('stop w-1'))
+  })
+
+  it('returns the node to service if the program crashes at each resize', async () => {
+    const end = await bed.roll(await specWith("if (verb === 'resize') process.exit(3)"))
+
+    expect(end).toMatchObject({ kind: 'failed', message: expect.stringContaining('ended with exit code 3') })
+    expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'small', power: 'running' })
+    expect(isCordoned(await bed.node('w-1'))).toBe(false)
+  })
+
+  it('names a guest that ignores its shutdown, and keeps its node cordoned', async () => {
+    const spec = await specWith("if (verb === 'stop') answer({})")
+
+    const end = await bed.roll(spec)
+
+    expect(end).toMatchObject({
+      kind: 'failed',
+      message: expect.stringMatching(/the guest of w-1 has not shut down.*ACPI/),
+    })
+    expect(bed.acts()).toEqual([])
+    expect(isCordoned(await bed.node('w-1'))).toBe(true)
+  })
+})
