@@ -18,6 +18,7 @@ const LAYERS = {
   },
   providers: { layers: ['core', 'ports', 'spec', 'files'], packages: null },
   client: { layers: ['core', 'api', 'spec', 'files'], packages: null },
+  drivers: { layers: ['core', 'ports'], packages: null },
   agent: { layers: ['core', 'ports'], packages: null },
   local: { layers: ['core', 'api', 'spec', 'ports', 'providers', 'client', 'worker'], packages: null },
   cli: { layers: ['core', 'api', 'spec', 'files', 'client', 'local', 'agent'], packages: null },

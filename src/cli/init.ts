@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { SurveyOptions } from '../local/init/survey.js'
 import type { GlobalOptions } from './input/options.js'
@@ -22,6 +22,10 @@ export function addInit(program: Command): void {
     .option('--context <name>', 'Read this context instead of the current one')
     .option('--kubeconfig <path>', 'Read this kubeconfig (KUBECONFIG)')
     .option('--ssh', 'Use the provider ssh, even for nodes in a cloud')
+    .addOption(
+      new Option('--libvirt <uri...>', 'Find the VMs on these hypervisors, such as qemu:///system').conflicts('ssh'),
+    )
+    .addOption(new Option('--program <path>', 'Find the VMs with your own driver').conflicts(['ssh', 'libvirt']))
     .action((_, command: Command) => init(command.optsWithGlobals<InitOptions>()))
 }
 

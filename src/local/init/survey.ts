@@ -19,13 +19,14 @@ import type { Recognized } from '../../providers/provider.js'
 import { asSshHosts } from '../../providers/ssh/recognize.js'
 import { MACHINES } from '../../providers/table.js'
 import { sayProblems } from '../../spec/say-problems.js'
+import { chosenDriver, type DriverOptions } from './chosen-driver.js'
 import { nameForCluster } from './cluster-name.js'
 import { readCluster } from './read-cluster.js'
 
 const MOST_WARNINGS = 5
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const NO_CLOUD =
-  'the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md'
+  'the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md. To resize other VMs, see docs/libvirt.md'
 const ONE_CONTROL_NODE = `rollouts skip the only control-plane node; to include it, ${ACCEPT_DOWNTIME}`
 const TO_START_FIRST: readonly Permission[] = [
   { verb: 'patch', group: '', resource: 'pods' },
@@ -59,14 +60,15 @@ export interface Survey {
   }
 }
 
-export interface SurveyOptions {
+export interface SurveyOptions extends DriverOptions {
   readonly context?: string | undefined
   readonly kubeconfig?: string | undefined
   readonly ssh?: boolean | undefined
 }
 
 /** Reads the nodes, noderoll's record and the machines. Changes nothing. */
-export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Promise<Survey> {
+export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOptions): Promise<Survey> {
+  const chosen = chosenDriver(driver)
   const access: KubernetesAccess = {
     kind: 'kubeconfig',
     path: kubeconfig ?? null,
@@ -83,7 +85,7 @@ export function surveyCluster({ context, kubeconfig, ssh }: SurveyOptions): Prom
     const answers = await Promise.all(TO_START_FIRST.map((permission) => cluster.isAllowed(permission, signal)))
     const workers = nodes.filter(isWorkerNode)
     const samples = workers.length > 0 ? workers : nodes
-    const cloud = ssh ? null : await recognizeCloud(samples, signal)
+    const cloud = ssh ? null : (chosen ?? (await recognizeCloud(samples, signal)))
     // The uid of a node is as unique, but changes when the node is replaced.
     const identity = (): Promise<string> => cluster.identity(signal).catch(() => nodes[0]?.uid ?? '')
     const named = {

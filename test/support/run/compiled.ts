@@ -14,7 +14,9 @@ export async function compileCache(): Promise<{ readonly NODE_COMPILE_CACHE: str
 }
 
 /** Returns the path of the compiled program for this TypeScript file. */
-export async function compiled(source: 'src/cli/main.ts' | 'test/support/rollout/worker-main.ts'): Promise<string> {
+export async function compiled(
+  source: 'src/cli/main.ts' | 'src/drivers/libvirt/main.ts' | 'test/support/rollout/worker-main.ts',
+): Promise<string> {
   folder ??= compiledFolder()
   return join(await folder, source.replace(/\.ts$/, '.js'))
 }

@@ -1,0 +1,50 @@
+import type { Element } from '@xmldom/xmldom'
+import type { Assessment, ProgramChange } from '../../ports/program.js'
+import { type Domain, readDefinition } from './domains.js'
+import { pendingEdits } from './pending-edits.js'
+import { diskRefusals } from './root-disk.js'
+import { sizeOf, sizeRefusals } from './size.js'
+import { textAt } from './xml.js'
+
+/** The plan asks this, and each stop and resize asks again. */
+export async function refusalsOf(domain: Domain, definition: Element, change: ProgramChange): Promise<string[]> {
+  const info = await domain.hypervisor.virsh(['dominfo', domain.uuid])
+  const reasons = [...sizeRefusals(definition, { ...sizeOf(definition), ...change })]
+  if (!/^Persistent: +yes$/m.test(info))
+    reasons.push('is transient, so a stop would delete it; make it persistent with virsh define')
+  if (/^Managed save: +yes$/m.test(info))
+    reasons.push('has a saved state, so it would start with its old size; start it with virsh start first')
+  if (textAt(domain.xml, 'on_poweroff') !== 'destroy')
+    reasons.push('does not stay off after a shutdown; set on_poweroff to destroy with virsh set-lifecycle-action')
+  if (change.rootDiskGiB !== undefined) reasons.push(...(await diskRefusals(domain, definition)))
+  return reasons.map((reason) => `the domain ${domain.name} ${reason}`)
+}
+
+/** Judges a planned change, also against the size of the hypervisor. */
+export async function assess(domain: Domain, change: ProgramChange): Promise<Assessment> {
+  const { hypervisor, name, state, xml } = domain
+  const { uri } = hypervisor
+  if (state.whyUnknown) return { refusals: [`${name}: ${state.whyUnknown}`] }
+  const definition = await readDefinition(domain)
+  const refusals = await refusalsOf(domain, definition, change)
+  const warnings: string[] = []
+  const edits = pendingEdits(xml, definition).join(', ')
+  if (edits !== '')
+    warnings.push(
+      `the start of ${name} also applies pending edits of its definition (${edits}). To see them, compare virsh dumpxml with and without --inactive`,
+    )
+
+  const info = await hypervisor.virsh(['nodeinfo'])
+  const cpus = sumOf(info, /^CPU\(s\): +(\d+)/gm)
+  const memoryMiB = Math.floor(sumOf(info, /^Memory size: +(\d+)/gm) / 1024)
+  if ((change.memoryMiB ?? 0) > memoryMiB)
+    refusals.push(`${uri} has only ${memoryMiB} MiB of memory; choose a smaller size`)
+  if ((change.cpu ?? 0) > cpus) warnings.push(`${uri} has only ${cpus} CPUs, so a guest with ${change.cpu} is slow`)
+  const balloons = await hypervisor.virsh(['domstats', '--list-active', '--balloon', '--nowait'])
+  const freeMemoryMiB = memoryMiB - Math.ceil(sumOf(balloons, /balloon\.current=(\d+)/g) / 1024)
+  return { refusals, warnings, host: { name: uri, freeMemoryMiB } }
+}
+
+function sumOf(text: string, numbers: RegExp): number {
+  return [...text.matchAll(numbers)].reduce((sum, [, number]) => sum + Number(number), 0)
+}

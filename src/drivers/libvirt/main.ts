@@ -1,0 +1,20 @@
+// The driver for libvirt. It runs as a program of its own, and knows only the contract in src/ports/program.ts.
+import { json } from 'node:stream/consumers'
+import { CONTRACT_VERSION, type ProgramAnswer, type ProgramRequest } from '../../ports/program.js'
+import { DriverError, Hypervisor } from './hypervisor.js'
+import { answerTo } from './verbs.js'
+
+const hypervisors: Hypervisor[] = []
+let answer: ProgramAnswer
+try {
+  const request = (await json(process.stdin)) as ProgramRequest
+  if (request.version !== CONTRACT_VERSION) throw new DriverError('failed', `version must be ${CONTRACT_VERSION}`)
+  for (const uri of request.targets) hypervisors.push(new Hypervisor(uri))
+  answer = await answerTo(process.argv[2] ?? '', request, hypervisors)
+} catch (error) {
+  if (!(error instanceof DriverError)) throw error
+  answer = { error: { kind: error.kind, message: error.message } }
+} finally {
+  for (const hypervisor of hypervisors) hypervisor.close()
+}
+console.log(JSON.stringify({ version: CONTRACT_VERSION, ...answer }))
