@@ -69,6 +69,8 @@ function schedule(pods: readonly PodRecord[], bins: readonly Bin[]): PodRecord[]
   return queue.flatMap(({ pod, allowed }) => {
     let [best, most]: [Bin | null, number] = [null, -Infinity]
     for (const bin of allowed) {
+      // This loop can run millions of times, so the cheap checks come first.
+      if (!isEnough(bin.room.free, pod)) continue
       const free = freeShare(bin.room)
       if (free > most && mayFit(pod, bin.room)) [best, most] = [bin, free]
     }

@@ -56,7 +56,10 @@ function shortageOf(facts: CapacityFacts, own: readonly Resize[], earlier: reado
   const names = sayNames([...new Set(pods.map((pod) => workloadOf(pod) ?? podName(pod)))], 3)
   const amounts = sayResources(sumOf(pods.map(({ requests }) => requests)))
   const rooms = furtherNodes(facts, resizes)
-  const needsOnlyNodes = pods.every((pod) => !belongsToNode(pod) && rooms.some((room) => mayFit(pod, room)))
+  const kinds = new Map(pods.map((pod) => [pod.volumes ? pod.uid : workloadOf(pod), pod]))
+  const needsOnlyNodes = [...kinds.values()].every(
+    (pod) => !belongsToNode(pod) && rooms.some((room) => mayFit(pod, room)),
+  )
   const repair = `choose a larger size in pools.${shrink.pool}.offering, ${needsOnlyNodes ? 'add nodes, ' : ''}or lower the requests`
   return {
     why: `with offering ${shrink.to.offering}, no node has room for ${counted(pods.length, 'pod')} of ${names} (${amounts} in total)`,

@@ -31,9 +31,8 @@ export function belongsToNode(pod: PodRecord): boolean {
 /** Sums of decimal fractions, such as 0.1 CPUs, are not exact. */
 const ROUNDING = 1e-6
 
-export function isEnough(free: Resources, { requests }: PodRecord): boolean {
-  const has = (resource: keyof Resources) => requests[resource] <= Math.max(0, free[resource]) + ROUNDING
-  return has('cpu') && has('memoryMiB')
+export function isEnough(free: Resources, { requests: { cpu, memoryMiB } }: PodRecord): boolean {
+  return cpu <= Math.max(0, free.cpu) + ROUNDING && memoryMiB <= Math.max(0, free.memoryMiB) + ROUNDING
 }
 
 /** False only if the scheduler would certainly refuse this node. It has more rules, such as the topology spread. */
