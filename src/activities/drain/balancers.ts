@@ -4,6 +4,7 @@ import type { Route } from '../../core/drain/routes.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { isExcluded } from '../../core/marks/exclusion.js'
 import { type PodRecord, podName } from '../../core/pods.js'
+import { sayNames } from '../../core/progress.js'
 import { ROUTES_UNCHECKED } from '../../core/workloads/load-balancers.js'
 import type { DrainContext } from './drain-context.js'
 import type { NodePods } from './node-pods.js'
@@ -21,6 +22,7 @@ export class Balancers {
   readonly #settleMs: number
   /** By UID, when the settle time of a pod ended. */
   readonly #settledAtMs = new Map<string, number>()
+  readonly #unsettled = new Set<string>()
   #excludedAtMs: number | null = null
   #routes: readonly Route[] = []
 
@@ -35,6 +37,10 @@ export class Balancers {
   }
 
   get warnings(): string[] {
+    if (this.#unsettled.size > 0)
+      return [
+        `noderoll evicted ${sayNames([...this.#unsettled])} without drain.loadBalancerSettle, because another Service was reachable only through ${this.#context.node.current.name}. Give that Service a pod on a second node`,
+      ]
     return this.#reader.isForbidden && this.#settleMs > 0 ? [sayFinding(ROUTES_UNCHECKED)] : []
   }
 
@@ -53,7 +59,7 @@ export class Balancers {
     const { owner, node } = this.#context
     if (await this.#isUnused()) return new Map()
     this.#routes = owner.isImminent?.() ? [] : await this.#reader.routesTo(this.#pods.all, turn.due)
-    const { exclude, afterSettle, afterDiscovery } = balancerTurn({
+    const { exclude, afterSettle, afterDiscovery, unsettled } = balancerTurn({
       ...turn,
       routes: this.#routes,
       isExcluded: isExcluded(node.current),
@@ -61,6 +67,8 @@ export class Balancers {
       isRefused: await this.#isRefused(turn),
       overdue: new Set([...this.#settledAtMs].flatMap(([uid, atMs]) => (this.#nowMs - atMs > EVICTION_MS ? uid : []))),
     })
+    for (const pod of unsettled) this.#unsettled.add(podName(pod))
+    for (const pod of afterSettle) this.#unsettled.delete(podName(pod))
     await this.#setExcluded(exclude)
     const held = new Map(afterDiscovery.filter(this.#mayWait).map(({ uid }) => [uid, AWAITS_DISCOVERY]))
     const [why] = this.#whyNotSettled()

@@ -35,12 +35,13 @@ export async function nextEvictions(
   const queue = (later: readonly PodRecord[]): void => {
     for (const { uid } of later) waiting.set(uid, { kind: 'queued' })
   }
-  queue([...evictable].filter((pod) => !due.includes(pod) && !kept.includes(pod)))
+  const later = [...evictable].filter((pod) => !due.includes(pod) && !kept.includes(pod))
+  queue(later)
 
   const moving = await starting.start(due)
   const ready = isLast && moving.size > 0 ? [] : due.filter(({ uid }) => !moving.has(uid))
   // This wait comes before the pace, whose count must be fresh at the eviction.
-  const needed = new Map([...moving, ...(await balancers.hold({ group: pods, due: ready, isLast }))])
+  const needed = new Map([...moving, ...(await balancers.hold({ group: pods, due: ready, later, isLast }))])
   for (const [uid, why] of needed) waiting.set(uid, { kind: 'waits', why })
   if (isLast && moving.size > 0) return { now: [], waiting }
 

@@ -6,7 +6,9 @@ export interface EvictionTurn {
   readonly group: readonly PodRecord[]
   /** The pods of `group` that the drain wants to evict now. */
   readonly due: readonly PodRecord[]
-  /** True if no pod that can move is left. */
+  /** The pods of later groups. */
+  readonly later?: readonly PodRecord[]
+  /** True if the pods of `group` cannot move. */
   readonly isLast: boolean
 }
 
@@ -28,26 +30,34 @@ export interface BalancerTurn {
   readonly afterSettle: readonly PodRecord[]
   /** The due pods whose successors the load balancers may not have found yet. */
   readonly afterDiscovery: readonly PodRecord[]
+  /** The due pods that get no settle time, because it would cut off another Service. */
+  readonly unsettled: readonly PodRecord[]
 }
 
 /**
  * A node stays in its load balancers while they reach a pod only through it. With a settle time, it leaves them before
- * the eviction of such a pod, and returns if the drain then keeps the last pod of a Service running.
+ * the eviction of such a pod, unless another Service needs the node. It returns if the drain then keeps the last pod of
+ * a Service running.
  */
 export function balancerTurn(facts: BalancerFacts): BalancerTurn {
-  const { routes, group, due, isLast } = facts
-  if (routes.length === 0) return { exclude: true, afterSettle: due, afterDiscovery: [] }
+  const { routes, group, due, later = [] } = facts
+  if (routes.length === 0) return { exclude: true, afterSettle: due, afterDiscovery: [], unsettled: [] }
   const has = (pod: PodRecord, others: Route['others']): boolean =>
     routes.some((route) => route.pod.uid === pod.uid && route.others === others)
   const isNeeded = (pod: PodRecord): boolean => has(pod, 'none') || has(pod, 'new')
   const afterDiscovery = due.filter((pod) => has(pod, 'new'))
+  const isLast = facts.isLast && !later.some(isNeeded)
   // Tied pods are down from their eviction on, so the settle time comes first.
   const isFinal = isLast && !facts.isRefused && afterDiscovery.length === 0
-  const afterSettle = due.filter(
+  const settling = due.filter(
     (pod) => facts.settles && !facts.overdue.has(pod.uid) && (isFinal || (has(pod, 'serving') && !isNeeded(pod))),
   )
-  const staying = isLast ? group : routes.map(({ pod }) => pod)
-  const mustLeave = afterSettle.length > 0 && (isFinal || !group.some(isNeeded))
+  const served = routes.map(({ pod }) => pod)
+  // A pod can wait for another one of its group, but not for one that goes after it.
+  const cutsOff = !isFinal && served.some((pod) => has(pod, 'none') && !group.some(({ uid }) => uid === pod.uid))
+  const [afterSettle, unsettled] = cutsOff ? [[], settling] : [settling, []]
+  const staying = isLast ? group : served
+  const mustLeave = afterSettle.length > 0 && (isFinal || !served.some(isNeeded))
   const mustReturn = staying.some((pod) => isNeeded(pod) && !pod.terminating)
-  return { exclude: mustLeave || (facts.isExcluded && !mustReturn), afterSettle, afterDiscovery }
+  return { exclude: mustLeave || (facts.isExcluded && !mustReturn), afterSettle, afterDiscovery, unsettled }
 }

@@ -33,6 +33,19 @@ describeRollout('an ingress with externalTrafficPolicy: Local', {}, (bed) => {
     expect(seen.settledMs).toBeGreaterThan(2_900)
   })
 
+  it('stays reachable while the pod of another Service leaves before it', async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'ingress', { on: ['w-1'], startMs: 0, spec: { priorityClassName: 'system-cluster-critical' } })
+    await place(bed, 'mail', { on: ['w-1', 'w-2'], startMs: 0 })
+    await addBalancedService(bed.kube.api, 'mail', 'Local')
+
+    expect(await reboot({ loadBalancerSettle: '2s' })).toMatchObject({
+      wasCutOff: false,
+      isExcludedAtStop: true,
+      result: { warnings: expect.arrayContaining([expect.stringMatching(/mail.* without drain.loadBalancerSettle/)]) },
+    })
+  })
+
   it('gets the settle time once, before its eviction, if it cannot move', async () => {
     await bed.startCluster({ workers: 2 })
     await place(bed, 'ingress', { on: ['w-1'], startMs: 0, spec: onlyOn('w-1') })
