@@ -37,6 +37,7 @@ export const NEW_TEMPLATE = 'Its pod template has changed meanwhile; if the new 
 const STUCK_UPDATE = 'Its update is stuck, and each node that restarts would get the failing version; roll it back'
 const ANY_CAUSE =
   'The change may not be the cause, but a changed node can break pods elsewhere, for example through DNS'
+const SMALL_LOSS = 'This loss is within its limit, and noderoll cannot tell whether the change is the cause'
 
 /** The first row that fits decides. */
 const TABLE: readonly Row[] = [
@@ -45,7 +46,7 @@ const TABLE: readonly Row[] = [
   { verdict: 'harmed', fits: spreadsBadUpdate, remark: () => STUCK_UPDATE },
   { verdict: 'harmed', fits: isOutage, remark: () => ANY_CAUSE },
   { verdict: 'recovering', fits: (count) => has(count, 'starting', 'needsNode') },
-  { verdict: 'tolerated', fits: (count) => has(count, 'foreign'), remark: () => 'It also fails without the change' },
+  { verdict: 'tolerated', fits: (count) => has(count, 'foreign'), remark: () => SMALL_LOSS },
   { verdict: 'tolerated', fits: (count) => has(count, 'optional'), remark: sayOptional },
   { verdict: 'tolerated', fits: (count) => has(count, 'deadNode'), remark: () => 'A node is down or gone' },
 ]

@@ -201,3 +201,7 @@ it.each<[string, Partial<NodeRecord>, boolean]>([
 ])('can have a witness on an unchanged node that %s', (_, node, counts) => {
   expect(unchangedNodes({ members: [], outsiders: [aNode('w-1', node)] }, []).has('w-1')).toBe(counts)
 })
+
+it('does not clear the change of a failure on an unchanged node', () => {
+  expect(judged([fails('old-1')]).why).toMatch(/on old-1 is not Ready.*cannot tell whether the change is the cause$/)
+})
