@@ -2,7 +2,14 @@ import type { Change } from '../../core/change/change.js'
 import { isOwn, withEvents } from '../../core/change/events.js'
 import type { Baseline } from '../../core/model/baseline.js'
 import type { ClusterRecord } from '../../core/record.js'
-import { afterLook, afterRest, emptyBaseline, withBaseline, withFirstLook } from '../../core/workloads/baseline.js'
+import {
+  afterLook,
+  afterRest,
+  emptyBaseline,
+  runningOf,
+  withBaseline,
+  withFirstLook,
+} from '../../core/workloads/baseline.js'
 import { gapsWith, type Judged, sayLack } from '../../core/workloads/judgement.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import { memoryOf } from '../../core/workloads/scope.js'
@@ -18,13 +25,19 @@ export async function judgeAll(
   step: Step,
   baseline: Baseline,
   known: Partial<Surroundings>,
-): Promise<{ readonly judged: Judged[]; readonly nodes: number; readonly at: string }> {
+): Promise<{ readonly judged: Judged[] } & Pick<Baseline, 'nodes' | 'at' | 'running'>> {
   const [{ cluster }, { signal }] = [step.connections, step.attempt]
   const [pods, nodes] = await Promise.all([cluster.allPods('now', signal), cluster.recentNodes(signal)])
   const around = { ...surroundingsOf(nodes, timingOf(DEFAULT_POLICY), Date.now()), ...known }
   const memory = memoryOf(baseline, [], [], {})
   const survey = surveyOf({ step, spec: {}, reader: new WorkloadReader(step), pods, memory, around })
-  return { judged: await survey.withAll([]), nodes: around.living.size, at: new Date(around.nowMs).toISOString() }
+  const running = runningOf(pods.all(), around)
+  return {
+    judged: await survey.withAll([]),
+    running,
+    nodes: around.living.size,
+    at: new Date(around.nowMs).toISOString(),
+  }
 }
 
 /** Stores what is broken now, for the changes of the running rollout. */
@@ -34,8 +47,8 @@ export async function takeBaseline(
   known: Partial<Surroundings>,
 ): Promise<Baseline> {
   const empty = emptyBaseline(new Date().toISOString(), 0)
-  const { judged, nodes, at } = await judgeAll(step, empty, known)
-  return storeBaseline(step, changes, withFirstLook({ ...empty, nodes, at: at }, judged, changes))
+  const { judged, ...now } = await judgeAll(step, empty, known)
+  return storeBaseline(step, changes, withFirstLook({ ...empty, ...now }, judged, changes))
 }
 
 /** Returns a warning for each workload whose damage becomes old. */
@@ -45,8 +58,8 @@ export async function renewBaseline(
   old: Baseline,
   known: Partial<Surroundings>,
 ): Promise<string[]> {
-  const { judged, nodes, at } = await judgeAll(step, old, known)
-  await storeBaseline(step, changes, afterRest({ ...old, nodes, at }, judged))
+  const { judged, ...now } = await judgeAll(step, old, known)
+  await storeBaseline(step, changes, afterRest({ ...old, ...now }, judged))
   return judged.flatMap((one) => {
     const gaps = gapsWith(one, 'foreign')
     return gaps.length === 0

@@ -49,7 +49,12 @@ export function surveyOf(sources: Sources): Survey {
 
   function withTroubled(ids: readonly WorkloadId[], scrutiny: Scrutiny = 'anyLack'): Promise<Judged[]> {
     const troubled = union(pods.suspects(), namedIn(memory.baseline, pods.workloads)).filter((id) =>
-      needsJudgement(pods.of(id), pastOf(id, memory, { mostReady: pods.mostReady(id) }), around, scrutiny),
+      needsJudgement(
+        pods.of(id),
+        pastOf(id, memory, { mostReady: pods.mostReady(id), watchedSinceMs: pods.sinceMs }),
+        around,
+        scrutiny,
+      ),
     )
     return of(union(ids, troubled))
   }

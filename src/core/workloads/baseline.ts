@@ -1,18 +1,18 @@
 // How the baseline of a change begins, learns and ends (docs/adr/0041).
 import { type Change, union } from '../change/change.js'
 import { keyOf } from '../change/machine-key.js'
-import type { Baseline } from '../model/baseline.js'
+import { type Baseline, MOST_RUNNING } from '../model/baseline.js'
 import type { PodRecord } from '../pods.js'
 import type { ClusterRecord } from '../record.js'
 import { excusesOf } from './causes.js'
 import type { Count } from './count.js'
 import { gapsWith, type Judged } from './judgement.js'
-import { isCreatedSince, mayCrashAgain, ROUNDING_SECONDS } from './pod-health.js'
-import type { Replicas, WorkloadId } from './workload.js'
+import { isCreatedSince, isStarting, mayCrashAgain, ROUNDING_SECONDS, type Timing } from './pod-health.js'
+import { byWorkload, type Replicas, type WorkloadId } from './workload.js'
 
 type Level = Replicas & { readonly id: WorkloadId }
 
-/** These limits keep a baseline below 200 kB. */
+/** These limits keep a baseline below 280 kB. */
 export const MOST_BROKEN = 5_000
 const MOST_STARTING = 500
 const MOST_EXCUSED = 300
@@ -38,6 +38,14 @@ export function withBaseline(
 
 export function emptyBaseline(at: string, nodes: number): Baseline {
   return { at, nodes, broken: {}, starting: [], excuses: {} }
+}
+
+export function runningOf(pods: readonly PodRecord[], timing: Timing): Baseline['running'] {
+  const placed = pods.filter(
+    (pod) => pod.nodeName !== null && !pod.terminating && (pod.ready || isStarting(pod, timing)),
+  )
+  const largestFirst = [...byWorkload(placed)].sort(([, a], [, b]) => b.length - a.length)
+  return Object.fromEntries(largestFirst.slice(0, MOST_RUNNING).map(([id, own]) => [keyOf(id), own.length]))
 }
 
 /** Adds what is broken now. What the changes of older versions have noted of a workload comes first. */

@@ -1,5 +1,5 @@
 import { keyOf } from '../change/machine-key.js'
-import type { Baseline } from '../model/baseline.js'
+import { type Baseline, MOST_RUNNING } from '../model/baseline.js'
 import type { PodRecord } from '../pods.js'
 import type { Disturbed } from './ledger.js'
 import type { Replicas, WorkloadId } from './workload.js'
@@ -56,8 +56,10 @@ export function pastOf(id: WorkloadId, memory: Memory, seen: Seen): Past {
   const known = { evicted, hasFailed: memory.hasFailed && evicted !== undefined }
   if (baseline === null || key > (baseline.lastKey ?? key)) return { ...WHOLE, ...known, before: evicted ?? 'asItIs' }
   const [broken, sinceMs] = [baseline.broken[key], Date.parse(baseline.at)]
-  const mostReady = Math.max(seen.mostReady, disturbed?.ready ?? 0)
-  const hasNeverRun = mostReady === 0 && watchedSinceMs <= sinceMs
+  // A worker that has watched all the time knows more: it has also seen each scaling down.
+  const hasWatched = watchedSinceMs <= sinceMs
+  const mostReady = Math.max(seen.mostReady, disturbed?.ready ?? 0, hasWatched ? 0 : (baseline.running?.[key] ?? 0))
+  const hasNeverRun = mostReady === 0 && (hasWatched || listsAllRunning(baseline))
   return {
     ...known,
     hasBaseline: true,
@@ -68,6 +70,10 @@ export function pastOf(id: WorkloadId, memory: Memory, seen: Seen): Past {
     mostReady,
     isNew: (createdAtMs > sinceMs || hasNeverRun) && !known.hasFailed,
   }
+}
+
+function listsAllRunning({ running }: Baseline): boolean {
+  return running !== undefined && Object.keys(running).length < MOST_RUNNING
 }
 
 export function wasStarting({ uid }: PodRecord, { starting }: Past): boolean {

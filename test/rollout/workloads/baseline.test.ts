@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
 import { answer } from '../../support/proxy.js'
+import { cordon } from '../../support/rollout/batch-nodes.js'
+import { PODS, podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.js'
 import { BED, Living, RESIZE } from '../living/living.js'
@@ -24,6 +26,26 @@ describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
     repair()
     bed.expiresAt = null
     expect([await ops.run(RESIZE), (await bed.record())?.baselines], ops.said).toEqual(['done', undefined])
+  })
+
+  it.each([
+    ['lost their room', 3, 'WorkloadsUnhealthy'],
+    ['come from scaling up', 1, 'done'],
+    ['come from scaling from zero', 0, 'done'],
+  ])('tells a new worker that Pending pods have %s', async (_, before, outcome) => {
+    await ops.start(3)
+    await ops.workload('Deployment', 'web', before, { on: 'w-3' })
+    await cordon(bed, 'w-3')
+    const spec = { ...RESIZE, skipNodes: ['w-3'] }
+    await ops.run({ ...spec, limit: 1 })
+    await bed.stopWorker()
+    for (const { metadata } of (await podsOf(ops.api, 'web')).slice(1))
+      await ops.api.ok('DELETE', `${PODS}/${metadata.name}`, { gracePeriodSeconds: 0 })
+    await ops.scale('Deployment', 'web', 3)
+    await bed.startWorker()
+    bed.expiresAt = /^awaitWorkloads.*Unschedulable/
+
+    expect(await ops.run(spec), ops.said).toBe(outcome)
   })
 
   it('works with the role of an older version, and the result names the missing rule', async () => {
