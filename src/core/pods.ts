@@ -1,6 +1,9 @@
 /** Priority classes of pods that are essential for a node or the cluster. */
 export const CRITICAL_CLASSES: readonly (string | null)[] = ['system-node-critical', 'system-cluster-critical']
 
+/** The annotation of a static pod. */
+export const MIRROR = 'kubernetes.io/config.mirror'
+
 /** A pod with the data that a drain needs. All times are by the API server's clock. */
 export interface PodRecord {
   readonly namespace: string
@@ -68,6 +71,8 @@ export interface Crash {
   readonly count: number
   /** The length of the run that has crashed. */
   readonly ranSeconds: number
+  /** How long ago that run began. */
+  readonly beganSeconds?: number
   /** The length of the present run, or 0. */
   readonly upSeconds: number
 }

@@ -14,6 +14,7 @@ import { isHostBack } from '../cluster/host-reads.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { timeLimit, waitFor } from '../run/wait.js'
 import { runningChanges } from '../workloads/changed-facts.js'
+import { whyStaticPodsHold } from './crashing-static-pods.js'
 import { whyPodsWouldStrand } from './stranded-pods.js'
 
 /** Waits until the batch's nodes may stop: all other nodes are Ready, and the etcd quorum is safe (CKS-12, CKS-13). */
@@ -39,7 +40,7 @@ export const preflightBatch = defineStep<'preflightBatch'>(
         ]
         // A repair and an undo must get past the damage that they remove.
         if (!spec.settles && !spec.job?.undo && !batch.recovery)
-          why.push(...degradedNodes(facts.changes, facts.members))
+          why.push(...degradedNodes(facts.changes, facts.members), ...(await whyStaticPodsHold(step, spec, facts)))
         if (why.length > 0 && (await isHostBack(step, facts))) return { why, atOnce: true }
         if (why.length === 0) why.push(...(await whyPodsWouldStrand(step, spec, facts, batch)))
         const shortage = why.length === 0 && (await shortageAfter(step, spec, facts, batch, running))

@@ -3,9 +3,12 @@ import type { Machine } from '../../core/model/machine.js'
 import type { Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Offer } from '../../core/model/offer.js'
-import { laterFaults, watchedNodes } from '../../core/offer/later-faults.js'
+import { laterCrashes, laterFaults, watchedNodes } from '../../core/offer/later-faults.js'
 import { isLostOnPurpose, type Loss, lossesOf, type NodeNow, workloadOfLoss } from '../../core/offer/losses.js'
 import type { Fault } from '../../core/safety/faults.js'
+import type { WorkloadPolicy } from '../../core/spec.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
+import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
@@ -22,10 +25,14 @@ export async function lossesSinceVerification(
   reader: WorkloadReader,
   changes: readonly Change[],
   members: readonly Member[],
+  policy: WorkloadPolicy = DEFAULT_POLICY,
 ): Promise<Diminished<Fault>[]> {
   const found = await inParallel(watchedNodes(changes, members), READS_AT_ONCE, async (watched) => {
     const { member, node, offer } = watched
-    const losses = laterFaults(changes, watched, offer.staticPods?.length ? await reader.podsOn(node.name) : [])
+    const pods = offer.staticPods?.length ? await reader.podsOn(node.name) : []
+    const crashes = laterCrashes(changes, watched, pods, { ...timingOf(policy), nowMs: reader.nowMs })
+    const others = laterFaults(changes, watched, pods).filter(({ name }) => !crashes.some((one) => one.name === name))
+    const losses = [...others, ...crashes]
     return losses.length === 0 ? [] : [{ member, node, losses }]
   })
   return found.flat()

@@ -97,13 +97,13 @@ export async function surveyChange(step: Step, facts: ChangedFacts, view: View):
 /** Returns each fault that a changed node has got since its verification, and that the spec does not allow. */
 export async function lostOffers(
   reader: WorkloadReader,
-  { limits }: RolloutSpec,
+  spec: RolloutSpec,
   { changes, changed }: ChangedFacts,
 ): Promise<{ readonly id: string; readonly why: string }[]> {
   const members = changed.map(({ member }) => member)
-  return (await lossesSinceVerification(reader, changes, members)).flatMap(({ node, losses }) =>
+  return (await lossesSinceVerification(reader, changes, members, workloadPolicy(spec))).flatMap(({ node, losses }) =>
     losses
-      .filter((loss) => isDemanded(loss, limits))
+      .filter((loss) => isDemanded(loss, spec.limits))
       .map((fault) => ({ id: `${fault.name} on ${node.name}`, why: sayLaterFault(node, fault) })),
   )
 }

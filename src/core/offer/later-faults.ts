@@ -13,6 +13,7 @@ import { isStaying } from '../workloads/changed-nodes.js'
 import { isServing } from '../workloads/workload.js'
 import type { NodeNow } from './losses.js'
 import { staticPodsOf } from './offer-of-node.js'
+import { type CrashWatch, crashingStaticPods } from './static-crashes.js'
 import type { VerifiedOffer } from './verified-offers.js'
 
 /** Static pods cost one request for each node. So noderoll reads only the latest nodes of each distinct offer. */
@@ -75,6 +76,19 @@ export function laterFaults(
   return faultsOf({ node, machine, ...(pods && { pods }) }, { before }, EXCUSED_IN_SERVICE).filter(
     ({ name }) => !acceptedLosses(changes, machine.id).includes(name),
   )
+}
+
+/** Like `laterFaults`, for the static pods that may be in a crash loop. `pods` can include those of other nodes. */
+export function laterCrashes(
+  changes: readonly Change[],
+  { member, node, offer }: Watched,
+  pods: readonly PodRecord[],
+  watch: CrashWatch,
+): Fault[] {
+  const accepted = acceptedLosses(changes, member.machine.id)
+  const names = (offer.staticPods ?? []).filter((name) => !accepted.includes(name))
+  const own = pods.filter(({ nodeName }) => nodeName === node.name)
+  return crashingStaticPods(names, own, Math.min(...changes.map(({ since }) => Date.parse(since))), watch)
 }
 
 /** Returns the later faults that no spec can allow, as sentences. */

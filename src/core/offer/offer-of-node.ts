@@ -4,6 +4,7 @@ import type { NodeRecord } from '../model/node.js'
 import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
 import { CRITICAL_CLASSES, type PodRecord, podName } from '../pods.js'
 import type { WorkloadPolicy } from '../spec.js'
+import { isLooping, timingOf } from '../workloads/pod-health.js'
 import {
   isDaemonSet,
   isFinished,
@@ -19,6 +20,8 @@ import { isOfTheMachine, labelsOf, namesTheNode, neededKeys } from './placement.
 /** The offer shares an annotation of limited length with other data. */
 const LONGEST_OFFER = 5_000
 const MOST_BROKEN = 10
+/** A healthy control-plane pod collects some restarts while other nodes change. */
+const RESTARTS_OF_OLD_LOOP = 10
 
 /** What runs on a node at one moment. */
 export interface Running {
@@ -32,6 +35,8 @@ export interface Running {
 /** Returns what a node offers now. */
 export function offerOf(node: NodeRecord, machine: Machine, running: Running): Offer {
   const pods = running.pods.filter((pod) => isChecked(pod, running.policy))
+  const isOldLoop = (pod: PodRecord): boolean =>
+    (pod.crash?.count ?? 0) >= RESTARTS_OF_OLD_LOOP && isLooping(pod, timingOf(running.policy))
   return {
     taints: node.taints,
     node: sizeOf(node),
@@ -40,7 +45,10 @@ export function offerOf(node: NodeRecord, machine: Machine, running: Running): O
     uid: node.uid,
     atMs: running.atMs,
     resources: node.resources ?? {},
-    staticPods: staticPodsOf(pods.filter(isServing), node.name),
+    staticPods: staticPodsOf(
+      pods.filter((pod) => isServing(pod) && !isOldLoop(pod)),
+      node.name,
+    ),
     daemonSets: offeredDaemonSets(pods.filter(isServing), running),
     labels: offeredLabels(node, pods),
     ...oldDamageOf(node, running.pods),

@@ -4,7 +4,7 @@ import { podStatus } from '../../../src/providers/kubernetes/pods/pod-status.js'
 const at = (second: number) => new Date(second * 1000).toISOString()
 const ended = (reason: string) => ({ terminated: { reason, startedAt: at(10), finishedAt: at(13) } })
 const RUNS = { running: { startedAt: at(15) } }
-const crash = (count: number, upSeconds: number) => ({ count, ranSeconds: 3, upSeconds })
+const crash = (count: number, upSeconds: number) => ({ count, ranSeconds: 3, beganSeconds: 10, upSeconds })
 
 it.each<[string, object, number | null, object]>([
   ['is starting', { state: RUNS }, 14, {}],

@@ -1,7 +1,7 @@
-import type { PodRecord } from '../../../core/pods.js'
+import { MIRROR, type PodRecord } from '../../../core/pods.js'
 import { isFinished, isServing, type WorkloadId, workloadOf } from '../../../core/workloads/workload.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
-import { MIRROR, podRecord, readPod, type WirePod } from './pod-record.js'
+import { podRecord, readPod, type WirePod } from './pod-record.js'
 
 export interface IndexedPod {
   readonly uid: string

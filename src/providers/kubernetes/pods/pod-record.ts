@@ -1,11 +1,9 @@
 import { z } from 'zod'
-import type { PodRecord } from '../../../core/pods.js'
+import { MIRROR, type PodRecord } from '../../../core/pods.js'
 import { METADATA, understood } from '../client/objects.js'
 import { NEEDS, podNeeds } from './pod-needs.js'
 import { POD_STATUS, podStatus } from './pod-status.js'
 import { runsToEnd } from './runs-to-end.js'
-
-export const MIRROR = 'kubernetes.io/config.mirror'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()

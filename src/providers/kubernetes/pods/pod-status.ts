@@ -83,6 +83,7 @@ function crashOf(container: Container, nowMs: number): Crash | null {
   return {
     count: (restartCount ?? 0) + (state?.running ? 0 : 1),
     ranSeconds: ranMs / 1000 || 0,
+    beganSeconds: (nowMs - Date.parse(end.finishedAt ?? '') + ranMs) / 1000 || 0,
     upSeconds: upMsOf(container, nowMs) / 1000,
   }
 }

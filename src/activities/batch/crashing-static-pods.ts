@@ -1,0 +1,32 @@
+import type { Change } from '../../core/change/change.js'
+import type { Member } from '../../core/model/member.js'
+import { laterCrashes, sayLaterFault, watchedNodes } from '../../core/offer/later-faults.js'
+import { MIRROR } from '../../core/pods.js'
+import { isDemanded } from '../../core/safety/faults.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
+import type { Step } from '../run/define-step.js'
+
+/** Each node would pay for the proof of a long run. So only runs of this many proof times count before the last check. */
+const LONGEST_RUN = 2
+
+/** Returns the crashes of static pods on changed nodes that keep the next node from starting. */
+export async function whyStaticPodsHold(
+  { connections, attempt }: Step,
+  spec: RolloutSpec,
+  { changes, members }: { readonly changes: readonly Change[]; readonly members: readonly Member[] },
+): Promise<string[]> {
+  const watched = watchedNodes(changes, members).filter(({ offer }) => offer.staticPods?.length)
+  if (watched.length === 0) return []
+  const pods = (await connections.cluster.allPods('recent', attempt.signal)).all(MIRROR)
+  const timing = timingOf({
+    timeoutSeconds: Math.min(workloadPolicy(spec).timeoutSeconds, spec.limits.preflightSeconds),
+  })
+  const watch = { ...timing, startSeconds: LONGEST_RUN * timing.proofSeconds, nowMs: Date.now() }
+  return watched.flatMap((one) =>
+    laterCrashes(changes, one, pods, watch)
+      .filter((fault) => isDemanded(fault, spec.limits))
+      .map((fault) => sayLaterFault(one.node, fault)),
+  )
+}
