@@ -103,6 +103,7 @@ export const SUITES = {
     'test/real/ssh/kubeadm-programs.test.ts',
     'test/real/ssh/task-upgrade.test.ts',
     'test/real/etcd/rollout.test.ts',
+    'test/real/libvirt/',
     'test/real/ssh/reboot.test.ts',
     'test/real/ssh/openssh.test.ts',
     'test/real/install/chart.test.ts',

@@ -69,7 +69,9 @@ export function progressLines(before: Progress | null, after: Progress, localNow
   const isNew = change !== false && change !== changeLine(before?.change)
   const lines: LogLine[] = [...(isNew ? [{ at: steps[0]?.at ?? at, text: change }] : []), ...steps]
   const say = (text: string): number => lines.push({ at, text })
-  if (before === null || standing(before) !== standing(after)) say(`${after.cluster}: ${headline(after)}`)
+  // The result of an ended rollout has its own headline.
+  if (!after.outcome && (before === null || standing(before) !== standing(after)))
+    say(`${after.cluster}: ${headline(after)}`)
   lines.push(...newWaits(before, after, at))
   for (const node of after.nodes) {
     const was = before?.nodes.find((one) => one.node === node.node)

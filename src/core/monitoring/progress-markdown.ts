@@ -20,7 +20,7 @@ export function progressMarkdown(
   if (progress.change) lines.push(`change: ${inWebUi(sayChange(progress.change))}`, '')
   const waits = sayWaits(progress)
   for (const line of waits.lines) lines.push(`- ${inWebUi(line)}`)
-  if (progress.hold) lines.push(...holdCommands(progress.hold, reader).flatMap(codeBlock))
+  if (progress.hold) lines.push(...holdCommands(progress.hold, reader).flatMap(codeLines))
   if (nodes.length > 0) {
     lines.push('', row(['node', 'step', 'since (UTC)', 'waits for']), '| --- | --- | --- | --- |')
     for (const { node, step, since, waitsFor } of bounded(nodes)) {
@@ -37,13 +37,13 @@ export function progressMarkdown(
 function stopLines({ causes, state, remedies }: Stop, reader: Reader): string[] {
   return [
     ...[...causes.flatMap(causeLines), ...state].flatMap((line) => [inWebUi(line), '']),
-    ...adviceOf(remedies, reader).flatMap(({ text, commands }) => [inWebUi(text), ...commands.flatMap(codeBlock), '']),
+    ...adviceOf(remedies, reader).flatMap(({ text, commands }) => [inWebUi(text), ...commands.flatMap(codeLines), '']),
   ]
 }
 
-/** A command has one line, and begins with its program. So it cannot end the block. */
-function codeBlock(command: string): string[] {
-  return ['', '```', printableLine(command), '```']
+/** The Web UI wraps code in a paragraph, but cuts off a block of code. A backtick would end the code. */
+function codeLines(command: string): string[] {
+  return ['', command.includes('`') ? inWebUi(command) : `\`${printableLine(command)}\``]
 }
 
 /** Keeps a gap between the table columns in the Web UI. Markdown would remove a normal space at the end of a cell. */
