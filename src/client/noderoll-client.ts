@@ -16,6 +16,7 @@ import { rolloutWorkflowId, runningRollouts, WORKFLOW } from './running-rollouts
 import { staticDetails, staticSummary } from './static-texts.js'
 import { isPolled, lastPolls, listsWorker } from './task-queue.js'
 import { type Asked, callTemporal } from './temporal-error.js'
+import { tolerantClient } from './tolerant-client.js'
 import { waitForWorkflow } from './wait-for-workflow.js'
 
 const DEADLINE_MS = 10_000
@@ -95,9 +96,9 @@ export class NoderollClient {
   async findRollout(cluster: string, workflowId?: string): Promise<RolloutHandle> {
     if (workflowId !== undefined) return this.rollout(cluster, workflowId)
     const asked = { what: `rollout of ${cluster}`, workflowId: rolloutWorkflowId(cluster) }
-    const running = await this.#ask(asked, () => runningRollouts(this.#client, cluster))
+    const running = await this.#ask(asked, () => runningRollouts(tolerantClient(this.#client), cluster))
     if (running.length === 0)
-      return this.rollout(cluster, await this.#ask(asked, () => lastRolloutId(this.#client, cluster)))
+      return this.rollout(cluster, await this.#ask(asked, () => lastRolloutId(tolerantClient(this.#client), cluster)))
     if (running.length === 1) return this.rollout(cluster, running[0])
     const message = `${running.length} rollouts of ${cluster} are running (workflows ${running.join(', ')}); choose a rollout with --workflow-id`
     throw new NoderollError('usage', message)
@@ -105,13 +106,17 @@ export class NoderollClient {
 
   /** Lists the running rollouts and notices, then the ended ones from new to old. Needs no worker. */
   listRollouts(options: ListOptions = {}): Promise<ListedRollout[]> {
-    return this.#ask({ what: 'list of rollouts', workflowId: '' }, () => listRollouts(this.#client, options), READ_MS)
+    return this.#ask(
+      { what: 'list of rollouts', workflowId: '' },
+      () => listRollouts(tolerantClient(this.#client), options),
+      READ_MS,
+    )
   }
 
   /** Returns how the latest rollout of a cluster has reached this cluster. */
   lastTarget(cluster: string): Promise<TargetRequest> {
     const find = async (): Promise<TargetRequest> => {
-      const request = await lastRequest(this.#client, cluster)
+      const request = await lastRequest(tolerantClient(this.#client), cluster)
       if (request !== null) return checkTarget(request as TargetRequest)
       throw new NoderollError('notFound', `Temporal has no rollout of ${cluster}; name its spec with --file`)
     }

@@ -1,5 +1,6 @@
 import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client'
-import { CODE, statusOf } from './service-error.js'
+import { NoderollError } from './noderoll-error.js'
+import { CODE, statusOf, unreachable } from './service-error.js'
 
 /** noderoll's workflow types. Do not rename them, because users also start them with the Temporal CLI. */
 export const WORKFLOW = {
@@ -15,15 +16,33 @@ export function rolloutWorkflowId(cluster: string): string {
   return `cluster-rollout/${cluster}`
 }
 
+/** While the usual workflow id runs, the list only shows whether there is a second rollout. */
+const OPTIONAL_LIST_MS = 2_000
+
 /**
- * Returns the workflow ids of all running rollouts of a cluster. Checks each workflow, because Temporal's list can be
- * outdated.
+ * Returns the workflow ids of all running rollouts of a cluster. The usual id needs no list, because a cancel must also
+ * work while Temporal's visibility store is down.
  */
 export async function runningRollouts(client: Client, cluster: string): Promise<readonly string[]> {
-  const ids = new Set([rolloutWorkflowId(cluster)])
+  const usual = rolloutWorkflowId(cluster)
+  const others = (): Promise<string[]> => runningWithOtherIds(client, cluster)
+  if (await isRunning(client, usual))
+    return [usual, ...(await client.withDeadline(Date.now() + OPTIONAL_LIST_MS, others).catch(() => []))]
+  return others().catch((cause: unknown) => {
+    const message =
+      `Temporal could not list the rollouts (${statusOf(cause)?.details ?? String(cause)}), and ${usual} is not running; ` +
+      'try again later, or name the rollout with --workflow-id. To see the id of a running one, run: noderoll status --file SPEC'
+    throw new NoderollError(unreachable(cause)?.kind ?? 'serverError', message, { cause })
+  })
+}
+
+/** Checks each workflow, because Temporal's list can be outdated. */
+async function runningWithOtherIds(client: Client, cluster: string): Promise<string[]> {
+  const ids = new Set<string>()
   const query = `WorkflowType = "${WORKFLOW.rollout}" AND ExecutionStatus = "Running"`
   for await (const run of client.workflow.list({ query })) {
-    if ((await clusterOf(client, run)) === cluster) ids.add(run.workflowId)
+    if (run.workflowId !== rolloutWorkflowId(cluster) && (await clusterOf(client, run)) === cluster)
+      ids.add(run.workflowId)
   }
   const running = await Promise.all([...ids].map((id) => isRunning(client, id)))
   return [...ids].filter((_, index) => running[index])

@@ -16,6 +16,7 @@ function bundleWorkflows(): Promise<WorkflowBundle> {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js'
   return bundleWorkflowCode({
     workflowsPath: fileURLToPath(new URL(`../workflows/index.${extension}`, import.meta.url)),
+    payloadConverterPath: fileURLToPath(new URL(`../api/payloads.${extension}`, import.meta.url)),
     // Log only errors. Otherwise, the bundler writes the name of every bundled file to the worker's log.
     logger: new DefaultLogger('ERROR'),
   })

@@ -1,6 +1,7 @@
 import type { AcceptJob } from '../../api/changes.js'
 import { failure } from '../../api/failures.js'
 import type { WorkLimit } from '../../api/timing.js'
+import type { Problem } from '../../core/model/problem.js'
 import { endpointsOfNotify } from '../../core/monitoring/notification.js'
 import type { RolloutSpec } from '../../core/spec.js'
 import type { World } from '../../ports/connections.js'
@@ -10,6 +11,12 @@ import type { Parsed } from '../../spec/read.js'
 import { sayProblems } from '../../spec/say-problems.js'
 import { attempting } from '../run/attempt.js'
 import { withPinnedTask } from '../tasks/pinned-task.js'
+
+const NO_INPUT: Problem = {
+  where: 'input',
+  what: 'is missing, or is not JSON',
+  fix: 'send the spec as JSON, without a payload codec',
+}
 
 const OLDER_WORKER =
   'An older worker has begun this rollout, and does not know all fields of the spec. Nothing was changed. Upgrade all workers'
@@ -43,6 +50,7 @@ export function checkTarget(world: World) {
 
 /** Returns the parsed spec. Throws `InvalidSpec` with all mistakes and how to correct them. */
 function valid<T extends Pick<RolloutSpec, 'target' | 'notify'>>(world: World, request: unknown, parsed: Parsed<T>): T {
+  if (request === undefined) throw failure('InvalidSpec', sayProblems([NO_INPUT]), [NO_INPUT])
   const target = parsed.ok ? parsed.value.target : targetIn(request)
   const ofTarget = target === null ? [] : world.checkTarget(target)
   if (parsed.ok && parsed.value.notify) ofTarget.push(...world.endpoints.check(endpointsOfNotify(parsed.value.notify)))

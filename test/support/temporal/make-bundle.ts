@@ -15,6 +15,7 @@ export interface BundleAccess {
 export async function makeBundle(): Promise<BundleAccess> {
   const { code } = await bundleWorkflowCode({
     workflowsPath: fileURLToPath(new URL('../../../src/workflows/index.ts', import.meta.url)),
+    payloadConverterPath: fileURLToPath(new URL('../../../src/api/payloads.ts', import.meta.url)),
     logger: new DefaultLogger('ERROR'),
   })
   const folder = mkdtempSync(join(tmpdir(), 'noderoll-bundle-'))
