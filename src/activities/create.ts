@@ -19,6 +19,7 @@ import { reattachPods } from './drain/reattach-pods.js'
 import { prepareHosts } from './machine/prepare-hosts.js'
 import { resizeMachine } from './machine/resize-machine.js'
 import { restoreMachine } from './machine/restore-machine.js'
+import { startLeftMachines } from './machine/start-left-machines.js'
 import { stopMachine } from './machine/stop-machine.js'
 import { cordonNodes } from './node/cordon-nodes.js'
 import { failNode } from './node/fail-node.js'
@@ -28,6 +29,7 @@ import { undoNodes } from './node/undo-nodes.js'
 import { readPlan } from './plan/read-plan.js'
 import { startMachineOfAnyVersion } from './released/change-and-start.js'
 import { releasedActivities } from './released/released-activities.js'
+import { noteReset } from './run/note-reset.js'
 import { steeringActivities } from './steering/steering-activities.js'
 import { checkRebootSignal } from './strategies/reboot/check-reboot-signal.js'
 import { rebootHost } from './strategies/reboot/reboot-host.js'
@@ -64,6 +66,8 @@ export function createActivities(world: World): RolloutActivities {
     storeSettings: storeSettings(world),
     storeJob: storeSettings(world),
     prepareHosts: prepareHosts(world),
+    noteReset,
+    startLeftMachines: startLeftMachines(world),
     letGo: letGo(world),
     chooseNodes: chooseNodes(world),
     awaitTurn: awaitTurn(world),

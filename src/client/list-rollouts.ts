@@ -1,5 +1,6 @@
 import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client'
 import type { RolloutResult } from '../api/results.js'
+import { isReplacedByReset } from './newest-run.js'
 import { clusterOf, WORKFLOW } from './running-rollouts.js'
 import { asResult, temporalError } from './temporal-error.js'
 
@@ -37,6 +38,7 @@ export async function listRollouts(client: Client, options: ListOptions): Promis
   for await (const { run, cluster } of runsOf(client, [WORKFLOW.rollout, NOTICE], options.cluster)) {
     if (listed.length >= (options.limit ?? DEFAULT_LIST_LIMIT)) break
     const { workflowId, runId, memo, closeTime } = run
+    if (run.status.name === 'TERMINATED' && (await isReplacedByReset(client, workflowId, runId))) continue
     const isNotice = run.type === NOTICE
     const [startedAt, end] = await Promise.all([startOf(client, run), endOf(client, run)])
     listed.push({

@@ -8,10 +8,30 @@ export async function newestRun(client: Client, workflowId: string, firstRunId: 
   const { runId, raw } = await client.workflow.getHandle(workflowId).describe()
   if (raw.workflowExecutionInfo?.firstRunId === firstRunId) return runId
   for (let run = firstRunId; ; ) {
-    const next = await continuedIn(client, workflowId, run)
+    const next = (await resetTo(client, workflowId, run)) ?? (await continuedIn(client, workflowId, run))
     if (next === null) return run
     run = next
   }
+}
+
+/** A reset terminates a run, but its rollout goes on in another one. */
+export async function isReplacedByReset(client: Client, workflowId: string, runId: string): Promise<boolean> {
+  if ((await resetTo(client, workflowId, runId)) !== null) return true
+  const latest = await client.workflow.getHandle(workflowId).describe()
+  return (
+    latest.runId !== runId &&
+    latest.raw.workflowExecutionInfo?.firstRunId === (await firstRun(client, workflowId, runId))
+  )
+}
+
+export async function firstRun(client: Client, workflowId: string, runId?: string): Promise<string> {
+  const run = await client.workflow.getHandle(workflowId, runId).describe()
+  return run.raw.workflowExecutionInfo?.firstRunId || run.runId
+}
+
+/** Older servers, such as 1.27, do not report this. */
+async function resetTo(client: Client, workflowId: string, runId: string): Promise<string | null> {
+  return (await client.workflow.getHandle(workflowId, runId).describe()).raw.workflowExtendedInfo?.resetRunId || null
 }
 
 async function continuedIn(client: Client, workflowId: string, runId: string): Promise<string | null> {

@@ -1,4 +1,4 @@
-import { type Client, type WorkflowHandle, WorkflowNotFoundError } from '@temporalio/client'
+import { type Client, WorkflowFailedError, type WorkflowHandle, WorkflowNotFoundError } from '@temporalio/client'
 import type { PlanReport, RolloutActivities } from '../api/activities.js'
 import {
   type CancelRequest,
@@ -16,13 +16,14 @@ import type { Progress, ProgressRequest } from '../core/progress.js'
 import type { RolloutReport } from '../core/report/report.js'
 import type { Approval } from '../core/steering/state.js'
 import { completePlan } from './complete-plan.js'
-import { newestRun } from './newest-run.js'
+import { firstRun, newestRun } from './newest-run.js'
 import { NoderollError } from './noderoll-error.js'
 import { NEVER_BEGUN, wasPickedUp } from './picked-up.js'
 import { readReport } from './report/read-report.js'
 import { CODE, statusOf } from './service-error.js'
 import { isPolled, lastPolls } from './task-queue.js'
 import { type Asked, asResult, callTemporal } from './temporal-error.js'
+import { tolerantClient } from './tolerant-client.js'
 import { waitForWorkflow } from './wait-for-workflow.js'
 
 const REQUEST_MS = 10_000
@@ -172,7 +173,7 @@ export class RolloutHandle {
 
   /** Waits until the rollout ends, and returns its result. If it fails, throws an error that contains the result. */
   async result(): Promise<RolloutResult> {
-    const result = asResult(await callTemporal(this.#asked, () => this.#workflow().result()))
+    const result = asResult(await callTemporal(this.#asked, () => this.#resultAfterResets()))
     if (result !== null) return result
     const message = `workflow ${this.workflowId} is not a rollout; use the workflow id of a rollout`
     throw new NoderollError('notFound', message)
@@ -180,7 +181,21 @@ export class RolloutHandle {
 
   /** Returns what the rollout has done so far, in all its runs. Needs no worker. */
   report(): Promise<RolloutReport> {
-    return callTemporal(this.#asked, () => readReport(this.#client, this))
+    return callTemporal(this.#asked, () => readReport(tolerantClient(this.#client), this))
+  }
+
+  async #resultAfterResets(): Promise<unknown> {
+    const [client, { workflowId }] = [this.#client, this]
+    const first = this.runId ?? (await firstRun(client, workflowId))
+    for (let run = await newestRun(client, workflowId, first); ; ) {
+      try {
+        return await client.workflow.getHandle(workflowId, run).result()
+      } catch (error) {
+        const next = error instanceof WorkflowFailedError ? await newestRun(client, workflowId, first) : run
+        if (next === run) throw error
+        run = next
+      }
+    }
   }
 
   #workflow(): WorkflowHandle {

@@ -84,6 +84,8 @@ export const ACTIVITIES = {
   quarantineNode: { name: 'quarantine', colour: 'check', needsSlot: false },
   failNode: { name: 'mark as failed', colour: 'check', needsSlot: false },
   // At the end, and in other workflows.
+  noteReset: { name: 'reset', colour: 'check', needsSlot: false },
+  startLeftMachines: { name: 'reset', colour: 'check', needsSlot: false },
   letGo: { name: 'release', colour: 'check', needsSlot: false },
   release: { name: 'release', colour: 'check', needsSlot: false },
   lookForRelease: { name: 'look for release', colour: 'check', needsSlot: true },

@@ -22,6 +22,7 @@ import { handleApprovals } from './steering/approve.js'
  */
 export function handleRequests(state: RolloutState): void {
   const { requests, fleet, display } = state
+  requests.resets.watch()
   setHandler(
     cancelSignal,
     (request) => {

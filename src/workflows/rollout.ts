@@ -40,6 +40,7 @@ export class Rollout implements RolloutState {
   isRepairing = false
   /** The failures by node, in the order in which they happened. */
   private readonly failures = new Map<string, BatchFailure>()
+  private isCatchingUp = false
   private isCancelledByTemporal = false
   private gateReading: Promise<readonly GateReading[]> | null = null
   private objectReading: Promise<void> | null = null
@@ -139,9 +140,18 @@ export class Rollout implements RolloutState {
     return CancellationScope.nonCancellable(steps)
   }
 
+  /** Runs steps that no pause, cancel or failure may hold back. They must only return nodes to service. */
+  async withoutAdmission(steps: () => Promise<void>): Promise<void> {
+    this.isCatchingUp = true
+    await steps()
+    this.isCatchingUp = false
+  }
+
   admission(intent: Intent): Admission {
     const { cluster } = this
-    const { paused } = this.requests
+    if (this.isCatchingUp) return { kind: 'yes' }
+    // After a reset, the choices in the history are outdated.
+    const paused = this.requests.paused || this.requests.resets.isPending
     const cancel = this.isCancelledByTemporal ? 'now' : this.requests.cancel.kind
     const steering = this.steeringFacts(intent)
     return admit({ cluster, paused, cancel, failed: [...this.failures.keys()], steering }, intent)

@@ -2,10 +2,11 @@ import { ActivityFailure } from '@temporalio/common'
 import { condition, Trigger } from '@temporalio/workflow'
 import type { Choice } from '../api/workloads.js'
 import type { Held } from '../core/admission/rule.js'
-import { type Batch, batchNodeName } from '../core/choice/batch.js'
+import { type Batch, batchNodeName, takesDown } from '../core/choice/batch.js'
 import { secondsUntilNextChoice } from '../core/choice/free-slots.js'
 import { turnKindOf, whyNoProgress } from '../core/choice/loop-guard.js'
 import { averageSeconds } from '../core/choice/node-times.js'
+import { startLeftMachines } from './after-reset.js'
 import { continueInNewRun, isHistoryLong } from './next-run.js'
 import { cohortsOf } from './node/cohort.js'
 import { RollingNode } from './node/rolling-node.js'
@@ -32,6 +33,7 @@ export class Scheduler {
   private endedAtChoice = 0
   /** The choices since a node last began or ended. */
   private choicesInVain = 0
+  private resetsAtLastHold = 0
   /** A bug fails the workflow task at once. After a fix, Temporal continues the workflow where it stopped. */
   private readonly bug = new Trigger<never>()
 
@@ -46,6 +48,7 @@ export class Scheduler {
       const scheduler = new Scheduler(rollout)
       const result = await Promise.race([scheduler.bug, phases(scheduler)])
       await Promise.race([scheduler.bug, scheduler.untilIdle()])
+      if (rollout.requests.resets.isPending) await Promise.race([scheduler.bug, scheduler.catchUpWithReset()])
       return result
     })
   }
@@ -53,20 +56,44 @@ export class Scheduler {
   /** Rolls nodes until none is left, and waits out each hold. Returns null if the admission says stop. */
   async rollSelectedNodes(): Promise<NoneLeft | null> {
     const { rollout } = this
+    const { resets } = rollout.requests
     for (;;) {
+      if (resets.isPending) await this.catchUpWithReset()
       const admission = await askAdmission(rollout, 'takeSlot')
       if (admission.kind !== 'hold') rollout.display.endHold()
       if (admission.kind === 'stop') return null
       if (isHistoryLong(this.inProgress)) {
         await this.untilIdle()
         await rollout.storeChangeOrFail()
-        if (rollout.admission('begin').kind !== 'stop') await continueInNewRun(rollout.wholeSpec, rollout)
+        if (rollout.admission('begin').kind !== 'stop' && !resets.isPending)
+          await continueInNewRun(rollout.wholeSpec, rollout)
       } else if (admission.kind === 'hold') await this.hold(admission)
       else {
         const noneLeft = await this.fillSlots()
         if (noneLeft !== null && rollout.admits('begin')) return noneLeft
       }
     }
+  }
+
+  /** Returns the nodes to service that were down at the time of a reset. They count as nodes in progress (CKS-24). */
+  private catchUpWithReset(): Promise<void> {
+    const { rollout } = this
+    return rollout.requests.resets.catchUp(async () => {
+      await this.untilIdle()
+      const { ending } = rollout
+      const tried = new Set(ending.kind === 'failed' ? ending.failures.map(({ node }) => node) : [])
+      rollout.display.endHold()
+      await rollout.withoutAdmission(async () => {
+        for (let choice = await this.choose(); choice?.kind === 'batch'; choice = await this.choose()) {
+          const nodes = choice.batch.nodes.filter((node) => !takesDown(node) && !tried.has(batchNodeName(node)))
+          if (nodes.length === 0) return
+          for (const node of nodes) tried.add(batchNodeName(node))
+          rollout.workloads.hear(choice.workloads, choice.batch.pool)
+          this.start({ ...choice.batch, nodes })
+          await this.untilIdle()
+        }
+      })
+    })
   }
 
   /** Starts as many nodes as the limits allow, then waits until another choice could start more. */
@@ -162,6 +189,12 @@ export class Scheduler {
 
   private async hold(held: Held): Promise<void> {
     const { ended, rollout } = this
+    const { resets } = rollout.requests
+    if (resets.isPending) return
+    if (this.resetsAtLastHold < resets.count) {
+      this.resetsAtLastHold = resets.count
+      return rollout.display.warn(await startLeftMachines(rollout.spec))
+    }
     const { approvals, soak } = rollout.steering.state
     const donor = soak?.donors?.next
     if (donor && held.by === 'soak' && this.inProgress === 0) return drainDonor(rollout, donor)
@@ -170,7 +203,7 @@ export class Scheduler {
       if (!(error instanceof ActivityFailure || error instanceof Withdrawn)) throw error
     })
     const hasNews = (): boolean => this.ended > ended || rollout.steering.state.approvals !== approvals
-    await waitOnHold(rollout, held, () => hasNews() || isHistoryLong(this.inProgress))
+    await waitOnHold(rollout, held, () => hasNews() || resets.isPending || isHistoryLong(this.inProgress))
   }
 
   /** Nodes that ended during the last choice free their slots too. Workloads can free one at any time. */

@@ -138,8 +138,11 @@ export async function mayStillWrite(step: Step): Promise<void> {
 }
 
 export function leaseLost(holder: string | null): ApplicationFailure {
-  const why = holder === null ? 'another client released it' : `${holder} holds it now`
-  return failure('LeaseLost', `this rollout no longer holds the Lease of the cluster, because ${why}`)
+  const lost = 'this rollout no longer holds the Lease of the cluster'
+  if (holder !== null) return failure('LeaseLost', `${lost}, because ${holder} holds it now`)
+  const why =
+    'A rollout frees it when it ends, so a reset cannot continue an ended rollout. A takeover can also free it'
+  return failure('LeaseLost', `${lost}: the Lease is free. ${why}`)
 }
 
 /** Logs one line for each node of a step. `end` is one result for all nodes, or a list with one for each node. */

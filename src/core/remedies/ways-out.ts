@@ -63,6 +63,7 @@ export function hasFailure(changes: readonly OpenChange[]): boolean {
 function usualRemedy({ undone, failed }: Stopped): Remedy {
   if (undone !== undefined)
     return { kind: 'repair', text: 'fix the cause, then start the rollout again. The same spec repeats the change' }
+  if (failed[0]?.type === 'LeaseLost') return { kind: 'retry', text: `${AGAIN}, when no other rollout runs` }
   if (failed[0]?.type === 'ApprovalTimedOut')
     return { kind: 'retry', text: `${AGAIN}, and approve the stage when it asks` }
   return { kind: 'repair', text: `fix the cause, then ${AGAIN}` }

@@ -19,9 +19,15 @@ export function thisRollout(): RolloutId {
  * Begins a rollout, and returns its checked spec. Checks the settings before and after taking the Lease, because
  * another rollout may change the cluster between the two checks. If a step fails, undoes the earlier steps (CKS-07).
  */
-export async function begin(request: unknown, rollout: RolloutId, state: RolloutState): Promise<RolloutSpec> {
+export async function begin(
+  request: unknown,
+  rollout: RolloutId,
+  state: RolloutState,
+  onChecked: (spec: RolloutSpec) => void,
+): Promise<RolloutSpec> {
   const { spec: asked, searchAttributes } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
   let spec = asked
+  onChecked(spec)
   state.display.specChecked(spec, searchAttributes)
   const { target } = spec
   const summary = target.cluster

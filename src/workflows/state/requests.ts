@@ -1,5 +1,6 @@
 import type { Position } from '../../core/choice/batch.js'
 import type { Progress } from '../../core/progress.js'
+import { Resets } from './resets.js'
 
 export interface CancelRequest {
   readonly kind: Progress['cancelRequested']
@@ -9,6 +10,7 @@ export interface CancelRequest {
 
 /** What operators have asked of the running rollout. Approvals outlive it, so they belong to the change. */
 export class Requests {
+  readonly resets = new Resets()
   paused: boolean
   cancel: CancelRequest
   maxUnavailable: Position['maxUnavailable']

@@ -1,3 +1,4 @@
+import { noteReset } from '../../../src/activities/run/note-reset.js'
 import { once } from 'node:events'
 import { Context } from '@temporalio/activity'
 import { ApplicationFailure } from '@temporalio/common'
@@ -116,6 +117,8 @@ export class StubWorker {
         return parsed.value
       },
       takeLease: async () => ({ tookOver: false }),
+      noteReset,
+      startLeftMachines: async () => [],
       beginRollout: nothing,
       checkSettings: nothing,
       checkAcceptance: async ({ request }) => {

@@ -1,0 +1,5 @@
+import { activityInfo } from '@temporalio/activity'
+
+export async function noteReset(): Promise<string> {
+  return activityInfo().workflowExecution?.runId ?? ''
+}
