@@ -65,6 +65,9 @@ spec:
               value: "default"
             - name: NODEROLL_TASK_QUEUE
               value: "noderoll"
+            # Wait for Temporal at the start, so that its outage causes no CrashLoopBackOff.
+            - name: NODEROLL_SUPERVISED
+              value: 'true'
             - name: NODEROLL_HEALTH_PORT
               value: '8080'
             - name: NODEROLL_METRICS_ADDRESS

@@ -119,7 +119,13 @@ spec:
             - name: TEMPORAL_API_KEY
               valueFrom:
                 secretKeyRef: { name: {{ . }}, key: api-key }
+            # The file wins. Kubernetes renews it when the Secret changes.
+            - name: NODEROLL_TEMPORAL_API_KEY_FILE
+              value: /etc/noderoll-temporal/api-key
             {{- end }}
+            # Wait for Temporal at the start, so that its outage causes no CrashLoopBackOff.
+            - name: NODEROLL_SUPERVISED
+              value: 'true'
             - name: NODEROLL_HEALTH_PORT
               value: '8080'
             - name: NODEROLL_METRICS_ADDRESS
@@ -190,8 +196,11 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          {{- if or .Values.access $mounted .Values.extraVolumeMounts }}
+          {{- if or .Values.access $mounted $temporal.apiKeySecret .Values.extraVolumeMounts }}
           volumeMounts:
+            {{- if $temporal.apiKeySecret }}
+            - { name: noderoll-api-key, mountPath: /etc/noderoll-temporal, readOnly: true }
+            {{- end }}
             {{- if .Values.access }}
             - { name: noderoll-access, mountPath: /etc/noderoll-access, readOnly: true }
             {{- end }}
@@ -203,8 +212,12 @@ spec:
             {{- end }}
             {{- with .Values.extraVolumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
           {{- end }}
-      {{- if or .Values.access $mounted .Values.extraVolumes }}
+      {{- if or .Values.access $mounted $temporal.apiKeySecret .Values.extraVolumes }}
       volumes:
+        {{- with $temporal.apiKeySecret }}
+        - name: noderoll-api-key
+          secret: { secretName: {{ . | quote }}, items: [{ key: api-key, path: api-key }] }
+        {{- end }}
         {{- if .Values.access }}
         - name: noderoll-access
           configMap: { name: noderoll-access }

@@ -3,6 +3,7 @@ import type { ConnectionSettings } from './connection-settings.js'
 import { NoderollError } from './noderoll-error.js'
 import { accessDenied } from './service-error.js'
 import { clientOptions, type Route, routeToTemporal } from './temporal-route.js'
+import { tolerantClient } from './tolerant-client.js'
 import { whyUnreachable } from './why-unreachable.js'
 
 const CONNECT_MS = 5_000
@@ -18,13 +19,17 @@ export async function connectClient(settings: ConnectionSettings): Promise<Clien
     await Promise.race([connection.ensureConnected(), refusal(settings.address.value, route)])
   } catch (error) {
     await connection.close()
-    throw await cannotReach(settings, error)
+    throw await cannotReach(settings, error, WITHOUT_ADDRESS)
   }
-  return new Client({ connection, namespace: settings.namespace.value })
+  return tolerantClient(new Client({ connection, namespace: settings.namespace.value }))
 }
 
 /** Returns an error that explains why Temporal is not reachable, and where its address was configured. */
-export async function cannotReach(settings: ConnectionSettings, cause: unknown): Promise<NoderollError> {
+export async function cannotReach(
+  settings: ConnectionSettings,
+  cause: unknown,
+  withoutAddress: string,
+): Promise<NoderollError> {
   const denied = accessDenied(cause)
   if (denied !== null) return denied
   const { value, from } = settings.address
@@ -32,7 +37,7 @@ export async function cannotReach(settings: ConnectionSettings, cause: unknown):
   const reason =
     why === null
       ? 'the port is open, but Temporal did not respond; check the address and the TLS settings'
-      : `${why}; ${from === 'default' ? WITHOUT_ADDRESS : 'start Temporal, or correct the address'}`
+      : `${why}; ${from === 'default' ? withoutAddress : 'start Temporal, or correct the address'}`
   return new NoderollError('unreachable', `could not reach Temporal at ${value} (${from}): ${reason}`, {
     cause,
   })

@@ -78,7 +78,11 @@ function resolve(layers: readonly Layer[], environment: Layer): Parsed<Connectio
       : [{ name: 'gRPC metadata', value: Object.keys(grpcMeta.value).join(', '), from: grpcMeta.from }]),
   ]
   const unusedFile = address.from === 'default' ? environment.unused : undefined
+  const codec = firstOf(layers, 'codec')
   const notes = [
+    ...(codec
+      ? [`the payload codec (${codec.from}) has no effect: Temporal stores specs and results unencrypted`]
+      : []),
     ...(unusedFile ? [unusedFile] : []),
     ...overruled({ address, namespace, taskQueue }, environment),
     ...(apiKey === null || tls === null ? [] : keyInTheOpen(address.value, tls)),

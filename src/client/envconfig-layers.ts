@@ -1,8 +1,11 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import type { Problem } from '../core/model/problem.js'
 import type { Parsed } from '../spec/read.js'
 import type { Layer, Variables } from './setting.js'
-import { readProfile } from './temporal-profile.js'
+import { readCodecEndpoint, readProfile } from './temporal-profile.js'
+
+/** Unlike a variable, a file can change while a worker runs. */
+const KEY_FILE = 'NODEROLL_TEMPORAL_API_KEY_FILE'
 
 /** Reads the `TEMPORAL_*` variables and the TOML profile. */
 export function readEnvconfig(env: Variables): Parsed<readonly Layer[]> {
@@ -23,6 +26,8 @@ export function readEnvconfig(env: Variables): Parsed<readonly Layer[]> {
     const layers = [
       { from: from('TEMPORAL_ADDRESS'), address },
       { from: from('TEMPORAL_NAMESPACE'), namespace },
+      { from: KEY_FILE, apiKey: keyIn(given[KEY_FILE], problems) },
+      { from: from('TEMPORAL_CODEC_ENDPOINT'), codec: readCodecEndpoint(given) },
       { from: from('TEMPORAL_API_KEY'), apiKey },
       { from: from('TEMPORAL_TLS*'), tls },
       { from: from('TEMPORAL_GRPC_META_*'), grpcMeta },
@@ -46,6 +51,19 @@ export function present(env: Variables): Record<string, string> {
   const isSet = ([name, value]: [string, string | undefined]) =>
     value !== undefined && (value !== '' || name.startsWith('TEMPORAL_GRPC_META_'))
   return Object.fromEntries(Object.entries(env).filter(isSet)) as Record<string, string>
+}
+
+function keyIn(path: string | undefined, problems: Problem[]): string | undefined {
+  if (path === undefined) return undefined
+  try {
+    const key = readFileSync(path, 'utf8').trim()
+    if (/^[ -~]+$/.test(key)) return key
+    problems.push({ where: KEY_FILE, what: `${path} contains no API key`, fix: 'write only the key, on one line' })
+  } catch (error) {
+    const what = `the file cannot be read (${(error as NodeJS.ErrnoException).code})`
+    problems.push({ where: KEY_FILE, what, fix: 'correct the path' })
+  }
+  return undefined
 }
 
 function checkVariables(env: Readonly<Record<string, string>>): Problem[] {

@@ -37,7 +37,9 @@ export function accessDenied(error: unknown): NoderollError | null {
   const namespace = code === CODE.notFound ? /^Namespace (.+) is not found/.exec(details)?.[1] : undefined
   if (namespace !== undefined) return noNamespace(namespace, error)
   if (code !== CODE.permissionDenied && code !== CODE.unauthenticated) return null
-  const message = 'Temporal denied access; check the namespace, TEMPORAL_API_KEY and the client certificate'
+  const message =
+    `Temporal denied access${details && ` (${details.replace(/\.$/, '')})`}; if this reason names no setting of the server, ` +
+    'check the namespace, TEMPORAL_API_KEY and the client certificate. Even plan and status need the right to write'
   return new NoderollError('denied', message, { cause: error })
 }
 

@@ -28,6 +28,8 @@ interface Values extends Required<ClientConfigProfile> {
   readonly taskQueue: string
   /** Address of Temporal's Web UI. */
   readonly uiAddress: string
+  /** The endpoint of a payload codec, which noderoll does not use. */
+  readonly codec: string
   /** Why the settings in this source do not apply. */
   readonly unused: string
 }

@@ -14,6 +14,7 @@ interface Section {
   readonly namespace?: string
   readonly api_key?: string
   readonly tls?: { readonly disabled?: boolean } & Readonly<Partial<Record<TlsText, string>>>
+  readonly codec?: { readonly endpoint?: string }
   readonly grpc_meta?: Readonly<Record<string, string>>
 }
 
@@ -29,6 +30,11 @@ export function readProfile(env: Variables): ClientConfigProfile | null {
     tls: tlsIn(section?.tls, env),
     grpcMeta: headersIn(section?.grpc_meta, env),
   })
+}
+
+export function readCodecEndpoint(env: Variables): string | undefined {
+  const profiles = profilesIn(env.TEMPORAL_CONFIG_FILE ?? defaultFile(env))
+  return env.TEMPORAL_CODEC_ENDPOINT ?? (profiles?.[env.TEMPORAL_PROFILE ?? 'default']?.codec?.endpoint || undefined)
 }
 
 /** Reads the certificate files. An API key turns TLS on, unless the profile turns it off. */

@@ -116,6 +116,7 @@ function toLayer(flags: Flags, from: string): Parsed<Layer> {
     namespace: text('namespace'),
     taskQueue: text('task-queue'),
     uiAddress: text('ui-address'),
+    codec: text('codec-endpoint'),
     tls: toTls(flags, text),
   }
   return { ok: true, value }

@@ -23,6 +23,10 @@ const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR'] as const
 /** The complete, checked configuration of a worker process. */
 export interface WorkerConfig {
   readonly connection: ConnectionSettings
+  /** Reads the files of the connection again. */
+  readConnection(): Parsed<ConnectionSettings>
+  /** True if Kubernetes or systemd starts the worker again after its exit. */
+  readonly isSupervised: boolean
   readonly logLevel: (typeof LOG_LEVELS)[number]
   /** Port for `/healthz` and `/readyz`. Null turns both off. */
   readonly healthPort: number | null
@@ -49,6 +53,7 @@ const variables = z.object({
     .toUpperCase()
     .pipe(z.enum(LOG_LEVELS, invalid(`is not a valid log level; write one of ${LOG_LEVELS.join(', ')}`)))
     .default('INFO'),
+  NODEROLL_SUPERVISED: z.enum(['true', 'false'], invalid('is not a valid value; write true or false')).optional(),
   NODEROLL_HEALTH_PORT: z
     .string()
     .refine(isPort, invalid('is not a valid port; write a number from 1 to 65535'))
@@ -100,6 +105,8 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
   if (!connection.ok || !own.ok || problems.length > 0) return { ok: false, problems }
   const config = {
     connection: connection.value,
+    readConnection: () => connectionSettings(sources),
+    isSupervised: own.value.NODEROLL_SUPERVISED === 'true',
     logLevel: own.value.NODEROLL_LOG_LEVEL,
     healthPort: own.value.NODEROLL_HEALTH_PORT ?? null,
     metricsAddress: own.value.NODEROLL_METRICS_ADDRESS ?? null,
@@ -125,6 +132,7 @@ export function workerConfig(sources: WorkerSources): Parsed<WorkerConfig> {
     { name: 'activities per second', value: String(rate?.value ?? 'unlimited'), from: rate?.from ?? 'default' },
     { name: 'activity slots', value: String(slots.value), from: slots.from },
     shown('access file', env.NODEROLL_ACCESS_FILE ?? 'none', 'NODEROLL_ACCESS_FILE'),
+    ...(config.isSupervised ? [shown('supervised', 'true', 'NODEROLL_SUPERVISED')] : []),
     ...notices.map(({ target }) => shown('notices', target.cluster, 'NODEROLL_NOTICES')),
     // Log the settings of all providers, so that operators can find a mistake before a rollout uses the provider.
     ...environments.flatMap((found) => found.described),

@@ -13,6 +13,8 @@ import type { Target } from '../core/spec.js'
 import type { OwnLock } from '../ports/own-lock.js'
 import { temporalExecutions, workerIdentity } from '../providers/temporal/executions.js'
 import { ownBundle } from './bundle.js'
+import { following } from './connect.js'
+import { endsAfterFailure } from './giving-up.js'
 import { noticeWatch } from './notice-watch.js'
 import { worldOfOneTarget } from './one-target.js'
 import { createWorld, loadProviders } from './world.js'
@@ -56,11 +58,13 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
   const { connection, namespace, taskQueue, address, uiAddress, activitiesPerSecond = null } = settings
   await loadProviders(settings.onlyTarget)
   const names = Object.values(SEARCH_ATTRIBUTES).map((key) => key.name)
-  const executions = await temporalExecutions(connection, { namespace, taskQueue, address }, names)
+  let worker: Worker | undefined
+  const current = following(() => worker?.connection ?? connection)
+  const executions = await temporalExecutions(current, { namespace, taskQueue, address }, names)
   const { access, onlyTarget } = settings
   const world = onlyTarget ? worldOfOneTarget(executions, access, onlyTarget) : createWorld(executions, access)
   const graceSeconds = settings.shutdownGraceSeconds ?? SHUTDOWN_GRACE_SECONDS
-  return Worker.create({
+  worker = await Worker.create({
     connection,
     namespace,
     taskQueue,
@@ -76,7 +80,8 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     // Close the Kubernetes watches when the worker stops, even after an error.
     plugins: [
       { name: 'noderoll.world', runWorker: (running, next) => next(running).finally(world.close) },
-      await noticeWatch(world, settings, settings.notices ?? []),
+      await noticeWatch(world, { ...settings, connection: current }, settings.notices ?? []),
+      endsAfterFailure,
     ],
     identity: workerIdentity(settings.place ?? null),
     ...settings.more,
@@ -88,4 +93,5 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
     maxHeartbeatThrottleInterval: `${HEARTBEAT_HELD_SECONDS} seconds`,
     defaultHeartbeatThrottleInterval: '2 seconds',
   })
+  return worker
 }

@@ -41,7 +41,6 @@ export async function temporalExecutions(
   { namespace, taskQueue, address }: TemporalPlace,
   searchAttributes: readonly string[],
 ): Promise<Executions> {
-  const { workflowService, operatorService } = connection
   const ask = <T>(request: () => Promise<T>) => connection.withDeadline(Date.now() + DEADLINE_MS, request)
   // Prefer the id of the cluster: workers of older versions know only this id.
   const ownIds = [await clusterId(), await namespaceId()].filter((id) => id !== null)
@@ -58,7 +57,7 @@ export async function temporalExecutions(
     searchAttributes: await areRegistered(),
     workers: async () => {
       const request = { namespace, taskQueue: { name: taskQueue }, taskQueueType: ACTIVITY_TASKS }
-      const { pollers } = await ask(() => workflowService.describeTaskQueue(request)).catch((cause) => {
+      const { pollers } = await ask(() => connection.workflowService.describeTaskQueue(request)).catch((cause) => {
         throw unreachable(`which workers poll task queue ${taskQueue}`, cause)
       })
       return workersIn(pollers ?? [])
@@ -75,11 +74,13 @@ export async function temporalExecutions(
 
   /** Temporal's default authorizer refuses this call if the worker has rights for its namespace only. */
   async function clusterId(): Promise<string | null> {
-    return (await ask(() => workflowService.getClusterInfo({})).catch(nullIfNotOffered))?.clusterId || null
+    return (await ask(() => connection.workflowService.getClusterInfo({})).catch(nullIfNotOffered))?.clusterId || null
   }
 
   async function namespaceId(): Promise<string | null> {
-    const described = await ask(() => workflowService.describeNamespace({ namespace })).catch(nullIfNotOffered)
+    const described = await ask(() => connection.workflowService.describeNamespace({ namespace })).catch(
+      nullIfNotOffered,
+    )
     return described?.namespaceInfo?.id || null
   }
 
@@ -109,7 +110,7 @@ export async function temporalExecutions(
   /** Returns null if the server does not know the workflow run. */
   async function describe(execution: Execution) {
     try {
-      return await ask(() => workflowService.describeWorkflowExecution({ namespace, execution }))
+      return await ask(() => connection.workflowService.describeWorkflowExecution({ namespace, execution }))
     } catch (error) {
       const { code } = error as { code?: unknown }
       if (code === NOT_FOUND || (code === INVALID_ARGUMENT && execution.runId !== undefined)) return null
@@ -119,7 +120,7 @@ export async function temporalExecutions(
 
   async function firstRunOf(execution: Execution): Promise<string | null | undefined> {
     const request = { namespace, execution, maximumPageSize: 1 }
-    const { history } = await ask(() => workflowService.getWorkflowExecutionHistory(request))
+    const { history } = await ask(() => connection.workflowService.getWorkflowExecutionHistory(request))
     return history?.events?.[0]?.workflowExecutionStartedEventAttributes?.firstExecutionRunId
   }
 
@@ -129,13 +130,13 @@ export async function temporalExecutions(
    */
   async function areRegistered(): Promise<boolean> {
     try {
-      const { customAttributes } = await ask(() => operatorService.listSearchAttributes({ namespace }))
+      const { customAttributes } = await ask(() => connection.operatorService.listSearchAttributes({ namespace }))
       return searchAttributes.every((name) => customAttributes?.[name] === KEYWORD)
     } catch {
       // Temporal Cloud has no operator service. A server accepts this query only for existing attributes of type Keyword.
       const query = searchAttributes.map((name) => `${name} STARTS_WITH 'none'`).join(' AND ')
       // If the query fails for another reason, set no attributes either: a wrong one would block the workflow.
-      return ask(() => workflowService.countWorkflowExecutions({ namespace, query })).then(
+      return ask(() => connection.workflowService.countWorkflowExecutions({ namespace, query })).then(
         () => true,
         () => false,
       )

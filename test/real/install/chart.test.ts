@@ -124,6 +124,11 @@ it('the values in docs/chart.md give the workers their keys, programs and a fold
   )
   expect(ssh?.env.NODEROLL_SSH_KNOWN_HOSTS).toBe('/etc/noderoll/prod-ssh/known_hosts')
   expect(cloud?.env.TEMPORAL_API_KEY).toEqual({ secretKeyRef: { name: 'temporal-cloud', key: 'api-key' } })
+  // Kubernetes renews only a mount without `subPath`.
+  const [{ name, secret }] = cloud?.pod.volumes ?? []
+  expect(secret).toEqual({ secretName: 'temporal-cloud', items: [{ key: 'api-key', path: 'api-key' }] })
+  expect(cloud?.container.volumeMounts).toEqual([{ name, mountPath: '/etc/noderoll-temporal', readOnly: true }])
+  expect(cloud?.env.NODEROLL_TEMPORAL_API_KEY_FILE).toBe('/etc/noderoll-temporal/api-key')
 })
 
 it.each([

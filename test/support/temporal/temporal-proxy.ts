@@ -19,6 +19,8 @@ export interface Fault {
 /** A proxy between clients and a real Temporal server. It forwards all calls, except those that a test makes fail. */
 export class TemporalProxy {
   readonly address: string
+  /** If set, the proxy denies each call without one of these API keys. */
+  apiKeys: readonly string[] | null = null
   readonly #server: Http2Server
   readonly #upstream: ClientHttp2Session
   readonly #sessions = new Set<ServerHttp2Session>()
@@ -65,6 +67,10 @@ export class TemporalProxy {
     const method = headers[':path']?.split('/').at(-1) ?? ''
     if (this.#fault?.methods.test(method)) {
       refuse(stream, this.#fault.fault)
+      return
+    }
+    if (this.apiKeys?.every((key) => headers.authorization !== `Bearer ${key}`)) {
+      refuse(stream, { code: 7, message: 'Request unauthorized.' })
       return
     }
     this.#open.set(stream, method)
