@@ -4,6 +4,7 @@ import type { AttachmentRecord, VolumeRecord } from '../core/drain/volumes.js'
 import type { Health } from '../core/model/etcd.js'
 import type { NodeChange, NodeRecord } from '../core/model/node.js'
 import type { BudgetRecord, PodRecord } from '../core/pods.js'
+import type { ServiceNames } from '../core/safety/service-names.js'
 import type { Deadline } from './deadline.js'
 import type { PodMoves } from './pod-moves.js'
 import type { Kept, Watching } from './watching.js'
@@ -87,6 +88,7 @@ export interface Cluster extends Workloads, PodMoves {
   budgets(namespace: string | null, signal: Deadline): Promise<BudgetRecord[]>
   /** Returns the Services of the types `LoadBalancer` and `NodePort`. */
   externalServices(signal: Deadline): Promise<ExternalService[]>
+  serviceNames(signal: Deadline): Promise<ServiceNames[]>
 
   keepVolumeAttachments(onChange: () => void): Kept<AttachmentRecord>
   volumes(signal: Deadline): Promise<VolumeRecord[]>

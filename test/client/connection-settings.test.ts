@@ -9,6 +9,7 @@ env:
   default: { namespace: of-default }
   local: { address: "yaml:1", namespace: of-yaml, task-queue: of-yaml }
   secure: { address: "yaml:1", tls: true, tls-server-name: temporal.example.com }
+  coded: { codec-endpoint: "https://codec.example" }
   secret: { address: "yaml:1", api-key: sesame }
 `
 const TOML = `
@@ -17,6 +18,8 @@ address = "toml:1"
 namespace = "of-toml"
 [profile.keyed]
 api_key = "sesame"
+[profile.coded]
+codec = { endpoint = "https://codec.example" }
 [profile.half]
 tls = { client_cert_data = "x" }
 `
@@ -216,7 +219,17 @@ describe('reading the settings of the connection to Temporal', () => {
     )
   })
 
+  it('warns that a payload codec has no effect, wherever it is set', () => {
+    const warned = { value: { notes: [expect.stringMatching(/payload codec .* unencrypted/)] } }
+
+    expect(settings({}, { TEMPORAL_CODEC_ENDPOINT: 'https://codec.example' })).toMatchObject(warned)
+    expect(settings({}, { TEMPORAL_CONFIG_FILE: toml, TEMPORAL_PROFILE: 'coded' })).toMatchObject(warned)
+    expect(settings({ env: 'coded' }, {})).toMatchObject(warned)
+  })
+
   it.each([
+    ['a missing key file', {}, { NODEROLL_TEMPORAL_API_KEY_FILE: '/nowhere' }, /KEY_FILE: the file cannot be read/],
+    ['an empty key file', {}, { NODEROLL_TEMPORAL_API_KEY_FILE: '/dev/null' }, /contains no API key/],
     ['an environment that does not exist', { env: 'nope' }, {}, /has no environment nope; use one of default, local/],
     ['a file that does not exist', { envFile: '/nowhere.yaml' }, {}, /nowhere\.yaml: does not exist/],
     [

@@ -11,6 +11,7 @@ import { rulesOf } from '../../core/strategies/rules.js'
 import { shortageAfter } from '../capacity/room-for-batch.js'
 import { readFacts } from '../cluster/facts.js'
 import { isHostBack } from '../cluster/host-reads.js'
+import { lockOutByBatch } from '../cluster/lock-out.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { timeLimit, waitFor } from '../run/wait.js'
 import { runningChanges } from '../workloads/changed-facts.js'
@@ -45,6 +46,8 @@ export const preflightBatch = defineStep<'preflightBatch'>(
         if (why.length === 0) why.push(...(await whyPodsWouldStrand(step, spec, facts, batch)))
         const shortage = why.length === 0 && (await shortageAfter(step, spec, facts, batch, running))
         if (shortage) return { why: [shortage.why], remedies: shortage.remedies }
+        const lockOut = why.length === 0 && (await lockOutByBatch(step, spec, facts, batch))
+        if (lockOut) return { why: [lockOut.reason], remedies: lockOut.remedies ?? [] }
         return why.length === 0 ? { done: true } : { why, remedies: preflightRemedies(batch, facts.members) }
       },
     })

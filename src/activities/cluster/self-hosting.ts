@@ -1,15 +1,13 @@
 import { outOfDate } from '../../core/choice/work.js'
 import { type Finding, refusalsFor } from '../../core/findings/finding.js'
 import { type SelfHosting, selfHostingProblems } from '../../core/safety/self-hosting.js'
+import { isFullServiceName } from '../../core/safety/service-names.js'
 import type { CheckInput } from '../plan/check-input.js'
 import type { Step } from '../run/define-step.js'
 import type { ClusterFacts } from './facts.js'
 
-/** Matches DNS names of Kubernetes Services, which work only inside their own cluster. */
-const SERVICE_NAME = /\.svc(\.|$)/
-
 /** Finds out which noderoll workers run inside the target cluster, and whether Temporal runs there too. */
-export async function readSelfHosting(step: Step, { nodes }: ClusterFacts): Promise<SelfHosting> {
+export async function readSelfHosting(step: Step, { nodes }: Pick<ClusterFacts, 'nodes'>): Promise<SelfHosting> {
   const { executions } = step.world
   const workers = await executions.workers()
   const names = new Set(nodes.map((node) => node.name))
@@ -26,7 +24,7 @@ export async function readSelfHosting(step: Step, { nodes }: ClusterFacts): Prom
   return {
     inside,
     hasOutside: workers.length > places.length,
-    temporalInside: inside.length > 0 && SERVICE_NAME.test(executions.host) ? executions.host : null,
+    temporalInside: inside.length > 0 && isFullServiceName(executions.host) ? executions.host : null,
   }
 }
 

@@ -17,6 +17,7 @@ import { oldDamage } from '../../core/workloads/old-damage.js'
 import { strandedInPlan } from '../batch/stranded-pods.js'
 import { checkAccess } from '../cluster/check-access.js'
 import { joiningInPlan } from '../cluster/joining-machines.js'
+import { lockOutRefusals, lockOutWarnings } from '../cluster/lock-out.js'
 import { selfHostingRefusals } from '../cluster/self-hosting.js'
 import { lockRefusals } from '../cluster/take-lease.js'
 import { notThisCluster, providerIsBusy, withoutEtcd } from '../cluster/this-cluster.js'
@@ -59,6 +60,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('start', ({ spec, facts }) => withoutEtcd(spec.target, facts)),
   at('start', ({ spec, facts }) => (spec.rollout ? cannotProve({ ...facts, only: spec.only }) : [])),
   at('start', selfHostingRefusals),
+  at('start', lockOutRefusals),
   at('start', dataRefusals),
   at('start', startFirstRefusals),
   at('start', hostRefusals),
@@ -80,6 +82,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', strandedInPlan),
   at('plan', ({ workloads }) => workloads.findings),
   at('plan', ({ workloads, facts }) => oldDamage(workloads.disturbed, facts)),
+  at('plan', lockOutWarnings),
   at('plan', dataWarnings),
   at('plan', autoscalerWarnings),
   at('plan', startFirstWarnings),

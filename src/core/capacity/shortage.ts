@@ -83,6 +83,6 @@ function furtherNodes({ nodes, pods }: CapacityFacts, resizes: readonly Resize[]
   })
 }
 
-function autoscalerAmong(pods: readonly PodRecord[]): string | null {
+export function autoscalerAmong(pods: readonly PodRecord[]): string | null {
   return pods.map((pod) => (pod.ready ? workloadOf(pod) : null)).find((id) => AUTOSCALER.test(id ?? '')) ?? null
 }

@@ -77,6 +77,6 @@ export function uncordon(nodes: readonly NodeRecord[]): Remedy[] {
   ]
 }
 
-function skip(names: readonly string[]): Remedy {
+export function skip(names: readonly string[]): Remedy {
   return { kind: 'skip', text: `start it with --skip-node ${names.map(inShell).join(',')}`, spec: { skipNodes: names } }
 }

@@ -18,6 +18,7 @@ import { PodCache } from './pods/pod-cache.js'
 import { podMoves } from './pods/pod-moves.js'
 import { podRecord, readPod, type WirePod } from './pods/pod-record.js'
 import { CLAIM, readAttachment, readVolume } from './pods/volume-record.js'
+import { serviceNames } from './service-names.js'
 import { kubernetesWorkloads } from './workloads.js'
 
 const ANY = z.object({ metadata: METADATA })
@@ -103,6 +104,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),
     budgets: (namespace, signal) => listBudgets(api, namespace, signal),
     externalServices: (signal) => externalServices(api, signal),
+    serviceNames: (signal) => serviceNames(api, signal),
     keepVolumeAttachments: (onChange) => attachments.open(onChange),
     volumes: async (signal) => {
       const call = { doing: 'list the persistent volumes', path: '/api/v1/persistentvolumes' }

@@ -1,0 +1,133 @@
+import { type Batch, isDrained, START_POSITION, takesDown } from '../../core/choice/batch.js'
+import { planRollout } from '../../core/choice/plan.js'
+import { selectsPod } from '../../core/drain/filters.js'
+import { asReturned } from '../../core/drain/ties.js'
+import { attention, type Finding, withRemedies } from '../../core/findings/finding.js'
+import type { ClusterNodes, Member } from '../../core/model/member.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { PodRecord } from '../../core/pods.js'
+import {
+  type Lifelines,
+  type LockOutFacts,
+  lockingPods,
+  lockOutRefusal,
+  spareFor,
+  temporalInsideWarning,
+} from '../../core/safety/lock-out.js'
+import { namespaceBehind, type ServiceNames } from '../../core/safety/service-names.js'
+import type { RolloutSpec } from '../../core/spec.js'
+import { isToDelete } from '../../core/strategies/rules.js'
+import type { Cluster } from '../../ports/cluster.js'
+import { portErrorKind } from '../../ports/errors.js'
+import { volumeReader } from '../drain/read-volumes.js'
+import type { PlanInput, StartInput } from '../plan/check-input.js'
+import type { Step } from '../run/define-step.js'
+import { readSelfHosting } from './self-hosting.js'
+
+/** The cost of a node must not grow with the number of Services. */
+const LIST_AGAIN_MS = 10 * 60_000
+const listed = new WeakMap<Cluster, { readonly atMs: number; readonly services: readonly ServiceNames[] | null }>()
+
+/** Refuses the nodes whose drain would take Temporal or all workers down until the uncordon. */
+export async function lockOutRefusals({
+  step,
+  spec,
+  facts,
+  verdict: { skippedPools },
+}: StartInput): Promise<Finding[]> {
+  const { rollout, only, startStopped } = spec
+  const read = rollout && (await readLockOutFacts(step, spec, facts))
+  if (!read) return []
+  const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
+  const works = groups.flatMap((group) => group.works).filter(takesDown)
+  const returned = read.nodes.map(asReturned)
+  const locking = works.flatMap(({ how, member: { node, need } }) => {
+    if (node === null || !need.drains || !read.nodesInUse.has(node.name)) return []
+    const nodes = isToDelete({ ...need, how }) ? [...returned, spareFor(node)] : returned
+    // The nodes before it can make room, so only the preflight counts that.
+    return lockingPods({ ...read, nodes }, [node.name], 'ignored')
+  })
+  return locking.length === 0 ? [] : [lockOutRefusal(locking)]
+}
+
+export async function lockOutWarnings({ step, spec, facts, workloads }: PlanInput): Promise<Finding[]> {
+  if (workloads.disturbed.length === 0) return []
+  const { temporalNamespace: namespace } = await readLifelines(step, spec, facts.nodes)
+  if (namespace === null) return []
+  const uids = workloads.findTied()
+  const tied = workloads.disturbed.filter((pod) => uids.has(pod.uid) && pod.ready && pod.namespace !== namespace)
+  if (tied.length > 0) return [temporalInsideWarning(namespace, tied)]
+  const reason = `Temporal runs in this cluster (namespace ${namespace}), so the rollout waits while its pods move`
+  return [attention('temporalInside', 'cluster', reason)]
+}
+
+/** The check before each cordon: pods move, nodes fill up, and the nodes of a batch cannot help each other. */
+export async function lockOutByBatch(
+  step: Step,
+  spec: RolloutSpec,
+  cluster: ClusterNodes,
+  batch: Batch,
+): Promise<Finding | null> {
+  const leaving = batch.nodes.filter(isDrained).flatMap(({ node }) => node ?? [])
+  const read = leaving.length > 0 && (await readLockOutFacts(step, spec, cluster, leaving))
+  if (!read) return null
+  const locking = lockingPods(read, leaving, 'asItIs')
+  if (locking.length === 0) return null
+  const found = lockOutRefusal(locking)
+  const text = `make room for the pod on another node${leaving.length > 1 ? ', or lower maxUnavailable' : ''}`
+  return withRemedies(found, [{ kind: 'repair', text }, ...(found.remedies ?? [])])
+}
+
+/** Null if the rollout needs no pod on the `leaving` nodes. */
+async function readLockOutFacts(
+  step: Step,
+  spec: RolloutSpec,
+  { members, outsiders }: ClusterNodes,
+  leaving?: readonly string[],
+): Promise<(LockOutFacts & { readonly nodesInUse: ReadonlySet<string | null> }) | null> {
+  const [{ cluster }, { signal }] = [step.connections, step.attempt]
+  const nodes = [...members.flatMap(({ node }) => node ?? []), ...outsiders]
+  const lifelines = await readLifelines(step, spec, nodes)
+  const { temporalNamespace, workers } = lifelines
+  const mayLeave = (name: string | null): boolean => leaving?.includes(name ?? '') ?? true
+  if (temporalNamespace === null && !(workers.length > 0 && workers.every(({ node }) => mayLeave(node)))) return null
+  const pods = (await cluster.allPods('recent', signal)).all()
+  const ofTemporal = pods.filter(({ namespace }) => namespace === temporalNamespace)
+  const nodesInUse = new Set([...ofTemporal.map(({ nodeName }) => nodeName), ...workers.map(({ node }) => node)])
+  if (![...nodesInUse].some(mayLeave)) return null
+  // A host that noderoll reaches over SSH comes back by itself, with the pods that the drain has skipped.
+  const turnsOff = ({ node, machine }: Member, pod: PodRecord): boolean => node?.name === pod.nodeName && !machine.host
+  return {
+    ...lifelines,
+    nodes,
+    nodesInUse,
+    pods: await volumeReader(step).addTo(pods),
+    budgets: temporalNamespace === null ? [] : await cluster.budgets(temporalNamespace, signal),
+    goesOffWithMachine: (pod) =>
+      spec.drain.skip.some((one) => selectsPod(one, pod)) && members.some((one) => turnsOff(one, pod)),
+  }
+}
+
+async function readLifelines(step: Step, { target }: RolloutSpec, nodes: readonly NodeRecord[]): Promise<Lifelines> {
+  const { inside, hasOutside } = await readSelfHosting(step, { nodes })
+  const { host } = step.world.executions
+  const isInside = inside.length > 0 || target.kubernetes.kind === 'inCluster'
+  const from = { isInside, namespaces: inside.map(({ namespace }) => namespace) }
+  const isLocal = /^(127\.[\d.]+|localhost|\[::1\])$/.test(host)
+  return {
+    temporalNamespace: isLocal ? null : namespaceBehind(host, await readServices(step), from),
+    workers: hasOutside ? [] : inside,
+  }
+}
+
+/** Null if noderoll may not list them. */
+async function readServices({ connections: { cluster }, attempt }: Step): Promise<readonly ServiceNames[] | null> {
+  const known = listed.get(cluster)
+  if (known && performance.now() - known.atMs < LIST_AGAIN_MS) return known.services
+  const services = await cluster.serviceNames(attempt.signal).catch((error: unknown) => {
+    if (portErrorKind(error) !== 'refused') throw error
+    return null
+  })
+  listed.set(cluster, { atMs: performance.now(), services })
+  return services
+}

@@ -1,0 +1,31 @@
+import { z } from 'zod'
+import type { ServiceNames } from '../../core/safety/service-names.js'
+import type { KubernetesApi } from './client/api.js'
+import { list, METADATA, understood } from './client/objects.js'
+
+const TEXT = z.string().nullish()
+const TEXTS = z.array(z.string()).nullish()
+const SELECTOR = z.record(z.string(), z.string()).nullish()
+const INGRESS = z.array(z.object({ ip: TEXT, hostname: TEXT })).nullish()
+const SERVICE = z.object({
+  metadata: METADATA,
+  spec: z.object({ clusterIPs: TEXTS, externalIPs: TEXTS, externalName: TEXT, selector: SELECTOR }).nullish(),
+  status: z.object({ loadBalancer: z.object({ ingress: INGRESS }).nullish() }).nullish(),
+})
+
+export async function serviceNames(api: KubernetesApi, signal: AbortSignal): Promise<ServiceNames[]> {
+  const doing = 'list the services'
+  const read = (item: unknown): ServiceNames => {
+    const { metadata, spec, status } = understood(item, SERVICE, doing)
+    const ofBalancer = status?.loadBalancer?.ingress?.flatMap(({ ip, hostname }) => [ip ?? [], hostname ?? []].flat())
+    return {
+      namespace: metadata.namespace ?? 'default',
+      name: metadata.name,
+      clusterIps: spec?.clusterIPs ?? [],
+      externalAddresses: [...(spec?.externalIPs ?? []), ...(ofBalancer ?? [])],
+      aliasOf: spec?.externalName || null,
+      hasSelector: Object.keys(spec?.selector ?? {}).length > 0,
+    }
+  }
+  return (await list(api, { doing, path: '/api/v1/services' }, read, signal)).items
+}
