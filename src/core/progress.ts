@@ -48,6 +48,8 @@ export interface StepLog {
   /** When the progress last changed, by the same clock as the steps. */
   readonly at: string
   readonly steps: readonly LoggedStep[]
+  /** The number of the last step, if a reset has taken the log back before `stepsAfter`. */
+  readonly resetTo?: number
 }
 
 export interface ProgressRequest {

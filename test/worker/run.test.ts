@@ -2,6 +2,8 @@ import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { Client, Connection } from '@temporalio/client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { ConnectionSettings } from '../../src/client/connection-settings.js'
+import { connect } from '../../src/worker/connect.js'
 import { TEST_ACCESS } from '../support/rollout/access.js'
 import { CommandBed, type CommandProcess } from '../support/rollout/command.js'
 import { freePort } from '../support/run/ports.js'
@@ -185,6 +187,13 @@ describe('the noderoll worker process', () => {
     expect(stderr.trim().split('\n').at(-1)).toBe(
       'noderoll: the worker stopped before it finished its work: as if an activity had ignored the stop',
     )
+  })
+
+  it('advises to start a server, not another command, if it has no address', async () => {
+    const address = { value: `127.0.0.1:${await freePort()}`, from: 'default' }
+    const settings = { address, connectionOptions: { address: address.value } } as ConnectionSettings
+
+    await expect(connect(settings)).rejects.toThrow(/refused; set TEMPORAL_ADDRESS .*temporal server start-dev$/)
   })
 
   it.each([

@@ -36,6 +36,7 @@ export function linesView(output: Output): WatchView {
       else releasingSince = null
       const isLong = releasingSince !== null && performance.now() - releasingSince > LONG_RELEASE_MS
       const { log, ...after } = printableIn(isLong ? progress : { ...progress, lastError: null })
+      stepsShown = log?.resetTo ?? stepsShown
       const steps = log?.steps.filter(({ number }) => number > stepsShown) ?? []
       if (steps.length === 0 && isDeepStrictEqual(before, after)) return
       const lost = steps.slice(0, 1).flatMap(({ number, at }) => lostLines(after.cluster, number - stepsShown - 1, at))

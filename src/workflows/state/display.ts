@@ -233,7 +233,9 @@ export class Display {
   progressWithLog(stepsAfter: unknown): Progress {
     if (typeof stepsAfter !== 'number') return this.progress()
     const steps = this.sources.fleet.nodes.log.filter(({ number }) => number > stepsAfter)
-    return { ...this.progress(), log: { at: new Date(this.shownAtMs).toISOString(), steps } }
+    const last = this.sources.fleet.nodes.log.at(-1)?.number ?? 0
+    const reset = this.sources.requests.resets.count > 0 && last < stepsAfter && { resetTo: last }
+    return { ...this.progress(), log: { at: new Date(this.shownAtMs).toISOString(), steps, ...reset } }
   }
 
   private notes(): string[] {

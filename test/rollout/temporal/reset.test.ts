@@ -2,7 +2,6 @@ import type { WorkflowHandle } from '@temporalio/client'
 import { beforeEach, expect, it } from 'vitest'
 import { NoderollClient } from '../../../src/client/index.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { pausedRollout } from '../../support/rollout/story-world.js'
 import { REBOOT } from '../../support/rollout/tied-pods.js'
 import { resetBefore } from '../../support/temporal/reset.js'
 import { commandsFor, outOfService, RESIZE, rollUntilOff, stops } from './scenes.js'
@@ -92,16 +91,21 @@ describeRollout('a reset of the workflow', {}, (bed) => {
   })
 
   it('is one rollout for watch, for a handle and for the list', async () => {
-    const handle = await pausedRollout(bed, RESIZE)
+    const { handle, goOn } = await rollUntilOff(bed, 2)
+    await handle.signal('pause')
+    goOn()
     const { runId } = await handle.describe()
     const noderoll = new NoderollClient({ client: bed.client, taskQueue: bed.taskQueue })
     const watching = (await commandsFor(bed)).start(['watch', 'prod'])
-    await watching.said('paused')
+    await watching.said('w-2 done')
+    await watching.said('resume')
+    const shown = watching.stdout.length
 
     const again = await resetBefore(bed.client, handle, 'readPlan')
+    await expect.poll(() => watching.stdout.slice(shown), SOON).toContain('prod: ')
     await again.signal('resume')
 
-    expect(await watching.ended).toMatchObject({ code: 0 })
+    expect(await watching.ended).toMatchObject({ code: 0, stdout: expect.stringContaining('w-3 done') })
     expect(await noderoll.rollout('prod', handle.workflowId, runId).result()).toMatchObject({ outcome: 'done' })
     await expect.poll(async () => (await noderoll.listRollouts()).map((one) => one.runId), SOON).not.toContain(runId)
   })
