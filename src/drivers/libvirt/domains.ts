@@ -43,6 +43,13 @@ async function domainsOn(hypervisor: Hypervisor, only: string | undefined): Prom
   const listed = (await hypervisor.virsh(['list', '--all', '--uuid'])).match(/[\da-f-]{36}/g) ?? []
   const uuids = listed.filter((uuid) => only === undefined || uuid === only)
   if (uuids.length === 0) return []
+  return readListed(hypervisor, uuids).catch((error: unknown) => {
+    // A domain can stop or leave during the read, so the next read can succeed.
+    throw error instanceof DriverError ? new DriverError('unreachable', error.message) : error
+  })
+}
+
+async function readListed(hypervisor: Hypervisor, uuids: readonly string[]): Promise<Domain[]> {
   const records = (await hypervisor.virsh(['domstats', '--state', '--block', '--nowait', ...uuids])).split(/^Domain: /m)
   return parseAll(await hypervisor.virsh([uuids.map((uuid) => `dumpxml ${uuid}`).join(';')])).map((xml) => {
     const name = textAt(xml, 'name') ?? ''

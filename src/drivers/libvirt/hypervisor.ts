@@ -11,12 +11,14 @@ const NOT_INSTALLED = '127'
 
 /** virsh has one exit code for all errors. The first row that fits decides. */
 const KINDS: readonly (readonly [RegExp, ErrorKind])[] = [
-  [/Cannot allocate memory|unable to map backing store|Insufficient free host memory|Not enough space/i, 'noCapacity'],
+  [/Cannot allocate memory|unable to map backing store|Not enough space/i, 'noCapacity'],
   [/Permission denied|authentication (failed|unavailable)/, 'failed'],
   [
     /failed to connect to the hypervisor|Disconnected from|End of file while|Cannot (recv|write) data|^$/,
     'unreachable',
   ],
+  // The guest may have begun its shutdown before its agent fell silent.
+  [/guest agent/i, 'unreachable'],
   // The domain has changed since the driver read it.
   [/cannot acquire state change lock|failed to get domain|domain is (not running|already)/i, 'notNow'],
 ]

@@ -107,6 +107,13 @@ describe('the size', () => {
     expect((await theMachine(machines, id)).offering).toBe(offering)
   })
 
+  it('accepts a refused size once an administrator has written it into the definition', async () => {
+    const uuid = await startDomain(here, { more: TOPOLOGY })
+    await here.define((await definitionOf(uuid)).replace('>2</vcpu>', '>3</vcpu>').replace("cores='2'", "cores='3'"))
+
+    expect((await plan(uuid, { offering: '3cpu-64mib' })).refusals).toBe('')
+  })
+
   it('compares a size with the hypervisor, and reports a start without memory as no capacity', async () => {
     const id = await defineDomain(here)
     await startDomain(here, { name: 'other' })

@@ -5,12 +5,14 @@ import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../../support/rollout/rollout-bed.js'
+import { commandsFor } from '../../support/rollout/run-commands.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
 
 /** A driver for the simulated cloud, which has named sizes, providerIDs and operations. */
-const driverWith = (fault: string): string => `#!${process.execPath}
+const driverWith = (url: string, fault: string): string => `#!${process.execPath}
 import { json } from 'node:stream/consumers'
-const { targets: [url], id, change } = await json(process.stdin)
+const url = '${url}'
+const { id, change } = await json(process.stdin)
 const verb = process.argv[2]
 const answer = (fields) => { console.log(JSON.stringify({ version: 1, ...fields })); process.exit() }
 ${fault}
@@ -27,11 +29,11 @@ answer({})
 describeRollout('a rollout through a program', {}, (bed) => {
   async function specWith(fault = ''): Promise<Partial<RolloutRequest>> {
     const { access } = await bed.startCluster({ workers: 2 })
-    const program = join(await folderWith({ 'driver.mjs': driverWith(fault) }), 'driver.mjs')
+    const program = join(await folderWith({ 'driver.mjs': driverWith(access.url, fault) }), 'driver.mjs')
     await chmod(program, 0o700)
-    bed.access = { ...bed.access, programs: [program], programTargets: [access.url] }
+    bed.access = { ...bed.access, programs: [program] }
     await bed.startWorker()
-    const machines = { provider: 'program', program, targets: [access.url] }
+    const machines = { provider: 'program', program }
     return { machines, pools: { worker: { offering: 'large' } }, nodes: ['w-1'], batchTimeout: '5m' }
   }
   const done = { kind: 'completed', result: { done: { count: 1 } } }
@@ -46,6 +48,21 @@ describeRollout('a rollout through a program', {}, (bed) => {
 
     expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'small', power: 'running' })
     expect(bed.acts().filter((act) => act.startsWith('stop'))).toEqual(Array(3).fill('stop w-1'))
+  })
+
+  it('gets its spec from init, and runs without an access file after a line that names the program', async () => {
+    const { program } = (await specWith()).machines as { program?: string }
+    const commands = await commandsFor({}, { KUBECONFIG: await bed.kube.kubeconfigFile('noderoll') })
+
+    const wrong = await commands.run(['init', '--libvirt', 'kvm-1', '--force'])
+    const init = await commands.run(['init', '--program', `${program}`, '--file', '-'])
+    await commands.file('rollout.yaml', init.stdout.replace('offering: small', 'offering: large'))
+    const run = await commands.run(['run', '--yes', '--node', 'w-1'])
+
+    expect(wrong).toMatchObject({ code: 2, stderr: expect.stringContaining('must be qemu:///system or') })
+    expect(run.code, run.stderr).toBe(0)
+    expect(run.stderr.split('\n')[0]).toContain(`with the program ${program}`)
+    expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'large', power: 'running' })
   })
 
   it('returns the node to service if the program crashes at each resize', async () => {
