@@ -23,7 +23,7 @@ const otherBuild = process.argv.slice(2).find((argument) => !argument.startsWith
 if (otherBuild === undefined) await promisify(execFile)(process.execPath, ['scripts/build.mjs'])
 const main = resolve(otherBuild ?? 'dist/cli/main.js')
 const cwd = await mkdtemp(join(tmpdir(), 'noderoll-start-'))
-const TEMPORAL_CLI = (await ensureTemporalCli()) ?? undefined
+const TEMPORAL_CLI = await ensureTemporalCli()
 const env = { PATH: process.env.PATH, HOME: cwd, XDG_STATE_HOME: cwd, TEMPORAL_CLI }
 const kubernetes = await embeddedControlPlane()
 const cluster = await startSimulatedCluster({

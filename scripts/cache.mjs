@@ -2,7 +2,7 @@
 // modules, because it also runs before `npm ci`.
 import { spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
-import { mkdir, mkdtemp, open, readFile, rename, rm, stat, utimes } from 'node:fs/promises'
+import { mkdir, mkdtemp, open, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -157,11 +157,16 @@ export async function condaInstall(name, version, folder, log) {
  * @param {string} version
  * @param {string} folder
  * @param {(line: string) => void} log
+ * @param {readonly string[]} [hashes] if given, pip accepts only a file with one of these SHA-256 hashes
  */
-export async function pipInstall(name, version, folder, log) {
+export async function pipInstall(name, version, folder, log, hashes = []) {
   log(`installing ${name} ${version} from PyPI`)
   const args = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '--no-input', '--no-deps']
-  await run('python3', [...args, '--target', folder, `${name}==${version}`])
+  // pip takes hashes only from a file.
+  const file = join(folder, 'requirements.txt')
+  await mkdir(folder, { recursive: true })
+  await writeFile(file, [`${name}==${version}`, ...hashes.map((hash) => `--hash=sha256:${hash}`)].join(' '))
+  await run('python3', [...args, '--target', folder, '--requirement', file])
 }
 
 /**

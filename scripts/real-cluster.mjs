@@ -26,7 +26,7 @@ export async function runIsolated(nodeArguments, upgrades, installMore) {
   try {
     await checkMachine()
     ensureInstalled()
-    if (!(await ensureTemporalCli())) throw new Error('it has no Temporal CLI; set TEMPORAL_CLI to its path')
+    await ensureTemporalCli()
     for (const upgrade of upgrades) await ensureClusterPrograms(upgrade)
   } catch (error) {
     console.error(`This machine cannot run the real cluster: ${error instanceof Error ? error.message : error}.`)

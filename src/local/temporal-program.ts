@@ -21,7 +21,7 @@ const CHECKSUMS: Checksums = {
 const PLATFORM = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`
 const RELEASES = 'https://github.com/temporalio/cli/releases/download'
 const SILENCE_MS = 30_000
-const HOW_TO_INSTALL =
+export const HOW_TO_INSTALL =
   'install it with "brew install temporal" or from https://temporal.io/setup, or set TEMPORAL_CLI to its path'
 
 /** Returns the path of the Temporal CLI. If it is missing and the user agrees, downloads it to the state folder. */
@@ -36,19 +36,33 @@ export async function temporalProgram(
   const folders = [own, ...(env.PATH ?? '').split(delimiter).filter(isAbsolute)]
   const found = folders.map((one) => join(one, 'temporal')).find(isProgram)
   if (found !== undefined) return found
-  const release = `${env.NODEROLL_TEMPORAL_RELEASES || RELEASES}/v${VERSION}`
-  const checksum = checksums[PLATFORM]
-  const question = `noderoll needs the Temporal CLI. Download it from ${release} to ${own}?`
-  if (checksum === undefined || !(await agrees(question))) {
+  const question = `noderoll needs the Temporal CLI. Download it from ${releaseOf(env)} to ${own}?`
+  if (checksums[PLATFORM] === undefined || !(await agrees(question))) {
     throw new NoderollError('usage', `the local server needs the program temporal; ${HOW_TO_INSTALL}`)
   }
   createPrivateFolder(own)
-  await install(release, checksum, own).catch((error: Error) => {
-    const why = error.cause instanceof Error ? error.cause.message : error.message
-    const message = `could not download the Temporal CLI from ${release}: ${why}; ${HOW_TO_INSTALL}`
-    throw new NoderollError('unreachable', message, { cause: error })
+  await downloadTemporal(own, env, checksums).catch(({ message, cause }: Error) => {
+    throw new NoderollError('unreachable', `${message}; ${HOW_TO_INSTALL}`, { cause })
   })
   return join(own, 'temporal')
+}
+
+/** Puts Temporal's own build of the CLI into a folder. `answerMs` limits the waits for a connection and a response. */
+export async function downloadTemporal(
+  folder: string,
+  env: Variables,
+  checksums: Checksums = CHECKSUMS,
+  answerMs: number = SILENCE_MS,
+): Promise<void> {
+  const release = releaseOf(env)
+  await install(release, checksums[PLATFORM], folder, answerMs).catch((error: Error) => {
+    const why = error.cause instanceof Error ? error.cause.message : error.message
+    throw new Error(`could not download the Temporal CLI from ${release}: ${why}`, { cause: error })
+  })
+}
+
+function releaseOf(env: Variables): string {
+  return `${env.NODEROLL_TEMPORAL_RELEASES || RELEASES}/v${VERSION}`
 }
 
 function isProgram(path: string): boolean {
@@ -62,9 +76,9 @@ function isProgram(path: string): boolean {
 }
 
 /** The names of the files come from .goreleaser.yml in temporalio/cli. */
-async function install(release: string, checksum: string, folder: string): Promise<void> {
+async function install(release: string, checksum: string | undefined, folder: string, answerMs: number): Promise<void> {
   const name = `temporal_cli_${VERSION}_${PLATFORM}.tar.gz`
-  const archive = await download(`${release}/${name}`)
+  const archive = await download(`${release}/${name}`, answerMs)
   if (createHash('sha256').update(archive).digest('hex') !== checksum) {
     throw new Error(`${name} does not match its checksum`)
   }
@@ -78,14 +92,14 @@ async function install(release: string, checksum: string, folder: string): Promi
   }
 }
 
-async function download(url: string): Promise<Buffer> {
+async function download(url: string, answerMs: number): Promise<Buffer> {
   const [{ Agent, fetch }, { connector }, { proxyFromVariables }] = await Promise.all([
     import('undici'),
     import('../providers/http/connector.js'),
     import('../providers/http/proxy-variables.js'),
   ])
-  const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), SILENCE_MS)
-  const dispatcher = new Agent({ connect, headersTimeout: SILENCE_MS, bodyTimeout: SILENCE_MS })
+  const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), answerMs)
+  const dispatcher = new Agent({ connect, headersTimeout: answerMs, bodyTimeout: SILENCE_MS })
   try {
     const response = await fetch(url, { dispatcher })
     if (!response.ok) throw new Error(`the server returned ${response.status}`)

@@ -18,9 +18,7 @@ describe('temporal.yaml, read by the Temporal CLI and by noderoll', () => {
   beforeAll(async () => {
     temporal = await realTemporal()
     bed = await CommandBed.open()
-    const found = await ensureTemporalCli()
-    if (found === null) throw new Error('there is no Temporal CLI')
-    cli = found
+    cli = await ensureTemporalCli()
   })
   afterAll(() => bed.close())
 

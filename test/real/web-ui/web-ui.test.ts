@@ -126,7 +126,6 @@ describe("a rollout in Temporal's Web UI", () => {
   })
 
   it('CKS-20 shows a cancel signal from the Temporal CLI, the pending cancellation, and the final result', async () => {
-    if (temporal.cli === undefined) throw new Error('there is no temporal command to send the signal with')
     const signal = ['workflow', 'signal', '--workflow-id', handle.workflowId, '--name', 'cancel']
 
     await run(temporal.cli, [...signal, '--address', temporal.address])

@@ -31,7 +31,6 @@ describe('search attributes', () => {
   }
 
   async function cli(namespace: string, ...words: string[]): Promise<string> {
-    if (temporal.cli === undefined) throw new Error('there is no temporal command')
     const { stdout } = await run(temporal.cli, [...words, ...['--address', temporal.address, '--namespace', namespace]])
     return stdout
   }

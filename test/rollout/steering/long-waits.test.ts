@@ -130,7 +130,7 @@ it('keeps a question, its approval and a soak through a worker crash and continu
     /^stage 1 of pool worker soaks until \S+ \S+Z; end the rollout with: noderoll cancel prod$/,
   )
   const update = ['workflow', 'update', 'execute', '--workflow-id', handle.workflowId, '--name', 'approve', '--input']
-  const again = await commands.runProgram(temporal.cli ?? 'temporal', [
+  const again = await commands.runProgram(temporal.cli, [
     ...update,
     JSON.stringify({ stage: question.stage, by: 'ops' }),
   ])

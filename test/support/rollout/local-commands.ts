@@ -5,9 +5,7 @@ import { runningDevServer } from '../../../src/local/dev-server.js'
 import { stopProcess } from '../../../src/local/processes.js'
 
 export async function temporalCli(): Promise<string> {
-  const path = await ensureTemporalCli()
-  if (path === null) throw new Error('This test needs the Temporal CLI')
-  return path
+  return ensureTemporalCli()
 }
 
 const stateIn = (home: string): string => join(home, '.local/state/noderoll')

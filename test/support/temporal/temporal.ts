@@ -23,23 +23,19 @@ export interface TemporalOptions {
 export interface TemporalAccess {
   address: string
   uiUrl: string | undefined
-  /**
-   * The path of the `temporal` command. Undefined if this command is not available and Temporal's SDK starts the
-   * server.
-   */
-  cli: string | undefined
+  /** The path of the `temporal` command. */
+  cli: string
 }
 
 export interface TemporalServer extends TemporalAccess {
-  /** The process of the server, which tests can pause, kill and restart. Undefined if the SDK manages the server. */
-  process: ManagedProcess | undefined
+  /** The process of the server, which tests can pause, kill and restart. */
+  process: ManagedProcess
   stop(options?: { keepLogs?: boolean }): Promise<void>
 }
 
 /** Starts a real Temporal dev server with precise timers and support for time skipping. */
 export async function startTemporal(options: TemporalOptions = {}): Promise<TemporalServer> {
   const cli = await ensureTemporalCli()
-  if (!cli) return await startBySdk(options)
   for (let attempt = 1; ; attempt++) {
     const processes = new ProcessGroup('temporal')
     try {
@@ -73,27 +69,6 @@ async function start(cli: string, options: TemporalOptions, processes: ProcessGr
     cli,
     process: server,
     stop: ({ keepLogs = false } = {}) => processes.stop({ keepFolder: keepLogs }),
-  }
-}
-
-async function startBySdk(options: TemporalOptions): Promise<TemporalServer> {
-  const { TestWorkflowEnvironment } = await import('@temporalio/testing')
-  const ui = options.ui ?? false
-  const uiPort = ui ? await freePort() : undefined
-  const environment = await TestWorkflowEnvironment.createLocal({
-    server: {
-      ip: '127.0.0.1',
-      ui,
-      ...(uiPort === undefined ? {} : { uiPort }),
-      extraArgs: extraArgs(options),
-    },
-  })
-  return {
-    address: environment.address,
-    uiUrl: uiPort === undefined ? undefined : `http://127.0.0.1:${uiPort}`,
-    cli: undefined,
-    process: undefined,
-    stop: () => environment.teardown(),
   }
 }
 
