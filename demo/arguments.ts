@@ -24,6 +24,8 @@ export interface DemoArguments {
 
 export const USAGE = `npm run demo -- [OPTION ...]
 
+Without options, the demo resizes six simulated worker nodes from small to large.
+
   --keep                    keep the cluster running, for your own init, plan and run.
                             The demo then rolls by itself only with --fail or --notice
   --two-clusters            with --keep: start the clusters staging and prod

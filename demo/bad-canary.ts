@@ -6,7 +6,6 @@ const CANARY = 'w-1'
 const HEALTHY_SECONDS = 4
 
 export const CANARY_SPEC: Partial<RolloutRequest> = {
-  pools: { worker: { offering: 'large', maxUnavailable: 2 } },
   stages: [{ nodes: 1, soak: '1h' }],
   onSoakFailure: 'undo',
   checkInterval: '2s',

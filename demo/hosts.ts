@@ -2,6 +2,7 @@ import { startSimulatedCluster } from '../simulation/cluster.js'
 import { ExampleRelease, type ExampleServices } from '../simulation/hosts/example-release.js'
 import type { SimulatedHosts } from '../simulation/hosts/simulated-hosts.js'
 import { startHosts } from '../test/support/ssh/start-hosts.js'
+import type { Cleanup } from './cleanup.js'
 import type { DemoMachines, DemoMachinesOptions } from './machines.js'
 
 const SERVICES = {
@@ -12,10 +13,13 @@ const SERVICES = {
 const HEALTH = { delay: 0.2, interval: 0.2, period: 0.5 }
 
 /** Starts hosts with a real systemd and a real SSH server. Small programs run instead of the Kubernetes services. */
-export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachines> {
+export async function sshHosts(options: DemoMachinesOptions, cleanup: Cleanup): Promise<DemoMachines> {
   const machines = await startSimulatedCluster({ ...options, kubelets: { leaseRenewMs: 1_000 } })
+  cleanup.add(() => machines.close())
   const names = machines.machines.map(({ name }) => name)
-  const [hosts, release] = await Promise.all([startHosts(names), ExampleRelease.create()])
+  const hosts = await cleanup.open(() => startHosts(names))
+  const release = await ExampleRelease.create()
+  cleanup.add(() => release.remove())
   await machines.kubelets.runOn(hosts.hosts)
   await release.install(servicesOf('1'))
   const started = hosts.hosts.map((host) =>
@@ -31,10 +35,6 @@ export async function sshHosts(options: DemoMachinesOptions): Promise<DemoMachin
     spec: {
       machines: { provider: 'ssh', ...inventoryOf(hosts), release: release.folder, serial_nodes: 2 },
       etcd: { provider: 'simulated', ...machines.access },
-    },
-    close: async () => {
-      await Promise.all([hosts.close(), release.remove()])
-      await machines.close()
     },
   }
 }

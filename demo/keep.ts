@@ -9,8 +9,8 @@ const FROM_SOURCE = [
   ...['--', fileURLToPath(new URL('../src/cli/main.ts', import.meta.url))],
 ]
 
-/** Lets the user work with the demo in another terminal, until Ctrl-C. */
-export async function keepRunning(asked: DemoArguments, options: Omit<TerminalOptions, 'program'>): Promise<void> {
+/** Lets the user work with the demo in another terminal. */
+export async function offerTerminal(asked: DemoArguments, options: Omit<TerminalOptions, 'program'>): Promise<void> {
   const { worlds, temporal } = options
   const terminal = await prepareTerminal({ ...options, program: FROM_SOURCE })
   // The demo's own worker serves `noderoll start`, whose spec names only a context.
@@ -28,7 +28,6 @@ ${commandsFor(asked, example)
 There, noderoll reaches only this demo. kubectl and temporal also work, if they are installed.
 More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
-  await untilCtrlC()
 }
 
 function commandsFor({ fail, notice, task, twoClusters }: DemoArguments, example: string): string[] {
@@ -37,19 +36,4 @@ function commandsFor({ fail, notice, task, twoClusters }: DemoArguments, example
   if (task !== null) return ['noderoll init', `noderoll plan --task ${task}`, `noderoll run --task ${task}`]
   if (twoClusters) return ['staging', 'prod'].map((name) => `noderoll init --context ${name} --file ${name}.yaml`)
   return ['noderoll init', `vi rollout.yaml    # ${example}`, 'noderoll plan', 'noderoll run']
-}
-
-function untilCtrlC(): Promise<void> {
-  return new Promise((resolve) => {
-    // Node.js ends a process that only waits for a promise. A timer keeps the process running.
-    const alive = setInterval(() => undefined, 60_000)
-    const stop = (): void => {
-      clearInterval(alive)
-      process.off('SIGINT', stop)
-      resolve()
-    }
-    // Do not use `process.once`, because it removes the listener before it calls the listener. If no listener is left,
-    // the library `signal-exit` ends the process on Ctrl-C.
-    process.on('SIGINT', stop)
-  })
 }

@@ -9,6 +9,7 @@ import { SIMULATED_LABELS } from '../src/providers/simulated/recognize.js'
 import type { RolloutRequest } from '../src/spec/schema.js'
 import type { Failure } from './arguments.js'
 import { CANARY_SPEC, failInSoak } from './bad-canary.js'
+import type { Cleanup } from './cleanup.js'
 import type { Variables } from './variables.js'
 
 export interface DemoMachinesOptions {
@@ -36,18 +37,18 @@ export interface DemoMachines {
   /** Tasks that the worker must be allowed to run. */
   readonly tasks?: readonly string[]
   readonly arm?: ArmCluster['arm']
-  close(): Promise<unknown>
 }
 
 const DELAYS = { stopMs: 800, changeMs: 200, startMs: 800, bootMs: 1_200 }
 
 /** Starts machines in the simulated cloud. */
-export async function simulatedMachines(options: DemoMachinesOptions): Promise<DemoMachines> {
+export async function simulatedMachines(options: DemoMachinesOptions, cleanup: Cleanup): Promise<DemoMachines> {
   const machines = await startSimulatedCluster({
     ...options,
     machine: { offering: 'small', rootDiskGiB: 50 },
     delays: DELAYS,
   })
+  cleanup.add(() => machines.close())
   const { cloud } = machines
   await labelNodes(machines, options.kubernetes)
   if (options.fail === 'start') {
@@ -57,22 +58,15 @@ export async function simulatedMachines(options: DemoMachinesOptions): Promise<D
   if (options.fail === 'capacity') {
     cloud.faults.add({ call: 'start', offering: 'large', count: null, effect: { kind: 'capacity' } })
   }
-  const stopCanary = options.fail === 'canary' ? failInSoak(machines, options.kubernetes) : null
+  if (options.fail === 'canary') cleanup.add(failInSoak(machines, options.kubernetes))
   return {
     url: machines.access.url,
     example: 'set offering: large',
     spec: {
       machines: { provider: 'simulated', ...machines.access },
       etcd: { provider: 'simulated', ...machines.access },
-      pools: {
-        control: { offering: 'medium' },
-        worker: { offering: 'large', rootDiskGiB: 80, maxUnavailable: 2 },
-      },
-      ...(stopCanary && CANARY_SPEC),
-    },
-    close: () => {
-      stopCanary?.()
-      return machines.close()
+      pools: { worker: { offering: 'large', maxUnavailable: 2 } },
+      ...(options.fail === 'canary' && CANARY_SPEC),
     },
   }
 }
@@ -86,8 +80,9 @@ async function labelNodes({ machines, access }: SimulatedCluster, kubernetes: Ku
 }
 
 /** Starts a simulated Azure with VMs. */
-export async function azureMachines(options: DemoMachinesOptions): Promise<DemoMachines> {
+export async function azureMachines(options: DemoMachinesOptions, cleanup: Cleanup): Promise<DemoMachines> {
   const machines = await startArmCluster({ ...options, delays: DELAYS })
+  cleanup.add(() => machines.close())
   const [, medium = '', large = ''] = machines.arm.nodes.state.offerings.map((offering) => offering.name)
   return {
     url: machines.etcd.url,
@@ -101,12 +96,11 @@ export async function azureMachines(options: DemoMachinesOptions): Promise<DemoM
         worker: { offering: large, rootDiskGiB: 128, maxUnavailable: 2 },
       },
     },
-    close: () => machines.close(),
   }
 }
 
 /** Starts a simulated Azure. The workers are the instances of a scale set. */
-export async function scaleSetMachines(options: DemoMachinesOptions): Promise<DemoMachines> {
+export async function scaleSetMachines(options: DemoMachinesOptions, cleanup: Cleanup): Promise<DemoMachines> {
   const { cluster, workers } = options
   const machines = await startArmCluster({
     ...options,
@@ -118,6 +112,7 @@ export async function scaleSetMachines(options: DemoMachinesOptions): Promise<De
       arm.addScaleSet({ name: 'w', resourceGroup, size, capacity: workers, node: { cluster }, properties })
     },
   })
+  cleanup.add(() => machines.close())
   const { arm } = machines
   const [, , large = ''] = arm.nodes.state.offerings.map((offering) => offering.name)
   return {
@@ -129,19 +124,20 @@ export async function scaleSetMachines(options: DemoMachinesOptions): Promise<De
       pools: { worker: { offering: large, maxSurge: 2 } },
     },
     arm,
-    close: () => machines.close(),
   }
 }
 
 /** Starts a simulated CloudStack with a cluster of its Kubernetes Service. */
-export async function cloudStackMachines(options: DemoMachinesOptions): Promise<DemoMachines> {
+export async function cloudStackMachines(options: DemoMachinesOptions, cleanup: Cleanup): Promise<DemoMachines> {
   const machines = await startSimulatedCluster({
     ...options,
     machine: { offering: 'small', rootDiskGiB: 50 },
     delays: DELAYS,
   })
+  cleanup.add(() => machines.close())
   const cloudStack = new SimulatedCloudStack(machines.cloud, { scanMs: 500 })
   await cloudStack.start()
+  cleanup.add(() => cloudStack.close())
   return {
     url: machines.access.url,
     variables: cloudStack.environment,
@@ -150,10 +146,6 @@ export async function cloudStackMachines(options: DemoMachinesOptions): Promise<
       machines: { provider: 'cloudstack', cluster: options.cluster },
       etcd: { provider: 'simulated', ...machines.access },
       pools: { control: { offering: 'medium' }, worker: { offering: 'large', rootDiskGiB: 80 } },
-    },
-    close: async () => {
-      await cloudStack.close()
-      await machines.close()
     },
   }
 }

@@ -6,25 +6,16 @@ import { EXIT } from '../src/cli/output/exit-codes.js'
 import { workflowPage } from '../src/client/web-ui.js'
 import { Agents } from '../test/support/notices/agents.js'
 import { waitUntil } from '../test/support/wait.js'
-import type { DemoWorld } from './world.js'
-
-export interface NoticeDemo {
-  readonly world: DemoWorld
-  readonly client: Client
-  readonly uiUrl: string
-  /** The demo runs these functions at its end, the last one first. */
-  readonly ends: (() => Promise<unknown>)[]
-  say(...lines: string[]): void
-}
+import type { Stage } from './stage.js'
 
 /** Deletes an instance as an autoscaler would, and shows that noderoll drains its node first. Returns the exit code. */
-export async function showNotice({ world, client, uiUrl, ends, say }: NoticeDemo): Promise<number> {
-  const { arm, kubernetes } = world
+export async function showNotice({ worlds, client, temporal, cleanup, say }: Stage): Promise<number> {
+  const [{ arm, kubernetes }] = worlds
   if (arm === undefined) throw new Error('--notice goes with --provider azure-vmss')
   const events = await SimulatedScheduledEvents.start(arm)
   const agents = new Agents(events, kubernetes)
   const api = new KubeApi(kubernetes)
-  ends.push(async () => {
+  cleanup.add(async () => {
     await agents.stop()
     await events.close()
     api.close()
@@ -42,7 +33,8 @@ export async function showNotice({ world, client, uiUrl, ends, say }: NoticeDemo
   arm.scaleSets.deleteInstances('w', [1])
   say(`Another client deletes the instance of ${node}. Azure waits up to 15 minutes`)
   const workflowId = await waitUntil(() => noticeWorkflow(client), { for: 'the workflow of the notice' })
-  say("noderoll drains the node. Follow it in Temporal's Web UI:", workflowPage(uiUrl, 'default', workflowId), '')
+  const webUi = workflowPage(`${temporal.uiUrl}`, temporal.namespace, workflowId)
+  say("noderoll drains the node. Follow it in Temporal's Web UI:", webUi, '')
   const result: NoticeResult = await client.workflow.getHandle(workflowId).result()
   say(`Azure has deleted the instance. The result of the workflow: ${JSON.stringify(result)}`)
   return result.drain === 'drained' ? EXIT.done : EXIT.failed

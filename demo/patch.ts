@@ -2,6 +2,7 @@ import { startSimulatedCluster } from '../simulation/cluster.js'
 import type { ExamplePackage } from '../simulation/hosts/packages/package-format.js'
 import { startHosts } from '../test/support/ssh/start-hosts.js'
 import { startRepository } from '../test/support/ssh/start-repository.js'
+import type { Cleanup } from './cleanup.js'
 import { inventoryOf } from './hosts.js'
 import type { DemoMachines, DemoMachinesOptions } from './machines.js'
 
@@ -18,11 +19,12 @@ const UPDATES: readonly ExamplePackage[] = [
 ]
 
 /** Starts hosts with a real systemd and a real apt. Their repository has updates, which are empty packages. */
-export async function hostsToPatch(options: DemoMachinesOptions): Promise<DemoMachines> {
+export async function hostsToPatch(options: DemoMachinesOptions, cleanup: Cleanup): Promise<DemoMachines> {
   const machines = await startSimulatedCluster({ ...options, kubelets: { leaseRenewMs: 1_000 } })
-  const hosts = await startHosts(machines.machines.map(({ name }) => name))
+  cleanup.add(() => machines.close())
+  const hosts = await cleanup.open(() => startHosts(machines.machines.map(({ name }) => name)))
   await machines.kubelets.runOn(hosts.hosts)
-  const repository = await startRepository(hosts, 'apt')
+  const repository = await cleanup.open(() => startRepository(hosts, 'apt'))
   await repository.publish(INSTALLED)
   const names = INSTALLED.map(({ name }) => name)
   await Promise.all(hosts.hosts.map((host) => repository.installOn(host, names)))
@@ -36,10 +38,6 @@ export async function hostsToPatch(options: DemoMachinesOptions): Promise<DemoMa
       machines: { provider: 'ssh', ...inventoryOf(hosts), serial_nodes: 2 },
       etcd: { provider: 'simulated', ...machines.access },
       task: 'patch',
-    },
-    close: async () => {
-      await Promise.all([repository.close(), hosts.close()])
-      await machines.close()
     },
   }
 }

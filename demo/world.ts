@@ -1,13 +1,12 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { ArmCloud } from '../simulation/arm/arm-cloud.js'
-import { KubeApi, type KubeApiAccess, type KubeObject } from '../simulation/kube-api.js'
+import { KubeApi, type KubeApiAccess } from '../simulation/kube-api.js'
 import { createWorkloads } from '../simulation/workloads.js'
 import type { Access } from '../src/core/access/access.js'
 import type { RolloutRequest } from '../src/spec/schema.js'
 import { embeddedApi, realApi } from './api.js'
+import { isReady, PODS } from './applications.js'
 import { type DemoArguments, isForPractice } from './arguments.js'
+import { Cleanup } from './cleanup.js'
 import { sshHosts } from './hosts.js'
 import { azureMachines, cloudStackMachines, scaleSetMachines, simulatedMachines } from './machines.js'
 import { hostsToPatch } from './patch.js'
@@ -56,12 +55,24 @@ export function sizesOf(asked: DemoArguments, workers: number): [DemoSize, ...De
 
 /** Starts a Kubernetes API with machines, kubelets and workloads. */
 export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
+  const cleanup = new Cleanup()
+  try {
+    return await startParts(size, cleanup)
+  } catch (error) {
+    await cleanup.run().catch(console.error)
+    throw error
+  }
+}
+
+async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> {
   const { cluster, fail, kubernetes, provider } = size
-  const folder = await mkdtemp(join(tmpdir(), 'noderoll-demo-'))
+  const folder = await cleanup.folder()
   const api = await (kubernetes === 'real' ? realApi() : embeddedApi(folder))
+  cleanup.add(() => api.stop())
   const start = size.task === 'patch' ? hostsToPatch : MACHINES[provider]
-  const machines = await start({ ...size, kubernetes: api.access, folder })
+  const machines = await start({ ...size, kubernetes: api.access, folder }, cleanup)
   const client = new KubeApi(api.access)
+  cleanup.add(() => client.close())
   await createWorkloads({ kubernetes: api.access, gracePeriodSeconds: 1 })
   await workloadsReady(client)
   if (fail === 'drain') {
@@ -80,16 +91,12 @@ export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
       kubernetes: { kubeconfig: api.kubeconfigFile },
       ...machines.spec,
       rollout: true,
-      drain: { timeout: fail === 'drain' ? '15s' : '2m' },
+      // `noderoll init` also writes `startFirst`. It would satisfy the budget that must block the drain.
+      drain: fail === 'drain' ? { timeout: '15s' } : { timeout: '2m', startFirst: 'auto' },
       verify: { settle: '1s' },
       workloads: { timeout: '1m' },
     },
-    stop: async () => {
-      client.close()
-      await machines.close()
-      await api.stop()
-      await rm(folder, { recursive: true, force: true })
-    },
+    stop: () => cleanup.run(),
   }
 }
 
@@ -97,14 +104,9 @@ export async function startDemoWorld(size: DemoSize): Promise<DemoWorld> {
 async function workloadsReady(api: KubeApi): Promise<void> {
   const deadline = performance.now() + 60_000
   for (;;) {
-    const pods = await api.list('/api/v1/namespaces/shop/pods')
+    const pods = await api.list(PODS)
     if (pods.length > 0 && pods.every(isReady)) return
     if (performance.now() > deadline) throw new Error('the workloads of the demo did not become ready in 60 s')
     await new Promise((resolve) => setTimeout(resolve, 200))
   }
-}
-
-function isReady({ status }: KubeObject): boolean {
-  const conditions: { type: string; status: string }[] = status?.conditions ?? []
-  return conditions.some((one) => one.type === 'Ready' && one.status === 'True')
 }

@@ -1,11 +1,23 @@
 // `npm run demo` works on a fresh checkout: it installs the npm packages, starts all servers and runs a rollout.
 import { spawn } from 'node:child_process'
+import { parseArgs } from 'node:util'
 import { ensureInstalled, ROOT } from './install.mjs'
+
+const args = process.argv.slice(2)
+// The demo checks its other options itself, but it can start only after the downloads.
+const { provider, help } = parseArgs({ args, options: { provider: { type: 'string' } }, strict: false }).values
+const isLinux = process.platform === 'linux'
+if (provider === 'ssh' && !help && !(isLinux && process.getuid?.() === 0)) {
+  console.error('This demo needs root on Linux, because its hosts are Linux namespaces.')
+  if (isLinux) console.error(`Run it as root:  sudo env "PATH=$PATH" npm run demo -- ${args.join(' ')}`)
+  console.error('The resize needs no root:  npm run demo')
+  process.exit(2)
+}
 
 ensureInstalled()
 
 // The demo is written in TypeScript, so run it with `tsx` in a child process.
-const child = spawn(process.execPath, ['--import', 'tsx', 'demo/main.ts', ...process.argv.slice(2)], {
+const child = spawn(process.execPath, ['--import', 'tsx', 'demo/main.ts', ...args], {
   cwd: ROOT,
   stdio: 'inherit',
 })

@@ -6,8 +6,7 @@ import { chromium } from 'playwright-core'
 import { ROOT } from './install.mjs'
 import { ensureChromium } from './programs/chromium.mjs'
 
-/** This demo changes one setting, so its change fits in one line. */
-const DEMO = ['scripts/demo.mjs', '--provider', 'azure-vmss']
+const DEMO = ['scripts/demo.mjs']
 const SIZE = { cols: 100, rows: 40 }
 const PICTURE = 'docs/images/terminal.png'
 /** The first four colours of a terminal: black, red, green and yellow. */

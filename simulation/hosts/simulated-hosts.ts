@@ -163,8 +163,7 @@ export class SimulatedHosts {
     packages: string | null,
     options: HostOptions = {},
   ): Promise<SimulatedHosts> {
-    if (process.platform !== 'linux' || process.getuid?.() !== 0)
-      throw new Error('the simulated hosts are Linux namespaces, which need root; run this command with sudo on Linux')
+    requireRoot()
     const hosts = new SimulatedHosts(await mkdtemp(join(tmpdir(), 'noderoll-hosts-')), packages, options)
     try {
       await hosts.script('network', hosts.ownAddress)
@@ -230,6 +229,11 @@ export class SimulatedHosts {
       KUBELETS: this.#options.kubelets ? 'yes' : '',
     }
   }
+}
+
+export function requireRoot(): void {
+  if (process.platform !== 'linux' || process.getuid?.() !== 0)
+    throw new Error('the simulated hosts are Linux namespaces, which need root; run this command with sudo on Linux')
 }
 
 /** Returns the first three numbers of a network that no other set of hosts uses. */

@@ -1,0 +1,19 @@
+import type { DemoArguments } from './arguments.js'
+
+/** Names other demos. Commands of noderoll would not work, because the cluster ends with this demo. */
+export function sayNext({ fail, provider }: DemoArguments): string {
+  const same = `${provider === 'simulated' ? '' : `--provider ${provider} `}--fail ${fail}`
+  const demos: (readonly [options: string, purpose: string])[] = [
+    fail === null
+      ? ['--fail start', 'See a broken machine stop the rollout']
+      : [`${same} --keep`, 'Inspect this failure yourself'],
+    ['--keep', "Roll it yourself, with Temporal's Web UI"],
+    ['--help', 'List the other failures, clouds and jobs'],
+  ]
+  const width = Math.max(...demos.map(([, purpose]) => purpose.length))
+  return [
+    'Try next:',
+    ...demos.map(([options, purpose]) => `  ${purpose.padEnd(width)}   npm run demo -- ${options}`),
+    'For your own cluster, read docs/getting-started.md.',
+  ].join('\n')
+}

@@ -1,0 +1,33 @@
+import { createOutput } from '../src/cli/output/output.js'
+import { planText } from '../src/cli/output/plan-text.js'
+import { exitCodeOf, sayError } from '../src/cli/output/say-error.js'
+import { followRollout } from '../src/cli/session/follow-rollout.js'
+import { NoderollClient } from '../src/client/noderoll-client.js'
+import { NoderollError } from '../src/client/noderoll-error.js'
+import { workflowPage } from '../src/client/web-ui.js'
+import { progressTab } from '../src/core/monitoring/progress-tab.js'
+import { type Stage, TASK_QUEUE } from './stage.js'
+
+/** Prints the plan, and rolls. Returns the exit code of the rollout, also if it fails. */
+export async function showRollout({ worlds: [{ spec }], client, temporal, ended, say }: Stage): Promise<number> {
+  const noderoll = new NoderollClient({ client, taskQueue: TASK_QUEUE })
+  const output = createOutput('text')
+  const plan = await noderoll.planRollout(spec)
+  say('The plan. Its duration is for real machines; the simulated ones need seconds each.', '')
+  output.answer(plan, (one) => `${planText(one)}\n`)
+
+  const rollout = await noderoll.startRollout(spec, { by: 'npm run demo' })
+  const webUi = progressTab(workflowPage(`${temporal.uiUrl}`, temporal.namespace, rollout.workflowId), rollout.runId)
+  say("The rollout has started. Follow it in Temporal's Web UI:", webUi, '')
+  // After Ctrl-C, noderoll notes that the rollout continues. Here, it ends with the demo.
+  const note = (text: string): void => (ended.aborted ? undefined : output.note(text))
+  const code = await followRollout(rollout, { ...output, note }).catch((error: unknown) => {
+    if (!(error instanceof NoderollError) || error.result === null) throw error
+    console.error(sayError(error))
+    return exitCodeOf(error)
+  })
+  ended.throwIfAborted()
+  console.log()
+  say(`The rollout ended with exit code ${code}`)
+  return code
+}

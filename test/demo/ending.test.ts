@@ -1,0 +1,76 @@
+import { spawn } from 'node:child_process'
+import { chmod, cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { ROOT } from '../../scripts/install.mjs'
+import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
+import { CommandProcess } from '../support/rollout/command.js'
+
+const NOBODY = 65534
+let folder: string
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'noderoll-ending-'))
+})
+afterEach(() => rm(folder, { recursive: true }))
+
+async function startDemo(args: readonly string[], more: NodeJS.ProcessEnv = {}): Promise<CommandProcess> {
+  const TEMPORAL_CLI = join(folder, 'temporal')
+  await writeFile(TEMPORAL_CLI, `#!/bin/sh\necho $$ > "$0.pid"\nexec "${await ensureTemporalCli()}" "$@"`, {
+    mode: 0o755,
+  })
+  const env = { ...process.env, TMPDIR: folder, TEMPORAL_CLI, ...more }
+  const demo = new CommandProcess(
+    spawn(process.execPath, ['--import', 'tsx', 'demo/main.ts', ...args], { cwd: ROOT, env }),
+  )
+  onTestFinished(() => demo.kill())
+  return demo
+}
+
+async function temporalPid(): Promise<number> {
+  return Number(await readFile(join(folder, 'temporal.pid'), 'utf8'))
+}
+
+async function expectNothingLeft(): Promise<void> {
+  const pid = await temporalPid()
+  expect(() => process.kill(pid, 0)).toThrow('ESRCH')
+  expect((await readdir(folder)).filter((name) => name.startsWith('noderoll-'))).toEqual([])
+}
+
+it('a demo that needs root says so before it installs anything', async () => {
+  for (const file of ['scripts/demo.mjs', 'scripts/install.mjs']) await cp(join(ROOT, file), join(folder, file))
+  await cp(process.execPath, join(folder, 'node'))
+  await chmod(folder, 0o755)
+  const options = { cwd: folder, env: { PATH: folder }, ...(process.getuid?.() === 0 && { uid: NOBODY }) }
+  const demo = new CommandProcess(spawn('node', ['scripts/demo.mjs', '--task', 'patch', '--provider=ssh'], options))
+
+  expect(await demo.ended).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining('needs root on Linux') })
+})
+
+it('a kept demo cleans up and exits if its hosts do not start', async () => {
+  await writeFile(join(folder, 'ssh-keygen'), '#!/bin/sh\necho no key >&2\nexit 1', { mode: 0o755 })
+  const demo = await startDemo(['--keep', '--provider', 'ssh'], { PATH: `${folder}:${process.env.PATH}` })
+
+  expect(await demo.ended).toMatchObject({ code: 1, stderr: expect.stringMatching(/no key|need root/) })
+  await expectNothingLeft()
+})
+
+it('a kept demo cleans up and exits if its Temporal server dies', async () => {
+  const demo = await startDemo(['--keep'])
+  await demo.said('Everything keeps running')
+  process.kill(await temporalPid(), 'SIGKILL')
+
+  expect(await demo.ended).toMatchObject({ code: 1, stderr: expect.stringContaining('Temporal server has stopped') })
+  await expectNothingLeft()
+})
+
+it('Ctrl-C during the rollout ends the demo, which does not claim that the rollout continues', async () => {
+  const demo = await startDemo([])
+  await demo.said(/resize 6 nodes.*The rollout has started.*drain/s)
+  demo.signal('SIGINT')
+
+  expect(await demo.ended).toMatchObject({ code: 130, stderr: 'noderoll: interrupted\n' })
+  expect(demo.stdout).not.toContain('stayed up')
+  await expectNothingLeft()
+})

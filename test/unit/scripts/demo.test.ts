@@ -1,0 +1,32 @@
+import { setImmediate as later } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { demoArguments } from '../../../demo/arguments.js'
+import { Cleanup } from '../../../demo/cleanup.js'
+import { sayNext } from '../../../demo/next.js'
+import { DEMOS } from '../../../scripts/suites.mjs'
+
+it.each([...DEMOS, '--provider azure-vm --fail drain'])('the demo "%s" names valid demos to try next', (options) => {
+  const next = sayNext(demoArguments(options.match(/\S+/g) ?? [])).match(/(?<=npm run demo -- ).*/g)
+
+  expect(next?.map((one) => demoArguments(one.split(' ')))).toHaveLength(3)
+})
+
+it('the cleanup stops the last part first, and continues after an error', async () => {
+  const cleanup = new Cleanup()
+  const stopped: string[] = []
+  cleanup.add(() => stopped.push('first'))
+  cleanup.add(() => Promise.reject(new Error('busy')))
+  cleanup.add(() => stopped.push('last'))
+
+  await expect(cleanup.run()).rejects.toThrow('busy')
+  expect(stopped).toEqual(['last', 'first'])
+})
+
+it('the cleanup also stops a part that is still starting', async () => {
+  const cleanup = new Cleanup()
+  const stopped: string[] = []
+  const starting = cleanup.open(() => later({ close: () => stopped.push('slow') }))
+
+  await Promise.all([cleanup.run(), expect(starting).rejects.toThrow('has ended')])
+  expect(stopped).toEqual(['slow'])
+})
