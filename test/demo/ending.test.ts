@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { chmod, cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
@@ -20,6 +20,10 @@ async function startDemo(args: readonly string[], more: NodeJS.ProcessEnv = {}):
   await writeFile(TEMPORAL_CLI, `#!/bin/sh\necho $$ > "$0.pid"\nexec "${await ensureTemporalCli()}" "$@"`, {
     mode: 0o755,
   })
+  // Without its usual cache, tsx would compile the whole project for each test.
+  const cache = `tsx-${process.geteuid?.()}`
+  await mkdir(join(tmpdir(), cache), { recursive: true })
+  await symlink(join(tmpdir(), cache), join(folder, cache))
   const env = { ...process.env, TMPDIR: folder, TEMPORAL_CLI, ...more }
   const demo = new CommandProcess(
     spawn(process.execPath, ['--import', 'tsx', 'demo/main.ts', ...args], { cwd: ROOT, env }),
