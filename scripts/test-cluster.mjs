@@ -5,11 +5,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DISRUPTIVE_UPGRADE, UPGRADE } from './programs/cluster-programs.mjs'
 import { installPackage } from './programs/installed-package.mjs'
-import { ensureKubeadmPrograms } from './programs/kubeadm/programs.mjs'
+import { ensureKubeadmPrograms, NEWEST_UPGRADE } from './programs/kubeadm/programs.mjs'
 import { runIsolated } from './real-cluster.mjs'
 
 const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet.test.ts']
-const KUBEADM_FILES = ['test/cluster/kubeadm.test.ts', 'test/cluster/kubeadm-settings.test.ts']
+const KUBEADM_UPGRADES = {
+  'test/cluster/kubeadm.test.ts': UPGRADE,
+  'test/cluster/kubeadm-settings.test.ts': UPGRADE,
+  'test/cluster/kubeadm-newest.test.ts': NEWEST_UPGRADE,
+}
 const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
 
 const args = process.argv.slice(2).map((arg) => (arg === '--all' ? 'test/cluster/' : arg))
@@ -18,10 +22,13 @@ const folder = await mkdtemp(join(tmpdir(), 'noderoll-installed-'))
 try {
   process.exitCode = await runIsolated(
     ['scripts/test.mjs', ...OPTIONS, ...(named.length > 0 ? [] : DEFAULT_FILES), ...args],
-    named.every((file) => DEFAULT_FILES.includes(file)) ? [UPGRADE] : [UPGRADE, DISRUPTIVE_UPGRADE],
+    named.every((file) => DEFAULT_FILES.includes(file) || file in KUBEADM_UPGRADES)
+      ? [UPGRADE]
+      : [UPGRADE, DISRUPTIVE_UPGRADE],
     async () => {
-      if (!named.some((path) => KUBEADM_FILES.some((file) => file.startsWith(path)))) return
-      await ensureKubeadmPrograms()
+      const chosen = Object.entries(KUBEADM_UPGRADES).filter(([file]) => named.some((path) => file.startsWith(path)))
+      if (chosen.length === 0) return
+      for (const [, upgrade] of chosen) await ensureKubeadmPrograms(upgrade)
       process.env.NODEROLL_TEST_INSTALLED = await installPackage(folder)
     },
   )

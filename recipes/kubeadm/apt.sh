@@ -32,9 +32,9 @@ offered_version() {
 
 download_packages() { apt_install --download-only "$@"; }
 
-# unpack_kubeadm LISTS FOLDER
-unpack_kubeadm() (
-  cd "$2" && apt_in "$1" apt-get -q download "kubeadm=$(offered_version "$1" kubeadm)" && dpkg-deb --extract kubeadm_*.deb .
+# unpack_package LISTS FOLDER NAME
+unpack_package() (
+  cd "$2" && apt_in "$1" apt-get -q download "$3=$(offered_version "$1" "$3")" && dpkg-deb --extract "$3"_*.deb .
 )
 
 # Installs downloaded packages, and holds them, as kubeadm's manual does.

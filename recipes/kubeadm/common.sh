@@ -22,6 +22,7 @@ fail() {
   exit 1
 }
 
+warn() { echo "noderoll-warning: $*"; }
 has() { command -v "$1" >/dev/null; }
 joined() { awk -v between="$1" '{ printf "%s%s", (NR > 1 ? between : ""), $0 }'; }
 now() { date +%s; }
@@ -88,6 +89,19 @@ read_repository() {
   done
 }
 
+# fetch_program NAME LISTS: provides DOWNLOADS/NAME-VERSION, and installs nothing.
+fetch_program() {
+  fetched=$DOWNLOADS/$1-$VERSION
+  [ ! -x "$fetched" ] || return 0
+  mkdir -p "$DOWNLOADS" "$WORK/package/usr/bin"
+  find "$DOWNLOADS" -maxdepth 1 -name "$1-*" ! -path "$fetched" -delete
+  if [ "$(installed_version "$1")" = "$VERSION" ]; then
+    cp "$(command -v "$1")" "$WORK/package/usr/bin"
+  else
+    unpack_package "$2" "$WORK/package" "$1" >&2
+  fi && sync "$WORK/package/usr/bin/$1" && mv "$WORK/package/usr/bin/$1" "$fetched"
+}
+
 # Moves the host to the repository of the new minor version, from which its later patch versions come.
 switch_repository() {
   for file in $(versioned_sources); do
@@ -104,3 +118,4 @@ if has dnf && rpm --quiet -q kubeadm; then . ./dnf.sh; else . ./apt.sh; fi
 . ./etcd.sh
 . ./kubeadm.sh
 . ./settings.sh
+. ./kubelet.sh

@@ -24,12 +24,12 @@ offered_version() {
 
 download_packages() { dnf_in "$DOWNLOADS" install --downloadonly $(with_versions "$@"); }
 
-unpack_kubeadm() (
-  package=kubeadm-$(offered_version "$1" kubeadm)
+unpack_package() (
+  package=$3-$(offered_version "$1" "$3")
   dnf_in "$1" install --downloadonly "$package" || exit
   file=$(find "$1/cache" -name "$package.*.rpm" | head -n 1)
   # dnf copies nothing from a repository on the host.
-  : "${file:=$(dnf_in "$1" -q repoquery --location "$package.$(rpm -q --queryformat '%{ARCH}' kubeadm)" | sed 's|^file://||; s/%3[aA]/:/g; q')}"
+  : "${file:=$(dnf_in "$1" -q repoquery --location "$package.$(rpm -q --queryformat '%{ARCH}' "$3")" | sed 's|^file://||; s/%3[aA]/:/g; q')}"
   rpm2archive - <"$file" | tar -xzf - -C "$2"
 )
 

@@ -26,18 +26,6 @@ dry_run() {
   as_kubeadm timeout --verbose 100 unshare --mount sh -c 'mount --bind "$2" "$1" && shift 2 && exec "$@"' sh "$@"
 }
 
-# fetch_kubeadm LISTS: provides NEW_KUBEADM, and installs nothing.
-fetch_kubeadm() {
-  [ ! -x "$NEW_KUBEADM" ] || return 0
-  mkdir -p "$DOWNLOADS" "$WORK/package/usr/bin"
-  find "$DOWNLOADS" -maxdepth 1 -name 'kubeadm-*' ! -path "$NEW_KUBEADM" -delete
-  if [ "$(installed_version kubeadm)" = "$VERSION" ]; then
-    cp "$(command -v kubeadm)" "$WORK/package/usr/bin"
-  else
-    unpack_kubeadm "$1" "$WORK/package" >&2
-  fi && sync "$WORK/package/usr/bin/kubeadm" && mv "$WORK/package/usr/bin/kubeadm" "$NEW_KUBEADM"
-}
-
 # settings_for_init VERSION: prints the cluster's settings for the commands that do not read them from the cluster.
 settings_for_init() {
   printf '%s\n' "$CLUSTER_CONFIGURATION" | sed "s/^kubernetesVersion:.*/kubernetesVersion: v$1/"

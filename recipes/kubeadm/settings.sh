@@ -5,6 +5,8 @@
 # same layout, however a person has written the file. `kubeadm upgrade diff` would ignore patches, etcd and the kubelet.
 
 KUBELET_FILE=/var/lib/kubelet/config.yaml
+# That file as kubeadm will write it.
+NEXT_KUBELET_FILE=$WORK/kubelet.yaml
 # The name contains the version, so that the consent does not apply to next year's settings.
 GIVEN_UP=/etc/kubernetes/kubeadm-drop-$VERSION
 MOST_NAMES=350
@@ -42,7 +44,7 @@ lost_settings() (
   for component in $(! is_control_node || components); do
     cp "$MANIFESTS/$component.yaml" "$before/patches/${component}zzzz+merge.yaml" || exit
   done
-  write_files "$1" "$after" && write_files "$1" "$before" || exit
+  write_files "$1" "$after" && write_files "$1" "$before" && cp "$after/kubelet.yaml" "$NEXT_KUBELET_FILE" || exit
   for file in "$after"/*.yaml; do
     component=$(basename "$file" .yaml)
     awk -f settings.awk "$file" >"$after/list" && awk -f settings.awk "$before/$component.yaml" >"$before/list" || exit

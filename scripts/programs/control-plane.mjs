@@ -95,14 +95,7 @@ async function pinned() {
     return found
   }
   const kubernetes = version(/^\s*k8s\.io\/kubernetes (v\S+)/m)
-  const [major, minor] = kubernetes.slice(1).split('.')
-  // Set the version with linker flags. Without them, the server reports v0.0.0-master+$Format:%H$, which kubectl cannot
-  // parse.
-  const facts = { gitVersion: kubernetes, gitMajor: major, gitMinor: minor, gitTreeState: 'clean' }
-  const versions = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'].flatMap((path) =>
-    Object.entries(facts).map(([name, value]) => `-X ${path}.${name}=${value}`),
-  )
-  const ldflags = ['-s', '-w', ...versions].join(' ')
+  const ldflags = linkerFlags(kubernetes)
   return {
     kubernetes,
     etcd: version(/^\s*go\.etcd\.io\/etcd\/server\/v3 (v\S+)/m),
@@ -110,6 +103,19 @@ async function pinned() {
     ldflags,
     hash: createHash('sha256').update(mod).update(sum).update(ldflags),
   }
+}
+
+/**
+ * Without these flags, a program of Kubernetes reports v0.0.0-master+$Format:%H$, which kubectl cannot parse.
+ * @param {string} kubernetes such as v1.36.0
+ */
+export function linkerFlags(kubernetes) {
+  const [major, minor] = kubernetes.slice(1).split('.')
+  const facts = { gitVersion: kubernetes, gitMajor: major, gitMinor: minor, gitTreeState: 'clean' }
+  const versions = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'].flatMap((path) =>
+    Object.entries(facts).map(([name, value]) => `-X ${path}.${name}=${value}`),
+  )
+  return ['-s', '-w', ...versions].join(' ')
 }
 
 /**

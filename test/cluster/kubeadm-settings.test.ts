@@ -215,6 +215,7 @@ describe('an upgrade of a cluster with edited files', { timeout: HOUR_MS }, () =
 
   it('finds no lost setting in the files of the new kubeadm', async () => {
     // Without a running kubelet, a host is due although it has the new version.
-    for (const host of cluster.nodes) expect(await check(host, 'systemctl stop kubelet')).toMatch(/^outdated: /)
+    for (const host of cluster.nodes)
+      expect(await check(host, 'systemctl stop kubelet')).toMatch(/no kubelet runs on the host\noutdated: /)
   })
 })

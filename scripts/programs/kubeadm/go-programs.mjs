@@ -1,9 +1,11 @@
 // Builds the programs of the kubeadm cluster that Debian and conda-forge do not have in the versions that kubeadm names.
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { run } from '../../cache.mjs'
 import { cached } from '../cluster-programs.mjs'
-import { findGo } from '../control-plane.mjs'
+import { findGo, linkerFlags } from '../control-plane.mjs'
+
+const KUBERNETES = 'kubeadm kubelet kubectl kube-apiserver kube-controller-manager kube-scheduler kube-proxy'.split(' ')
 
 /** The plugins that kubeadm's Corefile uses. All plugins together would need minutes more. */
 const DNS_PLUGINS = 'cache errors forward health kubernetes loadbalance loop metrics ready reload'.split(' ')
@@ -26,6 +28,23 @@ func main() {
 	<-running.Done()
 }
 `
+
+/**
+ * @param {string} version such as 1.35.12
+ * @returns {Promise<string>} the folder with the programs
+ */
+export function buildKubernetes(version) {
+  return inEmptyModule('kubernetes', version, async (go) => {
+    const module = `k8s.io/kubernetes@v${version}`
+    const { GoMod } = JSON.parse(await go('list', '-m', '-json', module))
+    // The module lacks its folder `staging`. Each part of it is a module of its own, with the major version 0.
+    const parts = (await readFile(GoMod, 'utf8')).match(/\S+(?= => \.\/staging)/g) ?? []
+    const replaced = parts.map((part) => `-replace=${part}=${part}@${version.replace(/^1/, 'v0')}`)
+    await go('mod', 'edit', `-require=${module}`, ...replaced)
+    const targets = KUBERNETES.map((name) => `k8s.io/kubernetes/cmd/${name}`)
+    await go('build', '-trimpath', `-ldflags=${linkerFlags(`v${version}`)}`, '-o', '.', ...targets)
+  })
+}
 
 /** @param {string} version such as 3.6.5 */
 export function buildEtcd(version) {
@@ -56,21 +75,33 @@ export function buildPause() {
 }
 
 /**
- * Builds in an empty module, because `go install` refuses modules with `replace` lines, as those of etcd.
  * @param {string} name
  * @param {string} version
  * @param {{ module?: string, source?: string, target?: string }} what
  * @returns {Promise<string>} the path of the program
  */
 async function build(name, version, { module, source, target = '.' }) {
-  const folder = await cached(`${name}-${version}`, async (cwd) => {
-    console.error(`building ${name} ${version} once`)
-    const go = await findGo('1.24', console.error)
-    const options = { cwd, env: { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '-mod=mod' } }
-    await run(go, ['mod', 'init', 'program'], options)
+  const folder = await inEmptyModule(name, version, async (go, cwd) => {
     if (source) await writeFile(join(cwd, 'main.go'), source)
-    if (module) await run(go, ['get', module], options)
-    await run(go, ['build', '-trimpath', '-ldflags=-s -w', '-o', name, target], options)
+    if (module) await go('get', module)
+    await go('build', '-trimpath', '-ldflags=-s -w', '-o', name, target)
   })
   return join(folder, name)
+}
+
+/**
+ * `go install` refuses modules with `replace` lines, as those of etcd and Kubernetes.
+ * @param {string} name
+ * @param {string} version
+ * @param {(go: (...args: string[]) => Promise<string>, folder: string) => Promise<void>} fill
+ * @returns {Promise<string>} the folder
+ */
+function inEmptyModule(name, version, fill) {
+  return cached(`${name}-${version}`, async (cwd) => {
+    console.error(`building ${name} ${version} once`)
+    const go = await findGo('1.25', console.error)
+    const options = { cwd, env: { ...process.env, CGO_ENABLED: '0', GOWORK: 'off', GOFLAGS: '-mod=mod' } }
+    await run(go, ['mod', 'init', 'program'], options)
+    await fill((...args) => run(go, args, options), cwd)
+  })
 }

@@ -3,14 +3,18 @@ import { symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { run } from '../../cache.mjs'
 import { buildImage, ensureHostPrograms, fromConda, UPGRADE } from '../cluster-programs.mjs'
-import { buildCoreDns, buildEtcd, buildEtcdctl, buildPause } from './go-programs.mjs'
+import { buildCoreDns, buildEtcd, buildEtcdctl, buildKubernetes, buildPause } from './go-programs.mjs'
 import { addIptables, packImage } from './images.mjs'
 
-/** This build serves under the tags of both Kubernetes versions. */
+/** conda-forge does not have the version `to`, so Go builds it. */
+export const NEWEST_UPGRADE = { from: UPGRADE.to, to: '1.35.12' }
+
+/** This build serves under the tags of all Kubernetes versions. */
 const COREDNS = '1.12.1'
 
 /**
  * @typedef {object} KubeadmPrograms
+ * @property {typeof UPGRADE} upgrade
  * @property {string} packages
  * @property {Record<string, Record<'kubeadm' | 'kubelet' | 'kubectl', string>>} ofNodes the files for each version
  * @property {Record<string, string>} images by name and tag, such as `etcd:3.6.5-0`
@@ -20,14 +24,18 @@ const COREDNS = '1.12.1'
  * @property {string} kubectl
  */
 
-/** @returns {Promise<KubeadmPrograms>} */
-export async function ensureKubeadmPrograms() {
+/**
+ * @param {typeof UPGRADE} [upgrade]
+ * @returns {Promise<KubeadmPrograms>}
+ */
+export async function ensureKubeadmPrograms(upgrade = UPGRADE) {
   const packages = await ensureHostPrograms(['haproxy'])
   const [images, ofNodes] = [{}, {}]
-  for (const version of [UPGRADE.from, UPGRADE.to]) {
-    const server = await fromConda('kubernetes-server', version)
+  for (const version of [upgrade.from, upgrade.to]) {
+    const built = version === NEWEST_UPGRADE.to ? await buildKubernetes(version) : null
+    const server = built ?? (await fromConda('kubernetes-server', version))
     const [kubeadm, kubelet] = [join(server, 'kubeadm'), join(server, 'kubelet')]
-    const kubectl = join(await fromConda('kubernetes-client', version), 'kubectl')
+    const kubectl = join(built ?? (await fromConda('kubernetes-client', version)), 'kubectl')
     ofNodes[version] = { kubeadm, kubelet, kubectl }
     // With a version, kubeadm asks no server.
     const listed = await run(kubeadm, ['config', 'images', 'list', `--kubernetes-version=v${version}`])
@@ -35,6 +43,7 @@ export async function ensureKubeadmPrograms() {
   }
   const image = await buildImage()
   return {
+    upgrade,
     packages,
     ofNodes,
     images,

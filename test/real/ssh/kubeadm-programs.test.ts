@@ -90,6 +90,19 @@ describe.each(MANAGERS)('the programs of the recipe kubeadm, with $manager', (sy
     expect(await host.run('kubeadm || :')).toBe('kubeadm 1.33.4 []')
   })
 
+  it('names each flag that the new kubelet lacks, and its file, before anything is installed', async () => {
+    await host.write('/etc/default/kubelet', 'KUBELET_EXTRA_ARGS=--old-b=hunter2 --v 2 --old-a hunter2\n')
+    await host.run('systemctl restart kubelet')
+    onTestFinished(
+      async () => void (await host.run('rm -r /etc/default/kubelet /srv/state/*; systemctl restart kubelet')),
+    )
+    const refusal = 'no longer has these flags: --old-a, --old-b. Remove them from /etc/default/kubelet, then'
+
+    expect(await run('check')).toMatch(new RegExp(`^refused: .*${refusal}`))
+    await expect(run('apply')).rejects.toThrow(refusal)
+    expect(await host.run('kubeadm; kubelet --version')).toBe('kubeadm 1.33.4 []\nKubernetes v1.33.4')
+  })
+
   async function useSources(text: string): Promise<void> {
     await host.run(`mv ${system.source} /srv/source`)
     await host.write(system.source, text)
@@ -125,7 +138,9 @@ describe.each(MANAGERS)('the programs of the recipe kubeadm, with $manager', (sy
       await host.write('/etc/environment', `http_proxy="${repository.url}"\n`)
       // These packages contain no program.
       await host.run('rm -r /srv/state/*')
-      expect(await run('check')).toMatch(/^noderoll-warning: could not download or unpack .*\noutdated: /)
+      expect(await run('check')).toMatch(
+        /^noderoll-warning: could not download or unpack .*\n.*kubelet 1.34.3 could not check .*\noutdated: /,
+      )
     })
   }
 

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto'
 import { stringify } from 'yaml'
-import { UPGRADE } from '../../../scripts/programs/cluster-programs.mjs'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
 import { KUBELET_SETTINGS, POD_RANGE, SERVICE_RANGE } from '../cluster/host-setup.js'
 import { runAsRoot } from './host-setup.js'
@@ -21,6 +20,7 @@ export async function bootstrap(
   [first, ...others]: readonly SimulatedHost[],
   workers: readonly SimulatedHost[],
   endpoint: string,
+  version: string,
 ): Promise<void> {
   if (first === undefined) throw new Error('a cluster needs a control node')
   const hex = (bytes: number) => randomBytes(bytes).toString('hex')
@@ -40,7 +40,7 @@ export async function bootstrap(
     {
       apiVersion,
       kind: 'ClusterConfiguration',
-      kubernetesVersion: `v${UPGRADE.from}`,
+      kubernetesVersion: `v${version}`,
       imageRepository: IMAGE_REPOSITORY,
       controlPlaneEndpoint: endpoint,
       networking: { serviceSubnet: SERVICE_RANGE, podSubnet: POD_RANGE },

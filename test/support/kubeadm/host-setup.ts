@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
-import { UPGRADE } from '../../../scripts/programs/cluster-programs.mjs'
 import type { KubeadmPrograms } from '../../../scripts/programs/kubeadm/programs.mjs'
 import type { PackageRepository } from '../../../simulation/hosts/packages/package-repository.js'
 import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
@@ -66,7 +65,7 @@ export async function setUpNode(host: SimulatedHost, { programs, nodes, hosts, u
       // CoreDNS needs an upstream server that is not a loopback address. Nothing listens at this one.
       '/etc/resolv.conf': `nameserver ${hosts.ownAddress}\n`,
       '/etc/hosts': `127.0.0.1 localhost\n${host.address} ${host.name}\n${hosts.ownAddress} ${MIRROR}\n`,
-      [KUBERNETES_SOURCE]: `deb [trusted=yes] ${repositoryUrl(UPGRADE.from)} /\n`,
+      [KUBERNETES_SOURCE]: `deb [trusted=yes] ${repositoryUrl(programs.upgrade.from)} /\n`,
       // An API server whose etcd has stopped does not end, so each shutdown would take 90 s.
       '/etc/systemd/system.conf.d/stop.conf': '[Manager]\nDefaultTimeoutStopSec=15s\n',
       '/etc/kubernetes/kubeadm-upgrade.yaml': stringify(UPGRADE_SETTINGS),

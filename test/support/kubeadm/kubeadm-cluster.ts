@@ -44,9 +44,12 @@ export class KubeadmCluster extends Cluster {
   }
 
   /** Resolves when all pods of the system are Ready. */
-  static async start(names: readonly string[] = [...CONTROL_NODES, ...WORKERS]): Promise<KubeadmCluster> {
+  static async start(
+    names: readonly string[] = [...CONTROL_NODES, ...WORKERS],
+    upgrade?: KubeadmPrograms['upgrade'],
+  ): Promise<KubeadmCluster> {
     requireIsolation()
-    const programs = await ensureKubeadmPrograms()
+    const programs = await ensureKubeadmPrograms(upgrade)
     const hosts = await SimulatedHosts.start([...names, BALANCER], programs.packages, {
       kubelets: true,
     })
@@ -69,6 +72,7 @@ export class KubeadmCluster extends Cluster {
       this.controlNodes,
       this.nodes.filter(({ name }) => WORKERS.includes(name)),
       endpoint,
+      this.programs.upgrade.from,
     )
 
     const kubeconfig = await this.readFromControlNode('/etc/kubernetes/admin.conf')

@@ -16,12 +16,13 @@ RestartSec=10
 WantedBy=multi-user.target
 `
 
-/** Makes the kubelet read the four files that kubeadm writes. */
+/** Makes the kubelet read the four files that kubeadm writes, and the flags of the administrator. */
 const KUBEADM_DROP_IN = `[Service]
 EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+EnvironmentFile=-/etc/default/kubelet
 ExecStart=
 ExecStart=/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf \\
-  --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf $KUBELET_KUBEADM_ARGS
+  --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
 `
 
 const UNITS: Readonly<Record<string, Record<string, string>>> = {
