@@ -3,10 +3,11 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { run } from '../../../scripts/cache.mjs'
 import { ROOT } from '../../../scripts/install.mjs'
+import type { SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
 import { checkoutAsGit } from '../../support/checkout-as-git.js'
 import { succeeded } from '../../support/recipes/demo-bed.js'
 import { GitHubJob, startScript } from '../../support/recipes/github-job.js'
@@ -14,11 +15,13 @@ import { blockWith } from '../../support/recipes/monthly-page.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { temporalCli } from '../../support/rollout/local-commands.js'
+import { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { endOf } from '../../support/rollout/rollout-end.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
+import { HostedControlPlane } from '../../support/ssh/hosted-control-plane.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
-import { installPackages } from '../../support/ssh/patch-bed.js'
+import { installOnAll, installPackages } from '../../support/ssh/patch-bed.js'
 import { usersSetup } from '../../support/ssh/users-setup.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -45,9 +48,12 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
+async function specIn(place: string): Promise<Record<string, unknown>> {
+  return parse(await readFile(join(place, 'rollout.yaml'), 'utf8'))
+}
+
 async function addToSpec(fields: object): Promise<void> {
-  const path = join(workspace, 'rollout.yaml')
-  await writeFile(path, stringify({ ...parse(await readFile(path, 'utf8')), ...fields }))
+  await writeFile(join(workspace, 'rollout.yaml'), stringify({ ...(await specIn(workspace)), ...fields }))
 }
 
 async function startHeartbeat(): Promise<{ url: string; calls: number }> {
@@ -58,49 +64,69 @@ async function startHeartbeat(): Promise<{ url: string; calls: number }> {
   return heartbeat
 }
 
+async function lastPatchIn(bed: RolloutBed): Promise<number> {
+  return Date.parse((await bed.kube.api.call('GET', LAST_PATCH)).body.spec?.renewTime)
+}
+
+/** Follows the section "Prepare". */
+async function prepareJob(
+  bed: RolloutBed,
+  { keyFile, knownHostsFile, hosts }: SimulatedHosts,
+  variables: NodeJS.ProcessEnv = {},
+) {
+  const addresses = (await bed.kube.api.list('/api/v1/nodes')).flatMap(({ status }) => status.addresses)
+  expect(addresses.filter(({ type }) => type === 'InternalIP')).toMatchObject(hosts.map(({ address }) => ({ address })))
+  const { PATH } = await usersSetup(`IdentityFile ${keyFile}\nUserKnownHostsFile ${knownHostsFile}`)
+  const HOME = await folderWith({})
+  await mkdir(join(HOME, '.ssh'))
+  const own = { ...env, ...variables, HOME, KUBECONFIG: await bed.kube.kubeconfigFile('admin') }
+  const asAdministrator = async (script: string) =>
+    succeeded(await startScript(script, workspace, { ...own, PATH: `${dirname(bed.kube.kubectl)}:${PATH}` }).ended)
+  const start = (script: string) => startScript(blockWith('export KUBECONFIG') + script, workspace, own)
+  const follow = async (script: string) => succeeded(await start(script).ended)
+  await bed.kube.api.call('DELETE', LAST_PATCH)
+  onTestFinished(async () => {
+    for (const name of ['secrets/patch', 'serviceaccounts/noderoll'])
+      await bed.kube.api.call('DELETE', `/api/v1/namespaces/noderoll/${name}`)
+    await bed.kube.api.call('DELETE', '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/noderoll-start-first')
+    for (const name of ['rollout.yaml', 'known_hosts']) await rm(join(workspace, name), { force: true })
+  })
+
+  await asAdministrator(blockWith('ssh-keygen') + blockWith('kind: Secret'))
+  await follow(blockWith('noderoll init'))
+  await addToSpec({ verify: { settle: 0 } })
+  return {
+    asAdministrator,
+    start,
+    follow,
+    // A pasted secret can lack its last line break.
+    secret: async (name: string) => (await readFile(join(HOME, 'noderoll-prod', name), 'utf8')).trim(),
+    installed: () => Promise.all(hosts.map((host) => host.run(`xargs <${SCRIPT_LOG}`))),
+  }
+}
+
 describeRollout('the recipe "Patch every month"', {}, (bed) => {
-  const lastPatch = async (): Promise<number> =>
-    Date.parse((await bed.kube.api.call('GET', LAST_PATCH)).body.spec?.renewTime)
+  const lastPatch = (): Promise<number> => lastPatchIn(bed)
   const cordoned = async (): Promise<string[]> =>
     (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
 
-  /** Starts the hosts, and follows the section "Prepare". */
   async function prepare(nodes: readonly string[], variables: NodeJS.ProcessEnv = {}) {
     const ssh = new HostsBed(bed)
     await ssh.start({ nodes })
     const world = await installPackages(ssh, 'apt', aPackage('openssl', 1))
-    const { keyFile, knownHostsFile, hosts } = ssh.hosts
-    const addresses = (await bed.kube.api.list('/api/v1/nodes')).flatMap(({ status }) => status.addresses)
-    expect(addresses.filter(({ type }) => type === 'InternalIP')).toMatchObject(
-      hosts.map(({ address }) => ({ address })),
-    )
-    const { PATH } = await usersSetup(`IdentityFile ${keyFile}\nUserKnownHostsFile ${knownHostsFile}`)
-    const HOME = await folderWith({})
-    await mkdir(join(HOME, '.ssh'))
-    const own = { ...env, ...variables, HOME, KUBECONFIG: await bed.kube.kubeconfigFile('admin') }
-    const asAdministrator = async (script: string) =>
-      succeeded(await startScript(script, workspace, { ...own, PATH: `${dirname(bed.kube.kubectl)}:${PATH}` }).ended)
-    const start = (script: string) => startScript(blockWith('export KUBECONFIG') + script, workspace, own)
-    const follow = async (script: string) => succeeded(await start(script).ended)
-    await bed.kube.api.call('DELETE', LAST_PATCH)
-    onTestFinished(async () => {
-      for (const name of ['secrets/patch', 'serviceaccounts/noderoll'])
-        await bed.kube.api.call('DELETE', `/api/v1/namespaces/noderoll/${name}`)
-      for (const name of ['rollout.yaml', 'known_hosts']) await rm(join(workspace, name), { force: true })
-    })
-
-    await asAdministrator(blockWith('ssh-keygen') + blockWith('kind: Secret'))
-    await follow(blockWith('noderoll init'))
-    await addToSpec({ verify: { settle: 0 } })
-    return {
-      ...world,
-      start,
-      follow,
-      // A pasted secret can lack its last line break.
-      secret: async (name: string) => (await readFile(join(HOME, 'noderoll-prod', name), 'utf8')).trim(),
-      installed: () => Promise.all(hosts.map((host) => host.run(`xargs <${SCRIPT_LOG}`))),
-    }
+    return { ...world, ...(await prepareJob(bed, ssh.hosts, variables)) }
   }
+
+  it('drains like a first patch by hand', async () => {
+    const { asAdministrator } = await prepare(['w-1', 'w-2'])
+    const byHand = await folderWith({})
+
+    await asAdministrator(`cd ${byHand}; ${workspace}/node_modules/.bin/noderoll init --ssh`)
+
+    const { drain } = await specIn(byHand)
+    expect(drain).toMatchObject({ startFirst: 'auto' })
+    expect((await specIn(workspace)).drain).toEqual(drain)
+  })
 
   it('gets to its end on GitHub Actions, after a failed host and after the time limit', async () => {
     const { repository, first, second, follow, secret, installed } = await prepare(['w-1', 'w-2'])
@@ -202,4 +228,46 @@ describeRollout('the recipe "Patch every month"', {}, (bed) => {
     await follow(blockWith('--node NAME').replace('NAME', 'w-1 --yes'))
     expect([await installed(), await cordoned(), await lastPatch()]).toEqual([[both, both, both], [], secondMonth])
   })
+})
+
+describe('the recipe "Patch every month" with a single control node', () => {
+  let kube: HostedControlPlane
+  let bed: RolloutBed
+
+  beforeAll(async () => {
+    kube = await HostedControlPlane.start({ etcd: ['c-1'], masters: ['c-1'], nodes: ['w-1'] })
+    bed = await RolloutBed.open({ controlPlane: kube })
+  })
+  afterAll(async () => {
+    await bed.clean()
+    await bed.close()
+    await kube.stop()
+  })
+
+  it('is red until the spec follows its advice', async () => {
+    const { hosts } = kube
+    await bed.startCluster({ control: 1, workers: 1, kubelets: { leaseRenewMs: 1_000 } })
+    await bed.cluster.kubelets.runOn(hosts.hosts)
+    const repository = await installOnAll(bed, hosts, 'apt', aPackage('openssl', 1))
+    const { follow, secret, installed } = await prepareJob(bed, hosts)
+    await repository.publish([aPackage('openssl', 2, { after: 'touch /run/reboot-required' })])
+    const heartbeat = await startHeartbeat()
+    const secrets = {
+      SSH_KEY: await secret('key'),
+      KUBECONFIG: await secret('kubeconfig'),
+      HEARTBEAT_URL: heartbeat.url,
+    }
+    const workflow = blockWith('runs-on').replace(/run: npm ci.*/, '')
+
+    const red = await new GitHubJob(workflow, { workspace, env, secrets }).ended
+    expect(red.code, red.log).toBe(8)
+    expect(red.log).toContain('acceptApiDowntime')
+    expect([await installed(), heartbeat.calls, await lastPatchIn(bed)]).toEqual([['', 'openssl=2'], 0, Number.NaN])
+
+    await follow(blockWith('acceptApiDowntime'))
+    const green = await new GitHubJob(workflow, { workspace, env, secrets }).ended
+    expect(green.code, green.log).toBe(0)
+    expect([await installed(), heartbeat.calls, hosts.host('c-1').boots]).toEqual([['openssl=2', 'openssl=2'], 1, 2])
+    expect(await lastPatchIn(bed)).toBeGreaterThan(0)
+  }, 600_000)
 })

@@ -17,12 +17,7 @@ export async function startWithPackages(ssh: HostsBed, manager: PackageManager, 
 export async function installPackages(ssh: HostsBed, manager: PackageManager, ...packages: ExamplePackage[]) {
   const { bed } = ssh
   const { hosts } = ssh.hosts
-  const repository = await startRepository(ssh.hosts, manager)
-  onTestFinished(() => repository.close())
-  await repository.publish(packages)
-  const names = packages.map(({ name }) => name)
-  await Promise.all(hosts.map((host) => repository.installOn(host, names).then(() => host.run(`: >${SCRIPT_LOG}`))))
-  bed.judge?.hear(packagesWitness(repository, hosts))
+  const repository = await installOnAll(bed, ssh.hosts, manager, ...packages)
   const nodes = hosts.map(({ name, address }) => `${name}=${address}`)
   const spec = bed.spec({ machines: { provider: 'ssh', nodes }, task: 'patch', ...LIMITS })
   return {
@@ -32,4 +27,21 @@ export async function installPackages(ssh: HostsBed, manager: PackageManager, ..
     second: ssh.hosts.host('w-2'),
     roll: async () => bed.endOf(await bed.start(spec)),
   }
+}
+
+/** Installs these packages on each host, and returns the repository that they come from. */
+export async function installOnAll(
+  bed: HostsBed['bed'],
+  all: HostsBed['hosts'],
+  manager: PackageManager,
+  ...packages: ExamplePackage[]
+) {
+  const { hosts } = all
+  const repository = await startRepository(all, manager)
+  onTestFinished(() => repository.close())
+  await repository.publish(packages)
+  const names = packages.map(({ name }) => name)
+  await Promise.all(hosts.map((host) => repository.installOn(host, names).then(() => host.run(`: >${SCRIPT_LOG}`))))
+  bed.judge?.hear(packagesWitness(repository, hosts))
+  return repository
 }
