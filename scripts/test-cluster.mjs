@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { DISRUPTIVE_UPGRADE, UPGRADE } from './programs/cluster-programs.mjs'
 import { installPackage } from './programs/installed-package.mjs'
 import { ensureKubeadmPrograms, NEWEST_UPGRADE } from './programs/kubeadm/programs.mjs'
+import { ensureLibvirt, ensureNodeDisk } from './programs/libvirt/libvirt.mjs'
 import { runIsolated } from './real-cluster.mjs'
 
 const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet.test.ts']
@@ -14,6 +15,7 @@ const KUBEADM_UPGRADES = {
   'test/cluster/kubeadm-settings.test.ts': UPGRADE,
   'test/cluster/kubeadm-newest.test.ts': NEWEST_UPGRADE,
 }
+const LIBVIRT_FILE = 'test/cluster/libvirt.test.ts'
 const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
 
 const args = process.argv.slice(2).map((arg) => (arg === '--all' ? 'test/cluster/' : arg))
@@ -22,12 +24,14 @@ const folder = await mkdtemp(join(tmpdir(), 'noderoll-installed-'))
 try {
   process.exitCode = await runIsolated(
     ['scripts/test.mjs', ...OPTIONS, ...(named.length > 0 ? [] : DEFAULT_FILES), ...args],
-    named.every((file) => DEFAULT_FILES.includes(file) || file in KUBEADM_UPGRADES)
+    named.every((file) => [...DEFAULT_FILES, LIBVIRT_FILE].includes(file) || file in KUBEADM_UPGRADES)
       ? [UPGRADE]
       : [UPGRADE, DISRUPTIVE_UPGRADE],
     async () => {
       const chosen = Object.entries(KUBEADM_UPGRADES).filter(([file]) => named.some((path) => file.startsWith(path)))
-      if (chosen.length === 0) return
+      const needsVms = named.some((path) => LIBVIRT_FILE.startsWith(path))
+      if (needsVms) await ensureLibvirt().then(ensureNodeDisk)
+      if (chosen.length === 0 && !needsVms) return
       for (const [, upgrade] of chosen) await ensureKubeadmPrograms(upgrade)
       process.env.NODEROLL_TEST_INSTALLED = await installPackage(folder)
     },
