@@ -107,6 +107,7 @@ async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
   // Only the ConfigMap shows whether the bootstrap data is really old. If it is, noderoll rolls the node after its start.
   const differs = before?.group?.behind.some(({ kind }) => kind !== 'bootstrap')
   if (how !== 'roll' && !baseline.foundMarked && !isRepeated && !differs) return
+  if (before?.power === 'running' && !differs && !isRepeated && (await wasBeforeReset(step, node))) return
   const name = batchNodeName(node)
   await changeStopped(step, node, {
     act: 'model',
@@ -124,6 +125,12 @@ async function renew(step: Step, { node, baseline }: NodeJob): Promise<void> {
     done: ({ power }, isComplete) => isComplete || (isRepeated && power === 'running'),
     send: (signal) => capabilityOf(machines, 'renew').reimage(machineId, signal),
   })
+}
+
+/** True if the run before a workflow reset has changed this node: it has the mark of that run, or none any more (CKS-24). */
+async function wasBeforeReset({ connections, attempt }: Step, { node: name }: BatchNode): Promise<boolean> {
+  const node = name === null ? null : await connections.cluster.node(name, attempt.signal)
+  return node !== null && node.marks.attempt?.run !== attempt.runId
 }
 
 /** Changes a setting only while the machine is stopped (CKS-17). */
