@@ -4,7 +4,7 @@ import { failedOf } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
 import type { RolloutSpec } from '../core/spec.js'
 import { withActivityErrors } from './activity-errors.js'
-import { endAfterReset } from './after-reset.js'
+import { startLeftMachines } from './after-reset.js'
 import { adopt } from './change/inherit.js'
 import { type HandedOver, type NextRun, readNextRun } from './next-run.js'
 import { begin, thisRollout } from './phases/begin.js'
@@ -36,14 +36,14 @@ export const currentRollout = withActivityErrors(
     }
     const { resets } = state.requests
     try {
-      let result = await run(new Rollout(spec ?? (await begin(request, id, state, onChecked)), id, state), handedOver)
-      if (checked && resets.count > 0) result = await endAfterReset(checked, result)
+      const result = await run(new Rollout(spec ?? (await begin(request, id, state, onChecked)), id, state), handedOver)
+      if (checked && resets.mayHaveLeftMachines) await startLeftMachines(checked, state)
       await end(display, result)
       return result
     } catch (error) {
       // Rethrow continue-as-new and bugs. They do not end the rollout.
       if (!(error instanceof TemporalFailure)) throw error
-      if (checked && resets.count > 0) await endAfterReset(checked, error)
+      if (checked && resets.mayHaveLeftMachines) await startLeftMachines(checked, state)
       if (display.phase === 'starting') display.explainEnd(failedOf(error, 'the start of the rollout').message)
       await end(display, error)
       throw forStarter(error, cluster)

@@ -33,7 +33,6 @@ export class Scheduler {
   private endedAtChoice = 0
   /** The choices since a node last began or ended. */
   private choicesInVain = 0
-  private resetsAtLastHold = 0
   /** A bug fails the workflow task at once. After a fix, Temporal continues the workflow where it stopped. */
   private readonly bug = new Trigger<never>()
 
@@ -191,10 +190,7 @@ export class Scheduler {
     const { ended, rollout } = this
     const { resets } = rollout.requests
     if (resets.isPending) return
-    if (this.resetsAtLastHold < resets.count) {
-      this.resetsAtLastHold = resets.count
-      return rollout.display.warn(await startLeftMachines(rollout.spec))
-    }
+    if (resets.mayHaveLeftMachines) return startLeftMachines(rollout.spec, rollout)
     const { approvals, soak } = rollout.steering.state
     const donor = soak?.donors?.next
     if (donor && held.by === 'soak' && this.inProgress === 0) return drainDonor(rollout, donor)

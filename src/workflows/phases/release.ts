@@ -5,6 +5,7 @@ import type { RolloutResult } from '../../api/results.js'
 import type { Proof } from '../../core/change/verdict.js'
 import { averageSeconds } from '../../core/choice/node-times.js'
 import { skippedIn } from '../../core/progress.js'
+import { startLeftMachines } from '../after-reset.js'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'
@@ -12,6 +13,7 @@ import { releaseLease } from './begin.js'
 
 /** Cleans up after every end of a rollout. Returns its result, or throws its failure. Without a proof, it is not done. */
 export async function release(rollout: Rollout, claimed: Ending, proof: Proof | null): Promise<RolloutResult> {
+  if (rollout.requests.resets.mayHaveLeftMachines) await startLeftMachines(rollout.spec, rollout)
   const released = await cleanUp(rollout, claimed, proof)
   const ending = 'why' in released ? claimed : judged(claimed, released, rollout)
   const found = 'why' in released ? null : released

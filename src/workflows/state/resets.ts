@@ -11,9 +11,18 @@ export class Resets {
   /** How many resets have their run id in the history. */
   private recorded = 0
   private caughtUp = 0
+  private started = 0
 
   get isPending(): boolean {
     return this.caughtUp < this.count
+  }
+
+  get mayHaveLeftMachines(): boolean {
+    return this.started < this.count
+  }
+
+  beginStarts(): void {
+    this.started = this.count
   }
 
   watch(): void {

@@ -77,7 +77,8 @@ describeRollout('a reset of the workflow', {}, (bed) => {
 
     const end = await bed.endOf(await resetBefore(bed.client, ended, 'chooseNodes').finally(goOn))
 
-    expect(end).toMatchObject({ type: 'LeaseLost', message: expect.stringContaining('noderoll has started w-1') })
+    const warnings = expect.arrayContaining([expect.stringContaining('off at the reset: w-1')])
+    expect(end).toMatchObject({ type: 'LeaseLost', result: { warnings } })
     expect(await outOfService(bed)).toEqual(['w-1 cordoned'])
   })
 
