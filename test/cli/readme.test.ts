@@ -1,93 +1,98 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { chmod, readFile, symlink } from 'node:fs/promises'
-import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
-import { run } from '../../scripts/cache.mjs'
-import { ROOT } from '../../scripts/install.mjs'
-import { offerings } from '../support/open-change/bad-change.js'
-import { addBudget, BUDGETS, runWorkload } from '../support/rollout/batch-pods.js'
-import { CommandBed } from '../support/rollout/command.js'
-import { describeRollout } from '../support/rollout/describe-rollout.js'
-import { temporalCli } from '../support/rollout/local-commands.js'
-import { compiled } from '../support/run/compiled.js'
-import { freePort } from '../support/run/ports.js'
-import { workflowBundle } from '../support/temporal/bundle.js'
-import { withDefaultPortAt } from '../support/temporal/default-port.js'
+import { readFile } from 'node:fs/promises'
+import { expect, it } from 'vitest'
+import { succeeded } from '../support/recipes/demo-bed.js'
+import { type Newcomer, openNewcomer } from '../support/recipes/newcomer.js'
+import { blocksOf, readPage } from '../support/recipes/page.js'
 import { waitUntil } from '../support/wait.js'
 
-const [, SECTION = ''] =
-  /## With Temporal's own tools(.*?)\n## /s.exec(await readFile(join(ROOT, 'README.md'), 'utf8')) ?? []
-const [SERVERS = '', STEERING = '', PROGRAM = ''] = [...SECTION.matchAll(/```\w+\n(.*?)\n```/gs)].map(
-  ([, code]) => code,
-)
+const README = await readFile(new URL('../../README.md', import.meta.url), 'utf8')
+/** The first block has `npm run demo` and `npm test`, which CI runs itself. */
+const [, SPEC = '', PLAN = '', PLANNED = '', RUN = '', SERVERS = '', STEERING = '', PROGRAM = '', ...REST] = blocksOf(
+  README,
+).map(({ text }) => text.trim())
+const SHORT_WAITS = '\nverify: { settle: 0 }\nworkloads: { timeout: 20s }\n'
+const PODS = '/api/v1/namespaces/default/pods'
 
-describeRollout("the README's way with Temporal's own tools", {}, (bed) => {
-  /** An empty folder. Only the port of Temporal differs, because a developer's server may have the usual one. */
-  async function openTerminal(port: number) {
-    const commands = await CommandBed.open()
-    onTestFinished(() => commands.close())
-    const { folder: cwd } = commands
-    const programs = {
-      noderoll: `exec '${process.execPath}' '${await compiled('src/cli/main.ts')}' "$@"`,
-      temporal: `[ "$1" = server ] && at='--port ${port} --headless' || at='--address 127.0.0.1:${port}'\nexec '${await temporalCli()}' "$@" $at`,
-    }
-    for (const [name, script] of Object.entries(programs))
-      await chmod(await commands.file(name, `#!/bin/sh\n${script}`), 0o755)
-    await commands.file('rollout.yaml', {
-      ...bed.target(),
-      rollout: true,
-      pools: { worker: { offering: 'large' } },
-      verify: { settle: 0 },
-    })
-    await commands.file('start.mjs', PROGRAM)
-    await symlink(join(ROOT, 'node_modules'), join(cwd, 'node_modules'))
-    const env = {
-      HOME: cwd,
-      TEMPORAL_ADDRESS: `127.0.0.1:${port}`,
-      PATH: `${cwd}:${process.env.PATH}`,
-      NODEROLL_ACCESS_FILE: await commands.file('access.yaml', bed.access),
-      NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
-      ...withDefaultPortAt(port),
-    }
-    const keepRunning = (line = 'false') => {
-      const child = spawn('sh', ['-c', `exec ${line}`], { cwd, env, stdio: ['ignore', 'ignore', 'pipe'] })
-      child.stderr.on('data', (text) => process.stderr.write(text))
-      const ended = once(child, 'close')
-      onTestFinished(async () => {
-        child.kill('SIGKILL')
-        await ended
-      })
-    }
-    return { keepRunning, type: (line = 'false') => run('sh', ['-c', line], { cwd, env }) }
-  }
+it('CKS-27 the README leads through a resize with a failure, with noderoll and then with Temporal', async () => {
+  const user = await openNewcomer()
 
-  it('CKS-27 starts, queries and cancels a rollout as printed, and finishes it from the SDK', async () => {
-    await bed.startCluster({ workers: 2 })
-    // The budget holds the first drain until the cancel has arrived.
-    await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, preferred: 'w-1' })
-    await addBudget(bed.kube.api, 'web', 1)
-    const port = await freePort()
-    const { keepRunning, type } = await openTerminal(port)
-    const [server, worker, convert, start, query, cancel, result, ...others] = `${SERVERS}\n${STEERING}`.split('\n')
-    expect(others).toEqual([])
+  await resizeWithNoderoll(user)
+  expect(await sizesInService(user)).toEqual(['Standard_D4s_v5', 'Standard_D4s_v5'])
 
-    keepRunning(server)
-    await waitUntil(() => type('temporal workflow count'), { for: 'the server', everyMs: 500 })
-    keepRunning(worker)
-    await type(convert)
-    await type(start)
-    await waitUntil(async () => /"step":\s*"drain"/.test(await type(query)), {
-      for: 'the drain',
-      everyMs: 1_000,
-      timeoutMs: 180_000,
-    })
-    await type(cancel)
-    await bed.kube.api.ok('DELETE', `${BUDGETS}/web`)
-
-    expect(await type(result)).toMatch(/"outcome":\s*"cancelled"/)
-    expect(offerings(bed)).toEqual(['large', 'small'])
-    expect(await type('node start.mjs')).toMatch(/phase: .*outcome: 'done'/s)
-    expect(offerings(bed)).toEqual(['large', 'large'])
-  })
+  await resizeWithTemporal(user)
+  expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D8s_v5'])
 })
+
+it('the README ends with the commands of the recipe for patches, whose test has real hosts', () => {
+  expect(REST.map((text) => `${text.replaceAll(/ +#.*/g, '')}\n`)).toEqual([readPage('patch').recipe[0]?.text])
+})
+
+async function resizeWithNoderoll(user: Newcomer): Promise<void> {
+  await user.save('rollout.yaml', SPEC + SHORT_WAITS)
+  const plan = await type(user, PLAN)
+  const forTwoNodes = PLANNED.replace('6 nodes', '2 nodes').replace(', w-3, w-4 and 2 more', '')
+  expect(plan).toContain(forTwoNodes.replaceAll('\n', '\n  '))
+
+  await addBarePod(user, 'w-2', 'Always')
+  expect(await failureOf(user, `${RUN} --yes`)).toMatch(/default\/debug.*noderoll\s+run/s)
+  expect(await sizesInService(user)).toEqual(['Standard_D4s_v5', 'Standard_D2s_v5'])
+
+  await deleteBarePod(user)
+  await type(user, `${RUN} --yes`)
+}
+
+async function resizeWithTemporal(user: Newcomer): Promise<void> {
+  const [server = '', worker = '', convert = '', start = '', watch = '', cancel = '', result = '', ...others] =
+    `${SERVERS}\n${STEERING}`.split('\n')
+  expect(others).toEqual([])
+  const [, nextSize = ''] = /`(offering: \w+)`/.exec(README) ?? []
+  await user.save('rollout.yaml', SPEC.replace(/offering: \w+/, nextSize) + SHORT_WAITS)
+  user.start(server)
+  await waitUntil(() => type(user, 'temporal workflow count'), { for: 'the server', everyMs: 500 })
+  user.start(worker)
+
+  // A pod that may finish holds the first drain until the cancel has arrived.
+  await addBarePod(user, 'w-1', 'Never')
+  await type(user, convert)
+  await type(user, start)
+  const isDraining = async (): Promise<boolean> => /w-1\W+drain/.test(await type(user, watch))
+  await waitUntil(isDraining, { for: 'the drain', everyMs: 1_000, timeoutMs: 180_000 })
+  await type(user, cancel)
+  await deleteBarePod(user)
+  expect(await type(user, result)).toMatch(/COMPLETED.*"outcome":\s*"cancelled"/s)
+
+  await addBarePod(user, 'w-2', 'Always')
+  await user.save('start.mjs', PROGRAM)
+  expect(await failureOf(user, 'node start.mjs')).toContain('default/debug')
+  expect(await failureOf(user, result)).toContain('default/debug')
+  expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D4s_v5'])
+
+  await deleteBarePod(user)
+  expect(await type(user, 'node start.mjs')).toMatch(/phase: .*outcome: 'done'/s)
+}
+
+async function type(user: Newcomer, line: string): Promise<string> {
+  return succeeded(await user.start(line).ended)
+}
+
+async function failureOf(user: Newcomer, line: string): Promise<string> {
+  const { code, stdout, stderr } = await user.start(line).ended
+  expect(code, stdout + stderr).toBe(1)
+  return stdout + stderr
+}
+
+/** Like `kubectl run debug`, but on a known node. */
+async function addBarePod({ api }: Newcomer, nodeName: string, restartPolicy: 'Always' | 'Never'): Promise<void> {
+  const spec = { nodeName, restartPolicy, containers: [{ name: 'debug', image: 'nginx' }] }
+  await api.ok('POST', PODS, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'debug' }, spec })
+}
+
+async function deleteBarePod({ api }: Newcomer): Promise<void> {
+  await api.ok('DELETE', `${PODS}/debug`, { gracePeriodSeconds: 0 })
+}
+
+async function sizesInService({ api }: Newcomer): Promise<unknown[]> {
+  return (await api.list('/api/v1/nodes'))
+    .filter(({ metadata, spec }) => metadata.name.startsWith('w') && !spec?.unschedulable)
+    .map(({ metadata }) => metadata.labels?.['node.kubernetes.io/instance-type'])
+}

@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs'
 
-/** A recipe in docs/recipes. */
+/** A page of the manual with commands to follow. */
 export interface Page {
   /** The options of the demo that the page names. */
   readonly demo: readonly string[]
   /** The code blocks, in their order. */
   readonly blocks: readonly Block[]
+  /** The code blocks above the first section. */
+  readonly recipe: readonly Block[]
 }
 
 /** `sh`: commands. `yaml`: lines for each spec. `text`: what the commands before it print. */
@@ -14,12 +16,18 @@ export interface Block {
   readonly text: string
 }
 
+/** `name` is relative to docs/recipes. */
 export function readPage(name: string): Page {
   const page = readFileSync(new URL(`../../../docs/recipes/${name}.md`, import.meta.url), 'utf8')
   return {
     demo: /`npm run demo -- ([^`]+)`/.exec(page)?.[1]?.split(' ') ?? [],
-    blocks: [...page.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(([, language = '', text = '']) => ({ language, text })),
+    blocks: blocksOf(page),
+    recipe: blocksOf(page.replace(/^## .*/ms, '')),
   }
+}
+
+export function blocksOf(page: string): Block[] {
+  return [...page.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(([, language = '', text = '']) => ({ language, text }))
 }
 
 /** Returns the words after `--task` in the command `run` of a page. */

@@ -1,0 +1,79 @@
+import { spawn } from 'node:child_process'
+import { mkdir, symlink, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { embeddedApi } from '../../../demo/api.js'
+import { Cleanup } from '../../../demo/cleanup.js'
+import { azureMachines } from '../../../demo/machines.js'
+import { CLUSTER } from '../../../demo/world.js'
+import { ROOT } from '../../../scripts/install.mjs'
+import { KubeApi } from '../../../simulation/kube-api.js'
+import { CommandProcess } from '../rollout/command.js'
+import { stopLocalServer, temporalCli } from '../rollout/local-commands.js'
+import { compiled } from '../run/compiled.js'
+import { freePort } from '../run/ports.js'
+import { workflowBundle } from '../temporal/bundle.js'
+import { withDefaultPortAt } from '../temporal/default-port.js'
+import { readFile } from 'node:fs/promises'
+import { parse, stringify } from 'yaml'
+
+/** A computer with `noderoll`, `temporal`, a kubeconfig and a login for the demo's Azure, but no access file. */
+export interface Newcomer {
+  readonly api: KubeApi
+  save(name: string, text: string): Promise<void>
+  start(line: string): CommandProcess
+}
+
+/** Call it inside a test. The cluster has two worker nodes, and no pods. */
+export async function openNewcomer(): Promise<Newcomer> {
+  const cleanup = new Cleanup()
+  onTestFinished(() => cleanup.run())
+  const [folder, home, port] = [await cleanup.folder(), await cleanup.folder(), await freePort()]
+  const kubernetes = await embeddedApi(folder)
+  cleanup.add(() => kubernetes.stop())
+  const size = { cluster: CLUSTER, control: 1, workers: 2, fail: null }
+  const { variables } = await azureMachines({ ...size, kubernetes: kubernetes.access, folder }, cleanup)
+  const api = new KubeApi(kubernetes.access)
+  cleanup.add(() => api.close())
+  cleanup.add(() => stopLocalServer(home))
+  await install(home, port)
+  const save = (name: string, text: string): Promise<void> => writeFile(join(home, name), text)
+  const kubeconfig = parse(await readFile(kubernetes.kubeconfigFile, 'utf8'))
+  kubeconfig.contexts.push({ ...kubeconfig.contexts[0], name: CLUSTER })
+  await save('kubeconfig', stringify(kubeconfig))
+  const env = {
+    ...variables,
+    ...withDefaultPortAt(port),
+    HOME: home,
+    PATH: `${home}/bin:${process.env.PATH}`,
+    KUBECONFIG: join(home, 'kubeconfig'),
+    TEMPORAL_CLI: await temporalCli(),
+    NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+  }
+  const start = (line: string): CommandProcess => {
+    const child = spawn('sh', ['-c', `exec ${line}`], { cwd: home, env })
+    const command = new CommandProcess(child)
+    command.write('')
+    cleanup.add(async () => {
+      child.kill('SIGKILL')
+      await command.ended
+    })
+    return command
+  }
+  return { api, save, start }
+}
+
+/** Only the port of Temporal differs, because a developer's server may have the usual one. */
+async function install(home: string, port: number): Promise<void> {
+  const programs = {
+    noderoll: `[ "$1" = worker ] && export TEMPORAL_ADDRESS=127.0.0.1:${port}
+exec '${process.execPath}' '${await compiled('src/cli/main.ts')}' "$@"`,
+    temporal: `[ "$1" = server ] && at='--port ${port} --headless' || at='--address 127.0.0.1:${port}'
+exec "$TEMPORAL_CLI" "$@" $at`,
+  }
+  await mkdir(join(home, 'bin'))
+  for (const [name, script] of Object.entries(programs)) {
+    await writeFile(join(home, 'bin', name), `#!/bin/sh\n${script}`, { mode: 0o755 })
+  }
+  await symlink(join(ROOT, 'node_modules'), join(home, 'node_modules'))
+}
