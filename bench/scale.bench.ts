@@ -10,7 +10,7 @@ import { type MeasuredWorker, startMeasuredWorker } from './measured-worker.js'
 import { SERVER_DEFAULTS } from './server-defaults.js'
 import { sized } from './size.js'
 
-// Measures whether the cost of a node depends on the size of the cluster. See docs/benchmarks.md.
+// Measures whether the cost of a node depends on the size of the cluster. See docs/contributors/benchmarks.md.
 const SIZES = sized({ full: process.argv[2] ?? '100,5000', tiny: '50' })
   .split(',')
   .map(Number)

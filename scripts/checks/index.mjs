@@ -2,8 +2,9 @@
 import * as forbidden from './forbidden.mjs'
 import * as links from './links.mjs'
 import * as manualWords from './manual-words.mjs'
+import * as namedPages from './named-pages.mjs'
 import * as requirementIds from './requirement-ids.mjs'
 import * as shell from './shell.mjs'
 import * as specPage from './spec-page.mjs'
 
-export const ownChecks = [requirementIds, forbidden, links, manualWords, specPage, shell]
+export const ownChecks = [requirementIds, forbidden, links, namedPages, manualWords, specPage, shell]

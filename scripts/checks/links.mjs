@@ -46,7 +46,7 @@ export function withoutCode(text) {
  * Returns the anchors that GitHub creates for the headings of a page.
  * @param {string} text
  */
-function headings(text) {
+export function headings(text) {
   /** @type {Set<string>} */
   const anchors = new Set()
   const lines = text.replace(/^( *)(```+|~~~+)[\s\S]*?^\1\2/gm, '').matchAll(/^#{1,6} +(.+?) *#*$/gm)

@@ -65,7 +65,7 @@ describe('the help of noderoll', () => {
 
   it('in docs/cli.md lists every command and every option', async () => {
     const docs = await readFile(new URL('../../docs/cli.md', import.meta.url), 'utf8')
-    const jobs = await readFile(new URL('../../docs/jobs.md', import.meta.url), 'utf8')
+    const jobs = await readFile(new URL('../../docs/concepts.md', import.meta.url), 'utf8')
     const table = docs.split('\n').filter((line) => line.startsWith('| `noderoll '))
 
     for (const command of program().commands) {
@@ -75,8 +75,8 @@ describe('the help of noderoll', () => {
       const common = ['--workflow-id', '--file', '--ask-become-pass', '--become-password-file']
       for (const long of common) expect(docs).toContain(long)
       const own = command.options.filter(({ long = '' }) => !common.includes(long))
-      // docs/jobs.md has one table for the options that all of these commands take.
-      const shared = ['plan', 'run', 'start', 'undo'].includes(command.name()) ? jobs : ''
+      // docs/concepts.md has one table for the options that all of these commands take.
+      const shared = ['validate', 'plan', 'run', 'start', 'undo'].includes(command.name()) ? jobs : ''
       for (const { long } of own) expect(`${row} ${shared}`, command.name()).toContain(long)
     }
     for (const { long } of program().options) expect(docs).toContain(long)

@@ -9,8 +9,8 @@ const ROOT = new URL('../../', import.meta.url)
 const PAGE = await readFile(new URL('docs/temporal.md', ROOT), 'utf8')
 const CLUSTER = 'prod-eu'
 
-/** The lines of the page that start with `temporal`, in order. */
-const STOCK_LINES = [...PAGE.matchAll(/^temporal .*$/gm)].map((match) => match[0])
+/** The lines of the page that start with `temporal`, in order. The Schedule has its own test. */
+const STOCK_LINES = [...PAGE.matchAll(/^temporal (?!schedule ).*$/gm)].map((match) => match[0])
 
 /**
  * The expected output of each command. The test finds the entry for a command by `words`, which is a part of the

@@ -11,7 +11,7 @@ const HOUR_MS = 3_600_000
 /** The first attempt, and three retries. */
 const ATTEMPTS = 4
 const NODES = [...CONTROL_NODES, ...WORKERS]
-const UPGRADE_TASK = taskOf(readPage('upgrade-kubernetes'))
+const UPGRADE_TASK = taskOf(readPage('../kubeadm'))
 const SNAPSHOTS = '/var/lib/noderoll/tasks/kubeadm/state/snapshots'
 
 const UPDATE = { name: SYSTEM_PACKAGE, after: 'touch /run/reboot-required' }

@@ -1,6 +1,6 @@
 import { counted, sayNames } from '../progress.js'
 
-/** How far the slow start of one pool has come (docs/adr/0042). The limits of the pool apply as well. */
+/** How far the slow start of one pool has come (docs/adr/0019). The limits of the pool apply as well. */
 export interface SlowStart {
   /** How many nodes may be in progress. */
   readonly slots: number

@@ -4,7 +4,7 @@ import type { NodeChange, NodeRecord } from '../model/node.js'
 import { handOverToNotice } from '../notices/hand-over.js'
 import { NOTHING_ADDED, priors } from './additions.js'
 
-/** Keys of the annotations that noderoll writes on nodes. docs/internals.md explains them. */
+/** Keys of the annotations that noderoll writes on nodes. docs/contributors/internals.md explains them. */
 export const MARK_KEYS = {
   bootId: 'noderoll.io/rollout-boot-id',
   attempt: 'noderoll.io/attempt',

@@ -15,7 +15,7 @@ export type ReleaseDecision =
   | { readonly kind: 'giveBack'; readonly why: string }
   | { readonly kind: 'leave'; readonly why: string }
 
-/** Decides whether noderoll uncordons a node at the end of a rollout. CKS-21 in docs/requirements.md has the rules. */
+/** Decides whether noderoll uncordons a node at the end of a rollout. CKS-21 in docs/contributors/requirements.md has the rules. */
 export function releaseDecision(
   node: NodeRecord,
   machine: Machine | null,

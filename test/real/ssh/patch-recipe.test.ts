@@ -7,7 +7,7 @@ it('the recipe patches and reboots the hosts of the demo', async () => {
   const bed = await DemoBed.open(page.demo)
   const before = await bed.bootIds()
 
-  await bed.follow(page.blocks)
+  await bed.follow(page.recipe)
 
   expect(new Set([...before, ...(await bed.bootIds())]).size).toBe(4)
   const plan = succeeded(await bed.start('noderoll plan --task patch -o json').ended)

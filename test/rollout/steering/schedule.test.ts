@@ -7,7 +7,7 @@ import { untilHold } from '../../support/steering/holds.js'
 import { waitUntil } from '../../support/wait.js'
 
 async function documentedArguments(taskQueue: string): Promise<string[]> {
-  const page = await readFile(new URL('../../../docs/steering.md', import.meta.url), 'utf8')
+  const page = await readFile(new URL('../../../docs/temporal.md', import.meta.url), 'utf8')
   const line = /^temporal (schedule create[^`]+)/m.exec(page)?.[1] ?? ''
   const words =
     line

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process'
-import { mkdir, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { parse, stringify } from 'yaml'
 import { embeddedApi } from '../../../demo/api.js'
 import { Cleanup } from '../../../demo/cleanup.js'
 import { azureMachines } from '../../../demo/machines.js'
@@ -14,8 +15,6 @@ import { compiled } from '../run/compiled.js'
 import { freePort } from '../run/ports.js'
 import { workflowBundle } from '../temporal/bundle.js'
 import { withDefaultPortAt } from '../temporal/default-port.js'
-import { readFile } from 'node:fs/promises'
-import { parse, stringify } from 'yaml'
 
 /** A computer with `noderoll`, `temporal`, a kubeconfig and a login for the demo's Azure, but no access file. */
 export interface Newcomer {
