@@ -14,16 +14,18 @@ import { json } from 'node:stream/consumers'
 const url = '${url}'
 const { id, change } = await json(process.stdin)
 const verb = process.argv[2]
-const answer = (fields) => { console.log(JSON.stringify({ version: 1, ...fields })); process.exit() }
-${fault}
-if (verb === 'describe') {
-  const { machines } = await (await fetch(url + '/clusters/${CLUSTER}/machines')).json()
-  answer({ machines: machines.filter((one) => !id || one.id === id).map((one) => ({ ...one, busy: one.operation })) })
+console.log(JSON.stringify({ version: 1, ...(await answer()) }))
+
+async function answer() {
+  ${fault}
+  if (verb === 'describe') {
+    const { machines } = await (await fetch(url + '/clusters/${CLUSTER}/machines')).json()
+    return { machines: machines.filter((one) => !id || one.id === id).map((one) => ({ ...one, busy: one.operation })) }
+  }
+  const machine = url + '/machines/' + encodeURIComponent(id)
+  if (verb === 'resize') await fetch(machine + '/offering', { method: 'PUT', body: JSON.stringify(change) })
+  else await fetch(machine + '/' + verb, { method: 'POST' })
 }
-const machine = url + '/machines/' + encodeURIComponent(id)
-if (verb === 'resize') await fetch(machine + '/offering', { method: 'PUT', body: JSON.stringify(change) })
-else await fetch(machine + '/' + verb, { method: 'POST' })
-answer({})
 `
 
 describeRollout('a rollout through a program', {}, (bed) => {
@@ -66,15 +68,15 @@ describeRollout('a rollout through a program', {}, (bed) => {
   })
 
   it('returns the node to service if the program crashes at each resize', async () => {
-    const end = await bed.roll(await specWith("if (verb === 'resize') process.exit(3)"))
+    const end = await bed.roll(await specWith("if (verb === 'resize') throw new Error()"))
 
-    expect(end).toMatchObject({ kind: 'failed', message: expect.stringContaining('ended with exit code 3') })
+    expect(end).toMatchObject({ kind: 'failed', message: expect.stringContaining('ended with exit code 1') })
     expect(bed.cluster.cloud.machine('w-1')).toMatchObject({ offering: 'small', power: 'running' })
     expect(isCordoned(await bed.node('w-1'))).toBe(false)
   })
 
   it('names a guest that ignores its shutdown, and keeps its node cordoned', async () => {
-    const spec = await specWith("if (verb === 'stop') answer({})")
+    const spec = await specWith("if (verb === 'stop') return")
 
     const end = await bed.roll(spec)
 
