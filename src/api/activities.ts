@@ -198,7 +198,7 @@ export interface PlanReport {
   /** The state of every node. Older noderoll versions do not set this field. */
   readonly account?: NodeAccount
   /** The CPUs and memory of each pool that gets another size. Missing if there is none. */
-  readonly capacity?: readonly PoolCapacity[]
+  readonly room?: readonly PoolCapacity[]
   /** The nodes in the order in which noderoll changes them, grouped by pool. Contains at most 100 node names. */
   readonly order: readonly PlannedGroup[]
   readonly nodeCount: number

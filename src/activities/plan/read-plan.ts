@@ -61,7 +61,7 @@ export const readPlan = defineStep<'readPlan'>(
       cluster: spec.target.cluster,
       change: describeChange(rollout, plan.groups, spec.job),
       account: accountOf(facts, { ...spec, skipped: plan.skipped }),
-      ...(workloads.capacity && { capacity: workloads.capacity }),
+      ...(workloads.capacity && { room: workloads.capacity }),
       order: bounded(order),
       ...inBatches(order),
       nodeCount: works.length,

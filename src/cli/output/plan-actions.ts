@@ -40,15 +40,15 @@ export function orderLines({ order = [] }: PlanReport): string[] {
   return order.flatMap(groupLines)
 }
 
-function poolBlock(action: PoolAction, change: ChangeDescription, { schedule, capacity = [] }: PlanReport): string[] {
+function poolBlock(action: PoolAction, change: ChangeDescription, { schedule, room = [] }: PlanReport): string[] {
   const [head, ...details] = sayPoolAction(action, change)
   const staged = action.kind === 'recover' ? undefined : schedule?.pools.find(({ pool }) => pool === action.pool)
   const stages = staged === undefined ? [] : [`stages: ${sayStages(staged.stages, schedule)}`]
   const title = `  pool ${action.pool}: ${head}`
   const named = action.names.map((_, index) => `${title} (${sayNames(action.names, index + 1, action.nodes)})`)
   const isLastOfPool = action === change.pools.findLast(({ pool }) => pool === action.pool)
-  const room = capacity.filter(({ pool }) => isLastOfPool && pool === action.pool).map(sayCapacity)
-  const lines = [...details, ...room, ...stages].map((line) => `    ${line}`)
+  const sums = room.filter(({ pool }) => isLastOfPool && pool === action.pool).map(sayCapacity)
+  const lines = [...details, ...sums, ...stages].map((line) => `    ${line}`)
   const fitting = named.filter((line) => line.length <= LINE).at(-1)
   return fitting ? [fitting, ...lines] : [title, `    ${sayNames(action.names, 1, action.nodes)}`, ...lines]
 }

@@ -45,8 +45,19 @@ export const KNOWN_DIFFERENCES: Partial<Record<Release, Differences>> = {
   e556e665: { questions: [], comparable: withoutCareForData },
 }
 
+/** The releases advise only flags, and write "and 1 more" instead of a last name. */
+function inOldWords(value: unknown): unknown {
+  if (typeof value !== 'string') return value
+  return value
+    .replaceAll(/(?<=--[a-z-]+) \((only|nodes|skipNodes)\)/g, '')
+    .replace(/(to return the node to service), (run noderoll release) --file .*/, '$2 $1')
+    .replaceAll(/((?:[\w/-]+\d, ){4}[\w/-]+\d), [\w/-]+\d\b/g, '$1 and 1 more')
+    .replace(/^(the spec changes (?:[^,]+, ){2}[^,]+), [^,]+$/, '$1 and 1 more')
+}
+
 /** The remedies of the release do not say that they can lose data. */
-function withoutCareForData(_key: string, value: unknown): unknown {
+function withoutCareForData(_key: string, given: unknown): unknown {
+  const value = inOldWords(given)
   if (typeof value !== 'string') return value
   return value
     .replaceAll(' (only if their data survives that)', '')
@@ -72,7 +83,8 @@ function withoutPreventedOutage(answer: unknown): unknown {
   return { ...(answer as object), impact: impact.filter((one) => !one.includes('default/db will be down')) }
 }
 
-function withoutNewHints(value: unknown): unknown {
+function withoutNewHints(given: unknown): unknown {
+  const value = inOldWords(given)
   if (typeof value === 'string') return value.replaceAll(UNDO_OF_HOSTS, 'no undo').replace(PREFLIGHT_REMEDY, '')
   return Array.isArray(value) ? value.filter((one) => !STILL_IN_SPEC.test(String(one))) : value
 }

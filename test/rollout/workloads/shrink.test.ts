@@ -46,7 +46,7 @@ describeRollout('a smaller size', { keepsWorker: true }, (bed) => {
     await start(3, 6)
 
     const plan = await planOf(bed.spec(SHRINK))
-    expect(plan.capacity).toMatchObject([{ pool: 'worker', after: { cpu: 6 }, requested: { memoryMiB: 18_432 } }])
+    expect(plan.room).toMatchObject([{ pool: 'worker', after: { cpu: 6 }, requested: { memoryMiB: 18_432 } }])
     expect(planText(plan)).toMatch(
       /room: 24 → 6 CPUs, 47.3 → 11.3 GiB; pods request 0 CPUs, 18 GiB.*EXPECTED TO FAIL.*room for 3 pods/s,
     )
