@@ -7,7 +7,7 @@ import { ROOT } from '../../scripts/install.mjs'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
 import { CommandProcess } from '../support/rollout/command.js'
 
-const NOBODY = 65534
+const WITHOUT_ROOT = 'data:text/javascript,if (process.getuid() === 0) process.setuid(65534)'
 let folder: string
 
 beforeEach(async () => {
@@ -44,10 +44,9 @@ async function expectNothingLeft(): Promise<void> {
 
 it('a demo that needs root says so before it installs anything', async () => {
   for (const file of ['scripts/demo.mjs', 'scripts/install.mjs']) await cp(join(ROOT, file), join(folder, file))
-  await cp(process.execPath, join(folder, 'node'))
   await chmod(folder, 0o755)
-  const options = { cwd: folder, env: { PATH: folder }, ...(process.getuid?.() === 0 && { uid: NOBODY }) }
-  const demo = new CommandProcess(spawn('node', ['scripts/demo.mjs', '--task', 'patch', '--provider=ssh'], options))
+  const args = ['--import', WITHOUT_ROOT, 'scripts/demo.mjs', '--task', 'patch', '--provider=ssh']
+  const demo = new CommandProcess(spawn(process.execPath, args, { cwd: folder, env: { PATH: folder } }))
 
   expect(await demo.ended).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining('needs root on Linux') })
 })
