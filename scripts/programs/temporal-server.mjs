@@ -36,13 +36,16 @@ export async function ensurePostgresql() {
   const versions = await readdir(DEBIAN).catch(() => [])
   const installed = versions.map((one) => join(DEBIAN, one, 'bin')).find((bin) => isExecutable(join(bin, 'initdb')))
   if (installed) return installed
-  const install = async (/** @type {string} */ folder) => {
+  // This build has its own path built in, so it cannot be moved. Another folder marks it as complete.
+  const folder = join(cacheFolder(), `postgresql-${POSTGRESQL}`)
+  const install = async () => {
     if (!(await condaInstall('postgresql', POSTGRESQL, folder, console.error)))
       throw new Error(
         'this test needs PostgreSQL: run `sudo apt-get install postgresql`, or put micromamba on the PATH',
       )
   }
-  return join(await fillOnce(join(cacheFolder(), `postgresql-${POSTGRESQL}`), install, console.error), 'bin')
+  await fillOnce(`${folder}-complete`, install, console.error)
+  return join(folder, 'bin')
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url))
