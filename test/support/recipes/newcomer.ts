@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process'
-import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { parse, stringify } from 'yaml'
 import { embeddedApi } from '../../../demo/api.js'
 import { Cleanup } from '../../../demo/cleanup.js'
 import { azureMachines } from '../../../demo/machines.js'
@@ -11,7 +10,7 @@ import { ROOT } from '../../../scripts/install.mjs'
 import { KubeApi } from '../../../simulation/kube-api.js'
 import { CommandProcess } from '../rollout/command.js'
 import { stopLocalServer, temporalCli } from '../rollout/local-commands.js'
-import { compiled } from '../run/compiled.js'
+import { compileCache, compiled } from '../run/compiled.js'
 import { freePort } from '../run/ports.js'
 import { workflowBundle } from '../temporal/bundle.js'
 import { withDefaultPortAt } from '../temporal/default-port.js'
@@ -37,15 +36,13 @@ export async function openNewcomer(): Promise<Newcomer> {
   cleanup.add(() => stopLocalServer(home))
   await install(home, port)
   const save = (name: string, text: string): Promise<void> => writeFile(join(home, name), text)
-  const kubeconfig = parse(await readFile(kubernetes.kubeconfigFile, 'utf8'))
-  kubeconfig.contexts.push({ ...kubeconfig.contexts[0], name: CLUSTER })
-  await save('kubeconfig', stringify(kubeconfig))
   const env = {
     ...variables,
+    ...(await compileCache()),
     ...withDefaultPortAt(port),
     HOME: home,
     PATH: `${home}/bin:${process.env.PATH}`,
-    KUBECONFIG: join(home, 'kubeconfig'),
+    KUBECONFIG: kubernetes.kubeconfigFile,
     TEMPORAL_CLI: await temporalCli(),
     NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
   }
