@@ -1,10 +1,11 @@
 import type { Element } from '@xmldom/xmldom'
 import type { Assessment, ProgramChange } from '../../ports/program.js'
 import { type Domain, readDefinition } from './domains.js'
+import { missingParts } from './missing-parts.js'
 import { pendingEdits } from './pending-edits.js'
 import { diskRefusals } from './root-disk.js'
-import { sizeOf, sizeRefusals } from './size.js'
-import { textAt } from './xml.js'
+import { sizeOf, sizeRefusals, withSize } from './size.js'
+import { parseAll, textAt } from './xml.js'
 
 /** The plan asks this, and each stop and resize asks again. */
 export async function refusalsOf(domain: Domain, definition: Element, change: ProgramChange): Promise<string[]> {
@@ -15,7 +16,14 @@ export async function refusalsOf(domain: Domain, definition: Element, change: Pr
   if (/^Managed save: +yes$/m.test(info))
     reasons.push('has a saved state, so it would start with its old size; start it with virsh start first')
   if (textAt(domain.xml, 'on_poweroff') !== 'destroy')
-    reasons.push('does not stay off after a shutdown; set on_poweroff to destroy with virsh set-lifecycle-action')
+    reasons.push(
+      'does not stay off after a shutdown; set on_poweroff to destroy with virsh set-lifecycle-action --live --config',
+    )
+  const missing = domain.state.power === 'running' ? await missingParts(domain.hypervisor, definition) : []
+  if (missing.length > 0)
+    reasons.push(
+      `would not start again without ${missing.join(' and ')}; restore that, or remove it with virsh edit. A stop loses the data of a deleted disk`,
+    )
   if (change.rootDiskGiB !== undefined) reasons.push(...(await diskRefusals(domain, definition)))
   return reasons.map((reason) => `the domain ${domain.name} ${reason}`)
 }
@@ -32,6 +40,11 @@ export async function assess(domain: Domain, change: ProgramChange): Promise<Ass
   if (edits !== '')
     warnings.push(
       `the start of ${name} also applies pending edits of its definition (${edits}). To see them, compare virsh dumpxml with and without --inactive`,
+    )
+  const [next = definition] = parseAll(withSize(definition, { ...sizeOf(definition), ...change }))
+  if (refusals.length === 0 && [...sizeRefusals(next, sizeOf(xml))].length > 0)
+    warnings.push(
+      `noderoll cannot give ${name} its old size back. If the new size does not start, the VM stays off until you correct it with virsh edit`,
     )
 
   const info = await hypervisor.virsh(['nodeinfo'])

@@ -1,6 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
+import { posix } from 'node:path'
 import { parseLibvirtUri, URI_RULE } from '../../core/program/libvirt-uri.js'
 import { inShell } from '../../core/shell-word.js'
 import type { ErrorKind } from '../../ports/program.js'
@@ -71,17 +72,8 @@ export class Hypervisor {
 
   /** Call it only after the last call has ended. `input` can have secrets: it appears in no file and no command line. */
   async virsh(args: readonly string[], input = ''): Promise<string> {
-    const mark = randomUUID()
     const command = `printf %s ${inShell(input)} | LC_ALL=C virsh -q -c ${[this.#onHost, ...args].map(inShell).join(' ')}`
-    this.#output = ''
-    this.#shell.stdin.write(
-      `printf ${mark}; { said=$(${command} 2>&1 >&3); } 3>&1; printf '${mark}%s' $? "$said" end\n`,
-    )
-    while (!this.#output.endsWith(`${mark}end`)) {
-      const event = await Promise.race([once(this.#shell.stdout, 'data'), this.#lost])
-      if (event instanceof DriverError) throw event
-    }
-    const [, stdout = '', code, stderr = ''] = this.#output.split(mark)
+    const [stdout = '', code, stderr = ''] = await this.#run(command)
     if (code === NOT_INSTALLED)
       throw new DriverError('failed', `the host of ${this.uri} has no virsh; install it there`)
     // Other lines can quote the XML. The exit code of a list of commands is only that of the last.
@@ -100,6 +92,28 @@ export class Hypervisor {
       if (error instanceof DriverError && error.kind === 'failed') return null
       throw error
     }
+  }
+
+  /** False also if this user cannot look into the folder. */
+  async lacksFile(path: string): Promise<boolean> {
+    const [, code] = await this.#run(
+      `[ -x ${inShell(posix.dirname(path))} ] && [ ! -e ${inShell(path)} ] && [ ! -L ${inShell(path)} ]`,
+    )
+    return code === '0'
+  }
+
+  /** Returns stdout, the exit code and stderr. */
+  async #run(command: string): Promise<string[]> {
+    const mark = randomUUID()
+    this.#output = ''
+    this.#shell.stdin.write(
+      `printf ${mark}; { said=$(${command} 2>&1 >&3); } 3>&1; printf '${mark}%s' $? "$said" end\n`,
+    )
+    while (!this.#output.endsWith(`${mark}end`)) {
+      const event = await Promise.race([once(this.#shell.stdout, 'data'), this.#lost])
+      if (event instanceof DriverError) throw event
+    }
+    return this.#output.split(mark).slice(1)
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import type { Element } from '@xmldom/xmldom'
-import { mebibytesAt } from './size.js'
+import { mebibytesAt, sizeOf } from './size.js'
 import { all, has } from './xml.js'
 
 /** libvirt rewrites these parts at each start, or they do not reach the guest. */
@@ -29,8 +29,10 @@ export function pendingEdits(live: Element, definition: Element): string[] {
   const removed = COUNTED.filter(
     (name) => all(live, `devices/${name}`).length > all(definition, `devices/${name}`).length,
   )
-  const memory = mebibytesAt(live, 'memory') === mebibytesAt(definition, 'memory') ? [] : ['memory']
-  return [...new Set([...memory, ...edited, ...removed])]
+  const isSame = (path: string): boolean => mebibytesAt(live, path) === mebibytesAt(definition, path)
+  const memory = isSame('memory') && isSame('currentMemory') ? [] : ['memory']
+  const cpus = sizeOf(live).cpu === sizeOf(definition).cpu ? [] : ['vcpu']
+  return [...new Set([...memory, ...cpus, ...edited, ...removed])]
 }
 
 /** A running domain has more than its definition, such as aliases. Its interfaces show the type of their network. */

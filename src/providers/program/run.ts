@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 
 const MOST_MIB = 8
+const LAST_OUTPUT_MS = 1_000
 
 /** The program gave no valid answer. The message completes the sentence "the program …". */
 export class ProgramFault extends Error {}
@@ -46,10 +47,13 @@ export function runProgram(
       stdout += text
       if (stdout.length > MOST_MIB * 2 ** 20) end(new ProgramFault(`printed more than ${MOST_MIB} MiB`))
     })
-    child.on('close', (code, killedBy) => {
+    const finish = (code: number | null, killedBy: string | null): void => {
       signal.removeEventListener('abort', abort)
       resolve({ stdout, crash: code === 0 ? null : `ended with ${killedBy ?? `exit code ${code}`}` })
-    })
+    }
+    child.on('close', finish)
+    // A job that the program has left in the background keeps stdout open.
+    child.on('exit', (...how) => setTimeout(() => setImmediate(finish, ...how), LAST_OUTPUT_MS).unref())
     // A program need not read its input.
     child.stdin.on('error', () => undefined).end(`${input}\n`)
   })

@@ -61,5 +61,5 @@ function sayBoth(failure: string, notBack: string): string {
   if (notBack === failure) return `${failure}; restoring the node failed for the same reason`
   const reason = failure.replace(/^could not [^:]+(?=: )/, '')
   const same = ' for the same reason'
-  return `${failure}; ${notBack.replace(`: ${failure}`, same).replace(reason, same)}`
+  return `${failure}; ${notBack.replace(`(${failure})`, `(${same.trim()})`).replace(`: ${failure}`, same).replace(reason, same)}`
 }

@@ -10,6 +10,7 @@ import { hostMemoryWarnings } from '../../../src/providers/program/host-memory.j
 import { toMachine } from '../../../src/providers/program/machine.js'
 import { ProgramMachines } from '../../../src/providers/program/machines.js'
 import { program as provider } from '../../../src/providers/program/provider.js'
+import { runProgram } from '../../../src/providers/program/run.js'
 import { notAllowed } from '../../../src/worker/allowed.js'
 import { aNode } from '../../support/builders.js'
 import { deadline } from '../../support/deadline.js'
@@ -207,4 +208,10 @@ it('adds up the growth on each hypervisor', () => {
   const rebootOnFullHost = { host: { name: 'c', freeMemoryMiB: -500 }, memoryMiB: 0 }
 
   expect(hostMemoryWarnings([...growths, rebootOnFullHost])).toEqual([expect.stringContaining('on a grow by 2000 MiB')])
+})
+
+it('takes the answer of a program that leaves a job in the background', async () => {
+  const { stdout } = await runProgram(['sh', '-c', 'sleep 600 & echo $!'], '', process.env, AbortSignal.timeout(30_000))
+
+  expect(process.kill(Number.parseInt(stdout, 10))).toBe(true)
 })

@@ -111,7 +111,10 @@ describe('the size', () => {
     const uuid = await startDomain(here, { more: TOPOLOGY })
     await here.define((await definitionOf(uuid)).replace('>2</vcpu>', '>3</vcpu>').replace("cores='2'", "cores='3'"))
 
-    expect((await plan(uuid, { offering: '3cpu-64mib' })).refusals).toBe('')
+    expect(await plan(uuid, { offering: '3cpu-64mib' })).toEqual({
+      refusals: '',
+      warnings: expect.stringContaining('cannot give vm its old size back'),
+    })
   })
 
   it('compares a size with the hypervisor, and reports a start without memory as no capacity', async () => {
@@ -214,6 +217,16 @@ describe('the root disk', () => {
     expect((await plan(old, { rootDiskGiB: 2 })).refusals).toContain('has snapshots')
     await machines.growRootDisk(id, 2, signal())
     expect((await theMachine(machines, id)).rootDiskGiB).toBe(2)
+  })
+
+  it('does not stop a domain whose disk was deleted, or whose network does not exist', async () => {
+    const path = await image('disks/deleted')
+    const id = await startDomain(here, { disk: fileDisk(path, 'qcow2') })
+    await here.run('rm', path)
+    await here.virsh('attach-interface', id, 'network', 'lan', '--config')
+
+    expect((await plan(id)).refusals).toContain(`without the disk ${path} and the network lan`)
+    await expect(machines.stop(id, signal())).rejects.toMatchObject(failure('refused', 'would not start again'))
   })
 
   it('lists a domain whose disk is missing', async () => {
