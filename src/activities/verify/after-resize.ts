@@ -11,7 +11,9 @@ const STATE_FILES =
 /** Returns the advice for a kubelet that has not come back from a resize. */
 export function kubeletAdvice(job: VerifyJob, machine: Machine | null, node: NodeRecord | null): string[] {
   if (node === null || machine?.power !== 'running' || resizedFrom(job, machine) === null) return []
-  return node.ready !== 'ready' || node.bootId === job.baseline.bootId ? [STATE_FILES] : []
+  if (node.ready !== 'ready') return [STATE_FILES]
+  const otherMachine = `the node is still Ready, so check that ${machine.name} is really its machine`
+  return node.bootId === job.baseline.bootId ? [otherMachine, STATE_FILES] : []
 }
 
 /** Returns the labels that the uncordon must correct, or a warning if that is not safe. */

@@ -1,10 +1,10 @@
 import { type PoolCapacity, poolCapacities } from '../../core/capacity/pool-capacity.js'
 import type { Resize } from '../../core/capacity/resize.js'
-import { shortageFindings } from '../../core/capacity/shortage.js'
+import { shortageFindings, undoShortageWarnings } from '../../core/capacity/shortage.js'
 import { takesDown } from '../../core/choice/batch.js'
 import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
-import { asReturned, tiedPods } from '../../core/drain/ties.js'
+import { asReturned, asWorking, tiedPods } from '../../core/drain/ties.js'
 import { type Finding, impact } from '../../core/findings/finding.js'
 import type { Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -87,9 +87,10 @@ export async function readImpact(
   const returning = new Set(works.filter((work) => !takesDown(work)).map(({ member }) => member.node?.name))
   const withoutSpare = disturbed.filter(({ nodeName }) => drains.get(nodeName ?? '')?.hasSpare === false)
   const placed = pods.filter(({ nodeName }) => nodeName !== null)
-  const shortages = spec.job?.undo
-    ? []
-    : shortageFindings({ nodes: nodes.map(asReturned), pods: placed, policy: policies.workloads }, resizes)
+  const worked = new Set(works.map(({ member }) => member.node?.name))
+  const afterwards = nodes.map((node) => (worked.has(node.name) ? asWorking(node) : asReturned(node)))
+  const room = { nodes: afterwards, pods: placed, policy: policies.workloads }
+  const shortages = spec.job?.undo ? undoShortageWarnings(room, resizes) : shortageFindings(room, resizes)
   return {
     ...(resizes.length > 0 && { capacity: poolCapacities(facts.members, pods, resizes) }),
     findings: [

@@ -35,7 +35,7 @@ export function podsLeftOver(facts: CapacityFacts, resizes: readonly Resize[]): 
       bins.push(binOf(node, pods))
       continue
     }
-    const needed = pods.filter((pod) => (pod.mirror || workloadOf(pod) !== null) && isWatched(pod, facts.policy))
+    const needed = pods.filter((pod) => pod.mirror || workloadOf(pod) !== null)
     const leaving = needed.filter((pod) => !belongsToNode(pod))
     const bin = binOf({ ...node, allocatable: allocatableAfter(node, resize.from, resize.to) }, [])
     for (const pod of needed.filter(belongsToNode)) if (!add(bin, pod)) tooLarge.push(pod)
@@ -44,9 +44,14 @@ export function podsLeftOver(facts: CapacityFacts, resizes: readonly Resize[]): 
     moving.push(...leaving)
     if (!resize.hasSpare) bins.push(bin)
   }
-  if (holdsOwnPods) return tooLarge
-  schedule(podsOn.get(NO_NODE) ?? [], bins)
-  return [...tooLarge, ...schedule(moving, bins)]
+  const mustRun = (pod: PodRecord): boolean => isWatched(pod, facts.policy)
+  if (holdsOwnPods) return tooLarge.filter(mustRun)
+  // The scheduler knows nothing of workloads.skip. Such a pod can come first, unless the others can preempt it.
+  const watched = moving.filter(mustRun)
+  const lowest = watched.reduce((least, { priority }) => Math.min(least, priority), Infinity)
+  const rivals = moving.filter((pod) => !mustRun(pod) && pod.priority >= lowest)
+  schedule([...(podsOn.get(NO_NODE) ?? []), ...rivals], bins)
+  return [...tooLarge.filter(mustRun), ...schedule(watched, bins)]
 }
 
 /** A placeholder gives way to each other pod. A terminating pod of a ReplicaSet already has its successor. */

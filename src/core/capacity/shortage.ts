@@ -49,6 +49,14 @@ export function* shortageFindings(facts: CapacityFacts, resizes: readonly Resize
   }
 }
 
+/** An undo is the way out of a failure, so nothing stops it. */
+export function undoShortageWarnings(facts: CapacityFacts, resizes: readonly Resize[]): Finding[] {
+  const shortage = shortageOf(facts, resizes)
+  if (shortage === null) return []
+  const reason = `this undo can leave pods Pending: ${shortage.why}`
+  return [warning('undoTooSmall', 'cluster', reason, 'Add nodes, or lower the requests first')]
+}
+
 function shortageOf(facts: CapacityFacts, own: readonly Resize[], earlier: readonly Resize[] = []): Shortage | null {
   const [shrink, resizes] = [own.find(shrinks), [...earlier, ...own]]
   const pods = shrink === undefined ? [] : podsLeftOver(facts, resizes)
@@ -65,7 +73,7 @@ function shortageOf(facts: CapacityFacts, own: readonly Resize[], earlier: reado
     why: `with offering ${shrink.to.offering}, no node has room for ${counted(pods.length, 'pod')} of ${names} (${amounts} in total)`,
     remedies: [
       { kind: 'repair', text: repair },
-      { kind: 'relax', text: 'select pods that may stay Pending in workloads.skip' },
+      { kind: 'relax', text: 'select pods that may stay Pending in workloads.skip, and give them a lower priority' },
     ],
     autoscaler: needsOnlyNodes ? autoscalerAmong(facts.pods) : null,
   }

@@ -39,7 +39,11 @@ export function tiedPods(pods: readonly PodRecord[], nodes: readonly NodeRecord[
 
 /** Returns a node as it will be when noderoll has finished its work on it. */
 export function asReturned(node: NodeRecord): NodeRecord {
-  if (!isMarked(node.marks)) return node
+  return isMarked(node.marks) ? asWorking(node) : node
+}
+
+/** Returns a node as a rollout leaves it. Only the cordon of another client stays. */
+export function asWorking(node: NodeRecord): NodeRecord {
   const taints = node.taints.filter((taint) => !taint.startsWith('node.kubernetes.io/'))
   return { ...node, taints, ready: 'ready', unschedulable: node.unschedulable && node.marks.bootId === null }
 }

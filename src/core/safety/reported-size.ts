@@ -5,6 +5,9 @@ import type { Offer } from '../model/offer.js'
 /** The reported memory of an unchanged machine can differ by this fraction from boot to boot. */
 const SAME_MEMORY = 0.01
 
+/** A node always shows it if its machine grows by this fraction. */
+const CLEAR_GROWTH = 0.05
+
 /** A node reports at least this fraction of its machine's memory. The kernel and the firmware reserve the rest. */
 const LEAST_REPORTED = 0.8
 
@@ -57,10 +60,11 @@ function reportsOldSize({ cpu, memoryMiB }: Size, machine: Size, before: Offer):
   const changed = (now: number | null, then: number | null) => now !== null && then !== null && now !== then
   const isOldCpu =
     changed(machine.cpu, before.machine.cpu) && cpu !== null && cpu === before.node.cpu && cpu !== machine.cpu
+  const hasGrown = (machine.memoryMiB ?? 0) > (before.machine.memoryMiB ?? 0) * (1 + CLEAR_GROWTH)
   const isOldMemory =
     changed(machine.memoryMiB, before.machine.memoryMiB) &&
     isSameMemory(memoryMiB, before.node.memoryMiB) &&
-    !isMemoryOf(memoryMiB, machine.memoryMiB)
+    (!isMemoryOf(memoryMiB, machine.memoryMiB) || (hasGrown && isMemoryOf(memoryMiB, before.machine.memoryMiB)))
   return isOldCpu || isOldMemory
 }
 

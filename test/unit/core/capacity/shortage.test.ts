@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { CapacityFacts } from '../../../../src/core/capacity/packing.js'
 import { allocatableAfter, type NamedSize, type Resize } from '../../../../src/core/capacity/resize.js'
-import { blockingShortage, shortageFindings } from '../../../../src/core/capacity/shortage.js'
+import { blockingShortage, shortageFindings, undoShortageWarnings } from '../../../../src/core/capacity/shortage.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import type { PodRecord } from '../../../../src/core/pods.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
@@ -96,6 +96,22 @@ it('needs no room for the pods in workloads.skip', () => {
   const policy = { ...DEFAULT_POLICY, skip: [{ ...ALL, namespace: 'shop' }] }
 
   expect(codesOf({ ...factsOf([THREE]), policy }, BOTH)).toEqual([])
+})
+
+it.each<[string, PodRecord[], string[]]>([
+  ['a DaemonSet', pods(1, 2, AGENT), TOO_SMALL],
+  ['pods with the same priority', pods(4, 3, { priority: 10 }), TOO_SMALL],
+  ['pods that the others can preempt', pods(4, 3), []],
+])('counts the room that workloads.skip cannot free: %s', (_, skipped, codes) => {
+  const policy = { ...DEFAULT_POLICY, skip: [{ ...ALL, namespace: 'shop' }] }
+
+  expect(codesOf({ ...factsOf([skipped, pods(2, 3, { namespace: 'web', priority: 10 })]), policy }, BOTH)).toEqual(
+    codes,
+  )
+})
+
+it('only warns of an undo that is too small', () => {
+  expect(undoShortageWarnings(factsOf([THREE]), BOTH)).toMatchObject([{ level: 'warning', code: 'undoTooSmall' }])
 })
 
 it('keeps room for an evicted pod that still waits for its node', () => {

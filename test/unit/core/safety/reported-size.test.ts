@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Size } from '../../../../src/core/model/machine.js'
 import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
 import { whyUnfitForPods } from '../../../../src/core/safety/fit-for-pods.js'
-import { cpuWarnings } from '../../../../src/core/safety/reported-size.js'
+import { cpuWarnings, whyOldSize } from '../../../../src/core/safety/reported-size.js'
 import { aMachine, aNode } from '../../../support/builders.js'
 
 it.each([
@@ -34,4 +34,14 @@ it.each([
 
   expect(cpuWarnings(node, machine, before)).toHaveLength(warnings)
   expect(whyUnfitForPods(node, machine, before)).toEqual([])
+})
+
+it('finds the old memory also after a small growth', () => {
+  const of = (gib: number): Size => ({ cpu: 2, memoryMiB: gib * 1024 })
+  const before = { taints: [], node: of(63), machine: of(64) }
+
+  expect([63, 75].map((gib) => whyOldSize(of(gib), of(76), before))).toEqual([
+    expect.stringContaining('old size'),
+    null,
+  ])
 })
