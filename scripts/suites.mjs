@@ -60,6 +60,8 @@ export const SUITES = {
     'test/rollout/living/whole-cluster.test.ts',
     'test/rollout/living/crash-loops.test.ts',
     'test/rollout/drain/parallel.test.ts',
+    'test/rollout/temporal/',
+    'test/rollout/workloads/shrink.test.ts',
     // Upgrades, crashes and random troubles.
     'test/compatibility/steering.test.ts',
     'test/compatibility/recording/steering.test.ts',
@@ -116,6 +118,8 @@ export const SUITES = {
     'test/compatibility/frozen.test.ts',
     'test/compatibility/newer-record.test.ts',
     'test/client/',
+    'test/demo/applications.test.ts',
+    'test/demo/temporal-cli.test.ts',
     'test/providers/',
     'test/support/',
     'test/activities/check-job.test.ts',
