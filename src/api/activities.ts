@@ -152,8 +152,9 @@ export interface ClusterStatus {
   /** The state of every node. Older noderoll versions do not set this field. */
   readonly account?: NodeAccount
   readonly pools: readonly PoolStatus[]
-  /** `failure` is the reason of a failed node. `why` contains it. */
-  readonly marked: readonly (Skip & { readonly failure?: string })[]
+  readonly marked: readonly Skip[]
+  /** The failed nodes in `marked`, each with only the reason of its failure. Missing for older noderoll versions. */
+  readonly failed?: readonly { readonly node: string; readonly reason: string }[]
   /** The ways on for the open changes. Missing without them, during a rollout, and for older noderoll versions. */
   readonly remedies?: readonly Remedy[]
   readonly problems: readonly string[]

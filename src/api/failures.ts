@@ -38,6 +38,12 @@ export function failure(type: FailureType, message: string, ...details: unknown[
   return ApplicationFailure.create({ type, message, nonRetryable: true, details })
 }
 
+/** The Temporal CLI prints the stack of an error, which repeats the message, and shows no cause. */
+export function withoutStack(error: ApplicationFailure): ApplicationFailure {
+  error.stack = ''
+  return error
+}
+
 /** Creates a failure that Temporal retries after `seconds`. If `seconds` is null, the retry policy sets the delay. */
 export function notYet(type: FailureType, message: string, seconds: number | null): ApplicationFailure {
   const nextRetryDelay = seconds === null ? {} : ({ nextRetryDelay: `${seconds} seconds` } as const)

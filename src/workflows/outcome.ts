@@ -1,6 +1,6 @@
 import type { ApplicationFailure } from '@temporalio/common'
 import type { Released } from '../api/activities.js'
-import { type Failed, failure, RELEASE_COMMAND } from '../api/failures.js'
+import { type Failed, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
 import type { PoolCounts, Skip } from '../core/choice/batch.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
@@ -11,7 +11,7 @@ import { waysOut } from '../core/remedies/ways-out.js'
 import { isRolled, type RolloutSpec } from '../core/spec.js'
 import { startingCommand } from './starter.js'
 import type { RolloutState } from './state/rollout-state.js'
-import { stopFailure, withoutStack } from './stop-message.js'
+import { stopFailure } from './stop-message.js'
 
 /** The state in which noderoll left a failed node, as text for operators. */
 const OUTCOMES = {

@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure, type TemporalFailure } from '@temporalio/common'
 import { isCancellation } from '@temporalio/workflow'
-import { type FailureType, failedOf, failure } from '../api/failures.js'
+import { type FailureType, failedOf, failure, withoutStack } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
 import { remedyLines } from '../core/remedies/remedy.js'
 import { causeLines, type Stop, stopOf } from '../core/remedies/stop.js'
@@ -10,12 +10,6 @@ import { starter } from './starter.js'
 export function stopFailure(type: FailureType, cluster: string, stop: Stop, ...details: unknown[]): ApplicationFailure {
   const lines = [...stop.causes.flatMap(causeLines), ...stop.state, ...remedyLines(stop.remedies, starter(cluster))]
   return withoutStack(failure(type, `Rollout of ${cluster} failed: ${lines.join('\n')}`, ...details))
-}
-
-/** The Temporal CLI prints the stack of an error, which repeats the message, and shows no cause. */
-export function withoutStack(error: ApplicationFailure): ApplicationFailure {
-  error.stack = ''
-  return error
 }
 
 /** The error of a failed or cancelled rollout has its result in the details. */

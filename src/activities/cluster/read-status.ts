@@ -26,8 +26,8 @@ export const readStatus = defineStep<'readStatus'>(
     const { lastError, capacity } = facts.record.value
     const pools = reportPools(facts).map((pool) => ({ ...pool, outOfDateNodes: outOfDateNodes(facts, pool.pool) }))
     const marked = releaseDecisions(facts.nodes.toSorted(byName), facts.machines)
-    const failed = facts.hiddenChanges.filter(({ failure }) => failure !== null)
-    const { openChanges } = showChanges([...failed, ...facts.changes], facts.members)
+    const hidden = facts.hiddenChanges.filter(({ failure }) => failure !== null)
+    const { openChanges } = showChanges([...hidden, ...facts.changes], facts.members)
     const end = (page + 1) * MOST_NAMES
     const onPage = <T>(list: readonly T[]) => list.slice(page * MOST_NAMES, end)
     return {
@@ -44,8 +44,10 @@ export const readStatus = defineStep<'readStatus'>(
         name: node.name,
         pool: facts.members.find((member) => member.node?.name === node.name)?.pool ?? '',
         why: whyMarked(node, decision, working),
-        ...(node.marks.failure && { failure: node.marks.failure.reason }),
       })),
+      failed: onPage(marked).flatMap(({ node: { name, marks } }) =>
+        marks.failure ? { node: name, reason: marks.failure.reason } : [],
+      ),
       account: accountOf(facts, null),
       scope: poolScope(facts, []),
       ...(openChanges && { openChanges }),

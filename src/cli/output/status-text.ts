@@ -80,8 +80,11 @@ function sayNow({
 }
 
 /** Leaves out the failed nodes whose reason an error above already gives. The first line names them. */
-function markedLines({ marked, cluster }: ClusterStatus, errors: readonly string[]): string[] {
-  const nodes = marked.map((one) => ({ ...one, failure: one.failure ?? failureIn(one.why) }))
+function markedLines({ marked, failed: reasons, cluster }: ClusterStatus, errors: readonly string[]): string[] {
+  const nodes = marked.map((one) => ({
+    ...one,
+    failure: reasons ? reasons.find(({ node }) => node === one.name)?.reason : failureIn(one.why),
+  }))
   const failed = nodes.flatMap(({ name, why, failure }) =>
     failure === undefined || errors.some((error) => repeats(error, failure))
       ? []
