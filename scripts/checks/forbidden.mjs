@@ -29,8 +29,8 @@ const RULES = [
   },
   {
     pattern: /\bprocess\.exit\(/g,
-    why: 'set process.exitCode and return; only src/cli/main.ts may end the process',
-    in: (path) => isCode(path) && path !== 'src/cli/main.ts' && !path.startsWith('scripts/'),
+    why: 'set process.exitCode and return; only the main.ts of the command and of the demo may end the process',
+    in: (path) => isCode(path) && !['src/cli/main.ts', 'demo/main.ts'].includes(path) && !path.startsWith('scripts/'),
   },
   {
     pattern: /\bAbortSignal\.any\(/g,

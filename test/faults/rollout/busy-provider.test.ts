@@ -64,7 +64,7 @@ describeRollout('a rollout whose provider is busy', { keepsWorker: true }, (bed)
       kind: 'failed',
       type: 'PreflightFailed',
       message: expect.stringMatching(
-        /could not stop c-2: .*c-3 is unhealthy.*noderoll returned c-2 to its previous state/,
+        /could not stop c-2: .*c-3 is unhealthy.*noderoll returned c-2 to its previous state/s,
       ),
       result: { done: { count: 0 }, leftCordoned: [], failed: [{ node: 'c-2', step: 'stop' }] },
     })

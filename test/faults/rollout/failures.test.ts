@@ -197,7 +197,7 @@ describeRollout('a rollout that fails before it stops the next machine', { keeps
     expect(end).toMatchObject({
       kind: 'failed',
       type: 'DrainBlocked',
-      message: expect.stringMatching(/budget default\/held \(needs 1 healthy, has 1\).*Skipped: w-3/),
+      message: expect.stringMatching(/budget default\/held \(needs 1 healthy, has 1\).*Skipped: w-3/s),
       result: {
         failed: [{ node: 'w-1', step: 'drain' }],
         skipped: [{ name: 'w-3', pool: 'worker', why: 'its machine is stopped, and startStopped is false' }],

@@ -289,7 +289,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
       kind: 'failed',
       type: 'MachineFailed',
       message: expect.stringMatching(
-        /could not stop w-1: .*403 Forbidden: missing permission.*noderoll returned w-1 to its previous state/,
+        /could not stop w-1: .*403 Forbidden: missing permission.*noderoll returned w-1 to its previous state/s,
       ),
       result: { failed: [{ node: 'w-1', step: 'stop' }], leftCordoned: [], state: 'Running' },
     })

@@ -99,12 +99,12 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     const task = await start({ apply: 'touch /etc/wanted; exit 3' })
 
     expect(await task.roll()).toMatchObject(
-      failed('MachineFailed', /exit code 3\. Its output is in \S+ on w-1.*state of its machine: running\. /),
+      failed('MachineFailed', /exit code 3\. Its output is in \S+ on w-1.*state of its machine: running\n/s),
     )
     expect(await task.roll({ nodes: ['w-2'] })).toMatchObject(failed('SettingsRefused', /Include w-1/))
     expect(await task.roll({ task: undefined })).toMatchObject(failed('SettingsRefused', /Run that task again/))
     await task.write({ apply: 'rm -f /etc/wanted' })
-    expect(await task.roll()).toMatchObject(failed('MachineFailed', /check then said "outdated.*back in service/))
+    expect(await task.roll()).toMatchObject(failed('MachineFailed', /check then said "outdated.*back in service/s))
     expect([await task.applied(), await cordoned()]).toEqual([[2, 0], []])
 
     await task.write({ apply: 'touch /etc/wanted' })

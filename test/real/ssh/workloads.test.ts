@@ -43,7 +43,7 @@ describeRollout('workloads during a rollout of services', { keepsWorker: true },
 
     expect(end).toMatchObject({
       type: 'WorkloadsUnhealthy',
-      message: expect.stringMatching(/no pod has started on w-1 .*restored the old settings/),
+      message: expect.stringMatching(/no pod has started on w-1 .*restored the old settings/s),
       result: { done: { count: 0 }, pools: [{ outOfDate: 2 }] },
     })
     expect(await ssh.starts('containerd')).toEqual([3, 1])

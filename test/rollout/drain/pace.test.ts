@@ -133,7 +133,7 @@ describeRollout('the pace of a drain', { keepsWorker: true, proxy: true }, (bed)
 
     const end = await bed.roll({ ...RESIZE, drain: { timeout: '3s' } })
 
-    const message = /default\/web has 1 of 2 pods available.*pod default\/web-\S+ on w-2 is not Ready.*workloads\.skip/
+    const message = /default\/web has 1 of 2 pods available.*pod default\/web-\S+ on w-2 is not Ready.*workloads\.skip/s
     expect(end).toMatchObject({ type: 'DrainBlocked', message: expect.stringMatching(message) })
     expect(await serving(bed.kube.api, 'web')).toHaveLength(1)
     expect([bed.acts(), isCordoned(await bed.node('w-1'))]).toEqual([[], false])

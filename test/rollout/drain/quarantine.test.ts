@@ -98,7 +98,7 @@ describeRollout('a rollout that quarantines nodes with blocked drains', {}, (bed
       kind: 'failed',
       type: 'DrainBlocked',
       message: expect.stringMatching(
-        /w-2 is in quarantine \(since .*budget default\/held-w-2 \(needs 1 healthy, has 1\).*start the rollout again/,
+        /w-2 is in quarantine \(since .*budget default\/held-w-2 \(needs 1 healthy, has 1\).*start the rollout again/s,
       ),
       result: {
         done: { names: ['w-1', 'w-3'] },

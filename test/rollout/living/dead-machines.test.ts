@@ -84,7 +84,7 @@ describeRollout('a dead machine', BED, (bed) => {
     await dieIn(RESIZE)
     bed.cluster.cloud.removeMachine('w-2')
     await ops.run(RESIZE)
-    expect(ops.said).toMatch(/^SettingsRefused.*kubectl delete node/)
+    expect(ops.said).toMatch(/^SettingsRefused.*kubectl delete node/s)
 
     await giveUp()
 

@@ -54,7 +54,7 @@ describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
       kind: 'failed',
       type: 'BatchTimedOut',
       message: expect.stringMatching(
-        /w-1 was not stopped: only \d+ s remained before batchTimeout, but changeReserve requires 16 s.*previous state/,
+        /w-1 was not stopped: only \d+ s remained before batchTimeout, but changeReserve requires 16 s.*previous state/s,
       ),
       result: { failed: [{ node: 'w-1' }], state: 'Running' },
     })

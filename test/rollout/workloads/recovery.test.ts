@@ -65,7 +65,7 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
     const end = await bed.roll({ ...RESIZE, workloads: { timeout: '3s' } })
 
     expect(end).toMatchObject(
-      failure(/pod default\/web-\S+ on w-1 has not started.*no pod has started on w-1 .*stays cordoned/),
+      failure(/pod default\/web-\S+ on w-1 has not started.*no pod has started on w-1 .*stays cordoned/s),
     )
     expect([stopped(), await cordoned()]).toEqual([['stop w-1'], ['w-1']])
 
@@ -83,7 +83,7 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
 
     const afterTrial = await bed.roll({ ...RESIZE, workloads: { timeout: '3s' } })
 
-    expect(afterTrial).toMatchObject(failure(/no pod has started on w-1 .*stays cordoned/))
+    expect(afterTrial).toMatchObject(failure(/no pod has started on w-1 .*stays cordoned/s))
     expect([stopped(), await cordoned()]).toEqual([['stop w-1'], ['w-1']])
   })
 
