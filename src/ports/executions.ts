@@ -12,6 +12,7 @@ export interface Executions {
   readonly namespace: string
   /** Host name or IP address of the Temporal server, as configured for this worker. */
   readonly host: string
+  readonly port?: number
   /** True if noderoll's search attributes are registered. A workflow that sets unregistered ones hangs forever. */
   readonly searchAttributes: boolean
   /**

@@ -110,9 +110,9 @@ async function readLockOutFacts(
 
 async function readLifelines(step: Step, { target }: RolloutSpec, nodes: readonly NodeRecord[]): Promise<Lifelines> {
   const { inside, hasOutside } = await readSelfHosting(step, { nodes })
-  const { host } = step.world.executions
+  const { host, port } = step.world.executions
   const isInside = inside.length > 0 || target.kubernetes.kind === 'inCluster'
-  const from = { isInside, namespaces: inside.map(({ namespace }) => namespace) }
+  const from = { isInside, port, namespaces: inside.map(({ namespace }) => namespace) }
   const isLocal = /^(127\.[\d.]+|localhost|\[::1\])$/.test(host)
   return {
     temporalNamespace: isLocal ? null : namespaceBehind(host, await readServices(step), from),

@@ -54,6 +54,18 @@ export function podsLeftOver(facts: CapacityFacts, resizes: readonly Resize[]): 
   return [...tooLarge.filter(mustRun), ...schedule(watched, bins)]
 }
 
+/** True if the pod finds room on these nodes, also if the scheduler places its rivals first. */
+export function fitsAfter(
+  rivals: readonly PodRecord[],
+  pod: PodRecord,
+  { nodes, pods }: Omit<CapacityFacts, 'policy'>,
+): boolean {
+  const podsOn = byNode(pods)
+  const bins = nodes.map((node) => binOf(node, podsOn.get(node.name) ?? []))
+  schedule(rivals, bins)
+  return bins.some(({ room }) => mayFit(pod, room))
+}
+
 /** A placeholder gives way to each other pod. A terminating pod of a ReplicaSet already has its successor. */
 export function takesRoom(pod: PodRecord): boolean {
   return !isFinished(pod) && !isPlaceholder(pod) && !(pod.terminating && isReplacedAtOnce(workloadOf(pod) ?? ''))

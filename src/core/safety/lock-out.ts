@@ -1,3 +1,4 @@
+import { fitsAfter } from '../capacity/packing.js'
 import { autoscalerAmong } from '../capacity/shortage.js'
 import { selectsPod } from '../drain/disruption-budgets.js'
 import { mayBeTied, tiedPods } from '../drain/ties.js'
@@ -7,7 +8,6 @@ import { namesTheNode } from '../offer/placement.js'
 import { type BudgetRecord, type PodRecord, podName } from '../pods.js'
 import { sayNames } from '../progress.js'
 import { skip } from '../remedies/for-nodes.js'
-import { mayFit, roomOn } from '../workloads/room.js'
 import { isFinished, isServing, workloadOf } from '../workloads/workload.js'
 import type { PodPlace } from './self-hosting.js'
 
@@ -39,7 +39,9 @@ export function lockingPods(facts: LockOutFacts, leaving: readonly string[], roo
   const isSpared = (pod: PodRecord): boolean =>
     hasTwin(pod) && (isStateless(pod) || facts.budgets.some((one) => selectsPod(one, pod) && one.desiredHealthy > 0))
   const staysDown = (pod: PodRecord): boolean =>
-    tied.includes(pod) || facts.goesOffWithMachine(pod) || (room === 'asItIs' && lacksRoom(pod, others, facts.pods))
+    tied.includes(pod) ||
+    facts.goesOffWithMachine(pod) ||
+    (room === 'asItIs' && lacksRoom(pod, evicted, others, facts.pods))
   const ofTemporal = evicted.filter(
     (pod) => pod.namespace === facts.temporalNamespace && !isSpared(pod) && staysDown(pod),
   )
@@ -54,18 +56,16 @@ function isStateless({ controller, claims }: PodRecord): boolean {
   return controller?.kind === 'ReplicaSet' && claims.length === 0
 }
 
-function lacksRoom(pod: PodRecord, nodes: readonly NodeRecord[], pods: readonly PodRecord[]): boolean {
+function lacksRoom(
+  pod: PodRecord,
+  evicted: readonly PodRecord[],
+  nodes: readonly NodeRecord[],
+  pods: readonly PodRecord[],
+): boolean {
   // The scheduler preempts pods with a lower priority.
   const staying = pods.filter((one) => one.priority >= pod.priority && !isFinished(one))
-  const fits = (node: NodeRecord): boolean =>
-    mayFit(
-      pod,
-      roomOn(
-        node,
-        staying.filter(({ nodeName }) => nodeName === node.name),
-      ),
-    )
-  return !nodes.some(fits) && autoscalerAmong(pods) === null
+  const rivals = evicted.filter((one) => one !== pod && one.priority >= pod.priority)
+  return !fitsAfter(rivals, pod, { nodes, pods: staying }) && autoscalerAmong(pods) === null
 }
 
 /** Returns the node that will join before this one is replaced. */
@@ -85,6 +85,7 @@ export function lockOutRefusal(pods: readonly PodRecord[]): Finding {
       kind: 'relax',
       text: 'use noderoll run outside the cluster, with a kubeconfig in the spec and without a Temporal address. It brings its own server',
     },
+    { kind: 'relax', text: 'if its other replicas are enough, say so with a PodDisruptionBudget' },
   ])
 }
 

@@ -5,6 +5,7 @@ export interface ServiceNames {
   readonly clusterIps: readonly string[]
   /** Those of its load balancer, and its `externalIPs`. */
   readonly externalAddresses: readonly string[]
+  readonly ports?: readonly number[]
   /** The target of a Service of the type `ExternalName`. */
   readonly aliasOf: string | null
   /** A Service without a selector usually leads out of the cluster. */
@@ -15,6 +16,8 @@ export interface ServiceNames {
 export interface Resolver {
   readonly isInside: boolean
   readonly namespaces: readonly string[]
+  /** Several Services can share the address of a load balancer. */
+  readonly port?: number | undefined
 }
 
 /** Returns the namespace of the Service that `host` leads to, or null. `services` is null if they are unknown. */
@@ -26,7 +29,8 @@ export function namespaceBehind(host: string, services: readonly ServiceNames[] 
     clusterIps.includes(address) ||
     (labels.length <= 3 && labels.at(-2) === name && labels.at(-1) === namespace) ||
     (labels.length <= 2 && labels.at(-1) === name && from.namespaces.includes(namespace))
-  const found = services?.find((one) => one.externalAddresses.includes(address) || (from.isInside && isNamed(one)))
+  const all = services?.filter((one) => one.externalAddresses.includes(address) || (from.isInside && isNamed(one)))
+  const found = all?.find(({ ports }) => ports?.some((port) => port === from.port)) ?? all?.[0]
   if (found?.aliasOf) return namespaceBehind(found.aliasOf, services?.filter((one) => one !== found) ?? [], from)
   if (found) return found.hasSelector ? found.namespace : null
   const mayBeService = isFullServiceName(address) || (services === null && labels.length <= 2)

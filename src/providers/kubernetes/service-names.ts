@@ -7,9 +7,12 @@ const TEXT = z.string().nullish()
 const TEXTS = z.array(z.string()).nullish()
 const SELECTOR = z.record(z.string(), z.string()).nullish()
 const INGRESS = z.array(z.object({ ip: TEXT, hostname: TEXT })).nullish()
+const PORTS = z.array(z.object({ port: z.number() })).nullish()
 const SERVICE = z.object({
   metadata: METADATA,
-  spec: z.object({ clusterIPs: TEXTS, externalIPs: TEXTS, externalName: TEXT, selector: SELECTOR }).nullish(),
+  spec: z
+    .object({ clusterIPs: TEXTS, externalIPs: TEXTS, externalName: TEXT, selector: SELECTOR, ports: PORTS })
+    .nullish(),
   status: z.object({ loadBalancer: z.object({ ingress: INGRESS }).nullish() }).nullish(),
 })
 
@@ -23,6 +26,7 @@ export async function serviceNames(api: KubernetesApi, signal: AbortSignal): Pro
       name: metadata.name,
       clusterIps: spec?.clusterIPs ?? [],
       externalAddresses: [...(spec?.externalIPs ?? []), ...(ofBalancer ?? [])],
+      ports: spec?.ports?.map(({ port }) => port) ?? [],
       aliasOf: spec?.externalName || null,
       hasSelector: Object.keys(spec?.selector ?? {}).length > 0,
     }

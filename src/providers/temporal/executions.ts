@@ -54,6 +54,7 @@ export async function temporalExecutions(
     server,
     namespace,
     host: address.replace(/:\d+$/, ''),
+    port: Number(/:(\d+)$/.exec(address)?.[1] ?? 7233),
     searchAttributes: await areRegistered(),
     workers: async () => {
       const request = { namespace, taskQueue: { name: taskQueue }, taskQueueType: ACTIVITY_TASKS }

@@ -36,6 +36,15 @@ it.each([
   expect(namespaceBehind(host, SERVICES, { isInside: false, namespaces: [] })).toBe(outside)
 })
 
+it('tells Services with the same address apart by their ports', () => {
+  const at = (namespace: string, port: number) =>
+    aService(namespace, 'lb', { externalAddresses: ['192.0.2.1'], ports: [port] })
+
+  expect(namespaceBehind('192.0.2.1', [at('ingress', 443), at('temporal', 7233)], { ...INSIDE, port: 7233 })).toBe(
+    'temporal',
+  )
+})
+
 it('goes by the name alone if it may not list Services', () => {
   const hosts = ['frontend', 'frontend.temporal', 'frontend.temporal.svc', 'temporal.example.com']
 
@@ -79,6 +88,7 @@ it.each<[string, Partial<LockOutFacts>, boolean]>([
   ['a spare can run it', { pods: [db(only({ pool: 'db' }))], nodes: [W1, spareFor(W1)] }, false],
   ['no spare can run it', { pods: [db(TIED)], nodes: [W1, spareFor(W1)] }, true],
   ['the other node is full', { pods: [db(LARGE), FILLER] }, true],
+  ['another evicted pod can take the only room', { pods: [db(LARGE), aPod(LARGE)] }, true],
   ['it can preempt a pod', { pods: [db({ ...LARGE, priority: 1 }), FILLER] }, false],
   ['an autoscaler adds a node', { pods: [db(LARGE), FILLER, AUTOSCALER] }, false],
   ['the drain skips it', { pods: [db()], goesOffWithMachine: () => true }, true],
