@@ -307,8 +307,10 @@ export interface RolloutActivities
   prepareHosts(input: WithSpec): Promise<void>
   /** Returns the id of the run after a reset, so that the history has it. */
   noteReset(input: object): Promise<string>
-  /** Starts the machines that a run has left off when a reset terminated it. Returns the names of their nodes. */
-  startLeftMachines(input: InCluster): Promise<readonly string[]>
+  /** Starts the machines that a run has left off when a reset terminated it. That run can be of another rollout. */
+  startLeftMachines(
+    input: InCluster,
+  ): Promise<{ readonly started: readonly string[]; readonly hasEndedAnother: boolean }>
   /** Releases the Lease. If `putBack` is true, first undoes the rollout's changes to the ConfigMap `noderoll`. */
   letGo(input: InCluster & { readonly putBack: boolean }): Promise<void>
   /** Without `disturbance`, the choice ignores workloads. Releases do not set `takesTurns`, and never call `awaitTurn`. */

@@ -1,7 +1,7 @@
 import type { AcceptResult } from '../api/changes.js'
+import { withFields } from '../core/remedies/further-fields.js'
 import { withActivityErrors } from './activity-errors.js'
 import { step } from './steps.js'
-import { withFields } from './with-fields.js'
 
 /** Records that a person lives with one failure of a change. It needs the fields `id`, `by` and `reason`. */
 export const acceptFailure = withActivityErrors(async (spec: unknown, fields?: unknown): Promise<AcceptResult> => {

@@ -1,6 +1,6 @@
-import { ActivityFailure } from '@temporalio/common'
+import { ActivityFailure, type ApplicationFailure } from '@temporalio/common'
 import { CancellationScope } from '@temporalio/workflow'
-import { failedOf } from '../api/failures.js'
+import { failedOf, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.js'
 import { sayNames } from '../core/progress.js'
 import type { RolloutSpec } from '../core/spec.js'
 import { thisRollout } from './phases/begin.js'
@@ -15,13 +15,22 @@ export async function startLeftMachines(
   const options = { summary: target.cluster, budgetSeconds: limits.machineSeconds + SLACK_SECONDS }
   requests.resets.beginStarts()
   try {
-    const started = await CancellationScope.nonCancellable(() =>
+    const { started, hasEndedAnother } = await CancellationScope.nonCancellable(() =>
       step('startLeftMachines', options, { target, rollout: thisRollout() }),
     )
+    if (hasEndedAnother) requests.resets.noteEndedRollout()
     if (started.length > 0)
       display.warn([`noderoll has started the machines that were off at the reset: ${sayNames(started)}`])
   } catch (error) {
     if (!(error instanceof ActivityFailure)) throw error
     display.warn([`machines can be off since the reset: ${failedOf(error, 'starting the machines').message}`])
   }
+}
+
+/** The result of the old rollout would say nothing of the nodes that the newer one has left. */
+export function endedNewerRollout(cluster: string): ApplicationFailure {
+  const message =
+    `Rollout of ${cluster} failed: its reset has terminated a newer rollout, which still holds the Lease. Nodes can stay cordoned. ` +
+    `Start the newer rollout again, or run ${RELEASE_COMMAND}`
+  return withoutStack(failure('LeaseLost', message))
 }

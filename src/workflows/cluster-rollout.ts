@@ -4,7 +4,7 @@ import { failedOf } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
 import type { RolloutSpec } from '../core/spec.js'
 import { withActivityErrors } from './activity-errors.js'
-import { startLeftMachines } from './after-reset.js'
+import { endedNewerRollout, startLeftMachines } from './after-reset.js'
 import { adopt } from './change/inherit.js'
 import { type HandedOver, type NextRun, readNextRun } from './next-run.js'
 import { begin, thisRollout } from './phases/begin.js'
@@ -38,6 +38,7 @@ export const currentRollout = withActivityErrors(
     try {
       const result = await run(new Rollout(spec ?? (await begin(request, id, state, onChecked)), id, state), handedOver)
       if (checked && resets.mayHaveLeftMachines) await startLeftMachines(checked, state)
+      if (resets.hasEndedAnother) throw endedNewerRollout(cluster)
       await end(display, result)
       return result
     } catch (error) {

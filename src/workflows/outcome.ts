@@ -2,6 +2,7 @@ import type { ApplicationFailure } from '@temporalio/common'
 import type { Released } from '../api/activities.js'
 import { type Failed, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
+import { sayAccount } from '../core/account/say.js'
 import type { PoolCounts, Skip } from '../core/choice/batch.js'
 import { bounded, counted, sayNames, skippedIn } from '../core/progress.js'
 import { nextSteps } from '../core/remedies/again.js'
@@ -148,7 +149,7 @@ export function rolloutFailure(
   const stop = stopOf(whole)
   const state = [
     ...stop.state,
-    `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,
+    result.account ? sayAccount(result.account) : `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,
     ...(skipped.length === 0 ? [] : [`Skipped: ${sayNames(skipped, 10, skippedCount)}`]),
   ]
   return stopFailure(failures[0]?.type ?? 'OutcomeUnknown', result.cluster, { ...stop, state }, whole)

@@ -1,13 +1,13 @@
 import type { ClusterStatus, PlanReport } from '../api/activities.js'
+import { withFields } from '../core/remedies/further-fields.js'
 import { withActivityErrors } from './activity-errors.js'
 import { planSteering, withSteering } from './steering/plan.js'
 import { step } from './steps.js'
 import { activityFor, withCheckTime } from './task-steps.js'
-import { withFields } from './with-fields.js'
 
 /** Returns the changes that `clusterRollout` would make with this spec. Takes no Lease and writes nothing. */
-export const planRollout = withActivityErrors(async (request: unknown): Promise<PlanReport> => {
-  const { spec } = await step('checkSpec', { summary: 'check the spec' }, { spec: request })
+export const planRollout = withActivityErrors(async (request: unknown, fields?: unknown): Promise<PlanReport> => {
+  const { spec } = await step('checkSpec', { summary: 'check the spec' }, { spec: withFields(request, fields) })
   const plan = await step(activityFor(spec, 'readPlan'), withCheckTime(spec, spec.target.cluster), {
     spec,
     beforeStart: true,

@@ -1,10 +1,10 @@
 import { CancellationScope } from '@temporalio/workflow'
 import type { Released } from '../api/activities.js'
 import { failedOf } from '../api/failures.js'
+import { withFields } from '../core/remedies/further-fields.js'
 import { withActivityErrors } from './activity-errors.js'
 import { afterTakeover, releaseLease, thisRollout } from './phases/begin.js'
 import { step } from './steps.js'
-import { withFields } from './with-fields.js'
 
 /** Time limit for the final cleanup of the cluster, in seconds. */
 const RELEASE_SECONDS = 24 * 3600

@@ -1,6 +1,8 @@
 // Any client can write the memo, so each of its values is checked.
+
 import { workflowInfo } from '@temporalio/workflow'
 import { isShortCommand } from '../core/remedies/again.js'
+import { areFields } from '../core/remedies/further-fields.js'
 import type { Reader } from '../core/remedies/reader.js'
 
 /** Returns the command of noderoll that has started this rollout, with `SPEC` for its file. */
@@ -14,7 +16,8 @@ export function startingCommand(): readonly string[] | undefined {
 export function starter(cluster: string): Reader {
   const { memo, namespace, taskQueue, workflowId } = workflowInfo()
   if (typeof memo?.specFile === 'string') return { noderoll: { file: ['--file', memo.specFile] } }
-  return startingCommand() ? { noderoll: {} } : { temporal: { cluster, namespace, taskQueue, workflowId } }
+  const fields = areFields(memo?.fields) ? memo.fields : {}
+  return startingCommand() ? { noderoll: {} } : { temporal: { cluster, namespace, taskQueue, workflowId, fields } }
 }
 
 /** A notification reaches a whole team, which may use noderoll although a Schedule has started the rollout. */

@@ -19,10 +19,8 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
       `temporal workflow start --type clusterRollout --task-queue ${bed.taskQueue} --workflow-id cluster-rollout/prod --input-file rollout.json`,
     )
     const printed = await type(`${RESULT} || true`)
-    async function follow(way: string) {
-      const [, sentence = '', command = 'false'] = new RegExp(`(${way}.*):\\n +(.*)`).exec(printed) ?? []
-      const [, fields = ''] = /add (.*) to rollout.json/.exec(sentence) ?? []
-      await save({ ...spec, ...JSON.parse(`{${fields}}`) })
+    function follow(way: string) {
+      const [, command = 'false'] = new RegExp(`${way}.*:\\n +(.*)`).exec(printed) ?? []
       return type(command.replace('NAME', 'ada').replace('TEXT', 'w-1 goes to repair'))
     }
     return { printed, repair, follow, type }

@@ -18,7 +18,10 @@ export const startLeftMachines = defineStep<'startLeftMachines'>(
   async (_, step) => {
     const { attempt } = step
     const { power } = step.connections.machines
-    if (power === undefined) return []
+    const { holder } = (await step.connections.records.lease(attempt.signal)).value
+    const hasEndedAnother =
+      holder !== null && !isSameRollout(holder, step.holder) && (await holderState(step, holder)) === 'ended'
+    if (power === undefined) return { started: [], hasEndedAnother }
     const started = new Set<string>()
     const start = async (member: Member): Promise<void> => {
       if (started.has(nameOf(member)) || unsettled(member.machine) !== null) return
@@ -26,7 +29,7 @@ export const startLeftMachines = defineStep<'startLeftMachines'>(
       await power.start(member.machine.id, attempt.signal)
       started.add(nameOf(member))
     }
-    return waitFor<string[]>(attempt, {
+    const names = await waitFor<string[]>(attempt, {
       limit: null,
       look: async () => {
         const left = await leftByOtherRuns(step)
@@ -38,6 +41,7 @@ export const startLeftMachines = defineStep<'startLeftMachines'>(
         return mayStop ? { why: ['a step from before the reset may still stop a machine'] } : { done: [...started] }
       },
     })
+    return { started: names, hasEndedAnother }
   },
 )
 

@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { NoderollError } from '../../client/noderoll-error.js'
+import { NOT_FOR_UNDO } from '../../core/remedies/further-fields.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { type GlobalOptions, poolOption } from './options.js'
 import { readRollout } from './spec-file.js'
@@ -83,8 +84,7 @@ export function withOptions(value: unknown, options: JobOptions): unknown {
   const written: Readonly<Record<string, unknown>> = { ...value }
   const { pool, node, skipNode, limit, maxUnavailable, undo } = options
   const reboot = options.reboot ?? (options.rebootIfRequired && 'ifRequired') ?? (options.replace && 'replace')
-  // The file describes the change to undo. The nodes that it names may have been replaced since.
-  const dropped = undo ? ['reboot', 'nodes', 'limit', 'removePools'] : []
+  const dropped = undo ? NOT_FOR_UNDO : []
   return {
     ...Object.fromEntries(Object.entries(written).filter(([field]) => !dropped.includes(field))),
     ...(node && { nodes: node }),

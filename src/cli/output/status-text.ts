@@ -3,6 +3,7 @@ import type { ClusterStatus, PoolStatus } from '../../api/activities.js'
 import { saySettings } from '../../client/static-texts.js'
 import type { AccountReason } from '../../core/account/account.js'
 import { sayMoment } from '../../core/admission/hold.js'
+import type { Skip } from '../../core/choice/batch.js'
 import { sayState } from '../../core/cluster-state.js'
 import { parseHolder, shortRunId } from '../../core/holder.js'
 import { sayLastSign, sayOwner } from '../../core/lock.js'
@@ -85,11 +86,11 @@ function markedLines({ marked, failed: reasons, cluster }: ClusterStatus, errors
     ...one,
     failure: reasons ? reasons.find(({ node }) => node === one.name)?.reason : failureIn(one.why),
   }))
-  const failed = nodes.flatMap(({ name, why, failure }) =>
-    failure === undefined || errors.some((error) => repeats(error, failure))
-      ? []
-      : { node: name, reason: `${name}: ${why}` },
-  )
+  const causeOf = ({ name, why }: Skip): string => why.replaceAll(name, '')
+  const said = nodes.filter(({ failure }) => failure && errors.some((error) => repeats(error, failure))).map(causeOf)
+  const failed = nodes
+    .filter((one) => one.failure !== undefined && !said.includes(causeOf(one)))
+    .map(({ name, why }) => ({ node: name, reason: `${name}: ${why}` }))
   const others = nodes.filter(({ failure }) => failure === undefined)
   return [...causesOf(failed, cluster).map(sayCause), ...others.map(({ name, why }) => `${name}: ${why}`)]
 }

@@ -1,3 +1,4 @@
+import { warning } from '../findings/finding.js'
 import { knownBehind } from '../groups/bootstrap.js'
 import { asksAnything } from '../pools/check-settings.js'
 import { withoutAcceptedOffering } from '../pools/differences.js'
@@ -31,6 +32,13 @@ export const settings: Goal = {
   }),
   refusals: (facts, spec) => [...selectionRefusals(facts, spec), ...removalRefusals(facts, spec)],
   *warnings(facts, spec) {
+    if (facts.pools.length === 0 && spec.job === undefined)
+      yield warning(
+        'noJob',
+        'pools',
+        'this spec names no job and no pool',
+        'write pools, such as pools.worker.offering',
+      )
     for (const pool of spec.pools.filter(asksAnything)) yield* poolWarnings(facts, pool)
     for (const pool of facts.pools) yield* refusedWarnings(pool, facts.changes)
     yield* leftOutWarnings(facts, spec, spec.job?.nodes ? 'change' : null)

@@ -78,5 +78,9 @@ export function uncordon(nodes: readonly NodeRecord[]): Remedy[] {
 }
 
 export function skip(names: readonly string[]): Remedy {
-  return { kind: 'skip', text: `start it with --skip-node ${names.map(inShell).join(',')}`, spec: { skipNodes: names } }
+  return {
+    kind: 'skip',
+    text: `start it with --skip-node ${names.map(inShell).join(',')} (skipNodes)`,
+    spec: { skipNodes: names },
+  }
 }

@@ -1,5 +1,6 @@
 import type { Hold } from '../admission/hold.js'
 import { inShell } from '../shell-word.js'
+import { type Fields, mergedFields } from './further-fields.js'
 
 /** Stands in each advised command that needs the spec, until somebody who knows the file prints the command. */
 export const SPEC_OPTION = '--file SPEC'
@@ -25,6 +26,8 @@ export interface TemporalUser {
   readonly taskQueue: string
   /** The workflow that gives the advice. */
   readonly workflowId: string
+  /** Its second input, which each further workflow needs too. */
+  readonly fields?: Fields
 }
 
 export const ANY_NODEROLL_USER: Reader = { noderoll: {} }
@@ -32,7 +35,7 @@ export const ANY_NODEROLL_USER: Reader = { noderoll: {} }
 /** A workflow that takes the same spec, with these further fields. */
 export interface WorkflowCall {
   readonly type: 'clusterRollout' | 'acceptFailure' | 'releaseCluster'
-  readonly fields?: Readonly<Record<string, unknown>>
+  readonly fields?: Fields
 }
 
 export function sayCommand(command: readonly string[]): string {
@@ -56,16 +59,22 @@ export function withSpec(text: string, { file, connection = [], ownWorker = [] }
     .join([...file, ...connection, ...ownWorker].map((word) => ` ${inShell(word)}`).join(''))
 }
 
-/** A rollout takes its further fields only in the file. The other workflows also take them as a second input. */
-export function temporalCommand({ type, fields }: WorkflowCall, user: TemporalUser): string {
-  const where = ['--type', type, ...namespaceOf(user), '--task-queue', user.taskQueue]
-  const id = ['--workflow-id', `cluster-rollout/${user.cluster}`, '--fail-existing']
-  if (type === 'clusterRollout')
-    return `temporal workflow start ${sayCommand([...where, ...id])} --input-file rollout.json`
-  const input = fields
-    ? `--input "$(cat rollout.json)" --input ${inShell(JSON.stringify(fields))}`
-    : '--input-file rollout.json'
-  return `temporal workflow execute ${sayCommand(where)} ${input}`
+export function temporalCommand({ type, fields = {} }: WorkflowCall, user: TemporalUser): string {
+  const isRollout = type === 'clusterRollout'
+  const id = isRollout ? ['--workflow-id', `cluster-rollout/${user.cluster}`, '--fail-existing'] : []
+  const words = [
+    isRollout ? 'start' : 'execute',
+    '--type',
+    type,
+    ...namespaceOf(user),
+    '--task-queue',
+    user.taskQueue,
+    ...id,
+  ]
+  const second = JSON.stringify(mergedFields(user.fields ?? {}, fields))
+  const input =
+    second === '{}' ? '--input-file rollout.json' : `--input "$(cat rollout.json)" --input ${inShell(second)}`
+  return `temporal workflow ${sayCommand(words)} ${input}`
 }
 
 /** Returns the command that ends a hold, once for each tool of the reader. */

@@ -61,7 +61,7 @@ export function sayRemedies(remedies: readonly Remedy[], reader?: Reader): strin
 export function adviceOf(remedies: readonly Remedy[], reader: Reader): { text: string; commands: string[] }[] {
   return remedies.map((remedy, index) => {
     const commands = commandsOf(remedy, reader)
-    const text = `${index === 0 ? 'Next:' : 'Or'} ${remedy.text}${sayFields(remedy, reader)}`
+    const text = `${index === 0 ? 'Next:' : 'Or'} ${remedy.text}`
     return { text: commands.length === 0 ? text : `${text}:`, commands }
   })
 }
@@ -71,14 +71,9 @@ export function remedyLines(remedies: readonly Remedy[], reader: Reader = ANY_NO
   return adviceOf(remedies, reader).flatMap(({ text, commands }) => [text, ...commands.map((one) => `  ${one}`)])
 }
 
-function sayFields({ spec, workflow }: Remedy, { noderoll, temporal }: Reader): string {
-  const fields = { ...spec, ...(workflow?.type === 'clusterRollout' && workflow.fields) }
-  if (temporal === undefined || Object.keys(fields).length === 0) return ''
-  return `. ${noderoll ? "With Temporal's tools, first" : 'First'} add ${JSON.stringify(fields).slice(1, -1)} to rollout.json`
-}
-
-function commandsOf({ command, workflow }: Remedy, { noderoll, temporal }: Reader): string[] {
-  const stock = temporal && workflow ? [temporalCommand(workflow, temporal)] : []
+function commandsOf({ command, workflow, spec }: Remedy, { noderoll, temporal }: Reader): string[] {
+  const call = spec ? { ...SAME_ROLLOUT, fields: spec } : workflow
+  const stock = temporal && call ? [temporalCommand(call, temporal)] : []
   if (command === undefined) return stock
   if (command[0] !== 'noderoll') return [sayCommand(command), ...stock]
   return noderoll || stock.length === 0 ? [noderollCommand(command, noderoll ?? {}), ...stock] : stock

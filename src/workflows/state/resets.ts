@@ -8,6 +8,8 @@ import { step } from '../steps.js'
  */
 export class Resets {
   count = 0
+  /** True if a reset has terminated a newer rollout with the same workflow id. */
+  hasEndedAnother = false
   /** How many resets have their run id in the history. */
   private recorded = 0
   private caughtUp = 0
@@ -23,6 +25,10 @@ export class Resets {
 
   beginStarts(): void {
     this.started = this.count
+  }
+
+  noteEndedRollout(): void {
+    this.hasEndedAnother = true
   }
 
   watch(): void {

@@ -4,6 +4,7 @@ import { NoderollClient } from '../../../src/client/index.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { REBOOT } from '../../support/rollout/tied-pods.js'
 import { resetBefore } from '../../support/temporal/reset.js'
+import { stockShell } from '../../support/temporal/stock-shell.js'
 import { commandsFor, outOfService, RESIZE, rollUntilOff, stops } from './scenes.js'
 
 const DONE = { kind: 'completed', result: { outcome: 'done', state: 'Running' } }
@@ -79,6 +80,20 @@ describeRollout('a reset of the workflow', {}, (bed) => {
 
     const warnings = expect.arrayContaining([expect.stringContaining('off at the reset: w-1')])
     expect(end).toMatchObject({ type: 'LeaseLost', result: { warnings } })
+    expect(await outOfService(bed)).toEqual(['w-1 cordoned'])
+  })
+
+  it('does not repeat the "done" of an old rollout whose reset terminates a newer one', async () => {
+    const { workflowId, runId } = await (await endedRollout()).describe()
+    const { goOn } = await rollUntilOff(bed, 1, { pools: { worker: { offering: 'huge' } } })
+    const { type } = await stockShell(bed)
+
+    await type(`temporal workflow reset -w ${workflowId} -r ${runId} --type LastWorkflowTask --reason test`).finally(
+      goOn,
+    )
+
+    const end = await bed.endOf(bed.client.workflow.getHandle(workflowId))
+    expect(end).toMatchObject({ type: 'LeaseLost', message: expect.stringContaining('has terminated a newer rollout') })
     expect(await outOfService(bed)).toEqual(['w-1 cordoned'])
   })
 

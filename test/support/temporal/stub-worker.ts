@@ -118,7 +118,7 @@ export class StubWorker {
       },
       takeLease: async () => ({ tookOver: false }),
       noteReset,
-      startLeftMachines: async () => [],
+      startLeftMachines: async () => ({ started: [], hasEndedAnother: false }),
       beginRollout: nothing,
       checkSettings: nothing,
       checkAcceptance: async ({ request }) => {

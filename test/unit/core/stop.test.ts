@@ -16,8 +16,13 @@ it.each([
 })
 
 it("gives a user of Temporal's tools the field of a remedy", () => {
-  expect(remedyLines([{ kind: 'skip', text: 'skip w-1', spec: { skipNodes: ['w-1'] } }], { temporal })).toEqual([
-    'Next: skip w-1. First add "skipNodes":["w-1"] to rollout.json',
+  expect(
+    remedyLines([{ kind: 'skip', text: 'skip w-1', spec: { skipNodes: ['w-1'] } }], {
+      temporal: { ...temporal, fields: { skipNodes: ['w-3'] } },
+    }),
+  ).toEqual([
+    'Next: skip w-1:',
+    expect.stringMatching(/^ {2}temporal workflow start .* --input '\{"skipNodes":\["w-3","w-1"\]\}'$/),
   ])
 })
 

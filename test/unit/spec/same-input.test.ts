@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { withFields } from '../../../src/core/remedies/further-fields.js'
 import { parseAcceptance } from '../../../src/spec/acceptance.js'
 import { parseTarget } from '../../../src/spec/parse.js'
 
@@ -18,4 +19,16 @@ it.each([spec, { spec }, { spec: target }])('an acceptance takes %j', (input) =>
 
 it('an acceptance with only the spec names its own fields', () => {
   expect(parseAcceptance(spec)).toMatchObject({ problems: [{ where: 'id' }, { where: 'by' }, { where: 'reason' }] })
+})
+
+it.each([
+  [{ limit: 1, nodes: ['w-1'], skipNodes: ['w-3'] }, { undo: true }, { undo: true, skipNodes: ['w-3'] }],
+  [
+    { skipNodes: ['w-3'], nodes: ['w-2'] },
+    { skipNodes: ['w-1'], nodes: ['w-4'] },
+    { skipNodes: ['w-3', 'w-1'], nodes: ['w-4'] },
+  ],
+  [{ drain: { startFirst: 'auto' } }, { drain: { timeout: '1h' } }, { drain: { startFirst: 'auto', timeout: '1h' } }],
+])('the spec %j with the second input %j is %j', (first, second, whole) => {
+  expect(withFields(first, second)).toEqual(whole)
 })
