@@ -142,6 +142,16 @@ next_boot_loses_modules() {
     "$(installed_packages "linux-modules-*$(uname -r)" | wc -l)" ]
 }
 
+# No metapackage brings modules that were installed for one kernel only. A later series may have merged them into others.
+lost_modules() {
+  running=$(uname -r)
+  next=$({ installed_kernels && new_kernels | sed 's/^linux-image-//; s/^unsigned-//'; } | grep -e "[0-9]-${running#*-*-}\$" | sort -V | tail -n 1)
+  wanted=$(installed_packages "linux-modules-*$running" | sed "s/$running\$/${next:-$running}/")
+  for name in $(without "$pending" "$(without "$(installed_packages 'linux-modules-*')" "$wanted")"); do
+    [ -z "$(offered_packages "$name")" ] || echo "$name"
+  done
+}
+
 # Prints the packages of old kernels that `apt-get autoremove` would remove. Their names contain the release without its
 # flavour. apt has its own protection of kernels, but that depends on its version and settings.
 unused_kernel_packages() {

@@ -13,6 +13,7 @@
 #   next_boot_loses_modules  succeeds if the newest installed kernel has fewer packages of modules than the running one
 #   new_kernels           prints one line for each pending kernel
 #   unused_kernels        prints the releases that `install_updates` removes
+#   lost_modules          prints the packages of modules that the running kernel has, and the next one would lack
 #   check_host, check_release, check_space_for_packages, say_hold, download_updates, install_updates
 
 . ./repositories.sh

@@ -145,6 +145,8 @@ spare_initramfs_kib() { echo 0; }
 
 next_boot_loses_modules() { false; }
 
+lost_modules() { :; }
+
 # dnf keeps `installonly_limit` kernels, with the running one. It removes the others before it builds the new initramfs.
 unused_kernels() {
   echo "$changes" | awk '$1 ~ /^kernel/ && $2 != "-" && $3 == "-" { sub(/^[0-9]+:/, "", $2); print $2 }' | sort -u |

@@ -26,8 +26,9 @@ check_modules() {
   [ -z "$(pinned_kernel)" ] || return 0
   [ -n "$(new_kernels)" ] || next_boot_loses_modules || return 0
   modules=$(without "$pending" "$(newer_packages)" | grep -E '^(linux|kernel.*)-modules' | grep -vE -e '-[0-9]+[.][0-9]+[.]' | sort -u | xargs)
+  [ -n "$modules" ] || modules=$(lost_modules | xargs)
   [ -z "$modules" ] ||
-    refuse "the new kernel would start without its modules, because their update is held or would remove a package. Drain the node, end any hold, and run '$UPGRADE_COMMAND $modules' on the host. To keep the running kernel, run 'mkdir -p ${PINNED_KERNEL%/*} && uname -r >$PINNED_KERNEL'"
+    refuse "the new kernel would start without its modules, because they are held, in conflict, or lack a metapackage. Drain the node, end any hold, and run '$UPGRADE_COMMAND $modules' on the host. To keep the running kernel, make sure that the boot loader starts it, and run 'mkdir -p ${PINNED_KERNEL%/*} && uname -r >$PINNED_KERNEL'"
 }
 
 # Changes with each new kernel or initramfs, which also contains the microcode.

@@ -57,6 +57,17 @@ describe.each(['this system', 'Debian 13'] as const)("the recipe patch with kern
     expect(await run('check')).toMatch(NO_MODULES)
   })
 
+  it('refuses a kernel without the modules that were installed for the running one alone', async () => {
+    const { host, repository } = await begin('linux-generic linux-modules-nvidia-535-6.8.0-40-generic', 30)
+    await repository.publish([...ubuntuKernel(41), ...nvidiaModules(41, 1)])
+
+    const [, install = 'false'] = NO_MODULES.exec((await run('check', '')) ?? '') ?? []
+    await host.run(`yes | { ${install}; }`)
+    await month()
+
+    expect([await host.run(KERNEL_WITH_DRIVER), await run('check')]).toEqual(['6.8.0-41-generic', 'current'])
+  })
+
   it('keeps the extra modules of an image that is marked as manual, and removes those of another', async () => {
     const { host, repository } = await begin('linux-generic', 30)
     await host.run('apt-mark manual linux-image-6.8.0-40-generic')
