@@ -29,6 +29,8 @@ export interface Opened {
   /** Replaces these fields of the spec: it skips the pools of other specs, and can continue under stored rules. */
   readonly spec: Pick<RolloutSpec, 'only' | 'steering'>
   readonly inheritance: Inheritance
+  /** The keys of the machines that a task or a reboot has looked at. It never asks the others. */
+  readonly considered?: readonly string[]
   readonly warnings: readonly string[]
 }
 

@@ -1,5 +1,6 @@
 import { isOwn, withEvents } from '../../core/change/events.js'
 import { inheritanceOf } from '../../core/change/inheritance.js'
+import { keysOf } from '../../core/change/machine-key.js'
 import { withStoredChanges } from '../../core/change/migration.js'
 import { afterOpening, withOpened } from '../../core/change/opening.js'
 import { inheritedRules } from '../../core/change/rules.js'
@@ -54,6 +55,7 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
     const steering = inheritedRules(own, spec)
     return {
       spec: { only: spec.only, ...(steering && { steering }) },
+      ...((job.task ?? job.reboot) && { considered: keysOf(facts.members.filter((one) => !one.whySkipped)) }),
       inheritance: inheritanceOf(own, facts.members),
       warnings: [...warnings.map(sayFinding), ...bounded(ofBaseline)],
     }

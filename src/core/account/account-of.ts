@@ -1,6 +1,6 @@
 import type { Change } from '../change/change.js'
 import { isOwn } from '../change/events.js'
-import { keyOf } from '../change/machine-key.js'
+import { keyOf, type MachineKey } from '../change/machine-key.js'
 import { isForNamedNodes } from '../change/named-jobs.js'
 import { isLeft, reachOf } from '../change/reach.js'
 import type { Skip } from '../choice/batch.js'
@@ -27,6 +27,8 @@ export interface AccountFacts extends Pick<GoalFacts, 'members' | 'outsiders' | 
 /** The rollout whose nodes are counted. */
 export interface AccountedJob extends Pick<JobSpec, 'job' | 'only'> {
   readonly skipped: readonly Skip[]
+  /** The machines that a task or a reboot has looked at when it began. Missing for older noderoll versions. */
+  readonly considered?: readonly MachineKey[] | undefined
   /** Set at the end of the rollout. The facts then compare only settings, and its open changes know what else is due. */
   readonly endedBy?: string
 }
@@ -124,6 +126,7 @@ function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: 
     ((isPlan || kind === 'settings') && isOutOfDate(member)) || (!isPlan && changes.some((one) => isLeft(one, member)))
   const skipped = new Map(asked?.skipped.map(({ name, why }) => [name, why]))
   const accepted = new Set(isPlan ? [] : changes.flatMap((change) => change.accepted.machines))
+  const considered = asked?.considered && new Set(asked.considered)
 
   return (subject) => {
     const { name, roles } = subject
@@ -144,6 +147,9 @@ function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: 
     if (unasked !== null) return { group: 'notChecked', why: unasked }
     // A rollout that has undone its own change leaves its nodes as they were.
     if (reached.length > 0 && asked?.job?.undo !== 'own') return { group: 'changed' }
+    // A group creates its machines up to date.
+    if (considered && !roles.some(({ machine }) => machine.group ?? considered.has(keyOf(machine.id))))
+      return { group: 'notChecked', why: 'it was absent or excluded when the job began' }
     if (kind === 'settings' && host !== undefined && !roles.some(({ machine }) => machine.host?.release))
       return { group: 'notChecked', why: 'only a task asks a host for updates: plan --task patch' }
     return { group: 'current' }

@@ -5,7 +5,7 @@ import type { NodeAccount } from './account.js'
 /** Says why a job is not complete, and what to do. */
 export function sayMissed(account: NodeAccount | undefined): string {
   if (account?.missed === undefined)
-    return 'this rollout has not counted the nodes. Start it again, with rollout: true and current workers'
+    return 'the nodes were not counted, because the final cleanup was interrupted, a worker is older, or the spec has rollout: false. Start the rollout again'
   const { count, names } = account.missed
   return (
     `${sayNames(names, undefined, count)} ${count === 1 ? 'is' : 'are'} out of date or not checked. ` +

@@ -18,6 +18,7 @@ export async function inherit(spec: RolloutSpec, rollout: RolloutId, state: Roll
     command: startingCommand(),
   })
   state.change.inherit(opened.inheritance)
+  state.fleet.consider(opened.considered)
   state.display.warn(opened.warnings)
   return { ...spec, ...opened.spec }
 }

@@ -62,7 +62,12 @@ async function cleanUp(
   }
   const change = { events: rollout.change.pending, proof }
   const refused = ending.kind === 'failed' ? ending.failures.flatMap((failure) => failure.refused ?? []) : []
-  const asked = { ...(job && { job }), ...(only && { only }), skipped: fleet.view.skipped }
+  const asked = {
+    ...(job && { job }),
+    ...(only && { only }),
+    skipped: fleet.view.skipped,
+    considered: fleet.considered,
+  }
   const input = { target, rollout: id, outcome, asked, change, refused, startupTaints: limits.startupTaints ?? [] }
   const options = { summary: `rollout ${ending.kind}`, budgetSeconds: limits.releaseSeconds }
   try {

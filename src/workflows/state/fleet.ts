@@ -24,6 +24,7 @@ export type CarriedFleet = Pick<
   'view' | 'position' | 'batchNumber' | 'done' | 'deleted' | 'added' | 'undoing' | 'nodeTimes' | 'turns' | 'slowStarts'
 > & {
   readonly lastSteps: readonly LoggedStep[]
+  readonly considered?: Fleet['considered']
 }
 
 /** The nodes of this rollout: how many are left, which are in progress, and which are done. */
@@ -41,6 +42,8 @@ export class Fleet {
   nodeTimes: NodeTimes
   turns: Turns
   slowStarts: Readonly<Record<string, SlowStart>>
+  /** The keys of the machines that a task or a reboot has looked at. */
+  considered: readonly string[] | undefined
   /** How many nodes are done, in progress or to go. */
   private total: number
   private tried: Omit<Position, 'maxUnavailable'>
@@ -59,6 +62,7 @@ export class Fleet {
     this.turns = earlier.turns ?? NO_TURNS
     this.slowStarts = earlier.slowStarts ?? {}
     this.total = this.done.count + leftToRoll(this.view.counts)
+    this.considered = earlier.considered
     this.tried = earlier.position ?? START_POSITION
     this.requests = requests
     this.show = show
@@ -67,12 +71,29 @@ export class Fleet {
   carried(): CarriedFleet {
     const { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns, slowStarts } = this
     const lastSteps = this.nodes.log.slice(-MOST_NAMES)
-    return { view, position, batchNumber, done, deleted, added, undoing, nodeTimes, turns, slowStarts, lastSteps }
+    return {
+      view,
+      position,
+      batchNumber,
+      done,
+      deleted,
+      added,
+      undoing,
+      nodeTimes,
+      turns,
+      slowStarts,
+      lastSteps,
+      considered: this.considered,
+    }
   }
 
   /** What the choice of the next nodes must know of this rollout. */
   get position(): Position {
     return { ...this.tried, maxUnavailable: this.requests.maxUnavailable }
+  }
+
+  consider(keys: Fleet['considered']): void {
+    this.considered = keys
   }
 
   get toGo(): number {

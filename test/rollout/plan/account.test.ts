@@ -65,6 +65,21 @@ describeRollout('the account of all nodes', {}, (bed) => {
     expect(stopped(bed)).toEqual(['w-1', 'w-2'])
   })
 
+  it('does not count a node as current whose exclusion ends during the job', async () => {
+    await bed.startCluster({ workers: 2 })
+    await bed.startWorker()
+    const exclude = (value: string | null) =>
+      patchNode(bed, 'w-2', { metadata: { annotations: { 'noderoll.io/exclude': value } } })
+    await exclude('true')
+    bed.beforeStep = async (step) => void (step === 'release' && (await exclude(null)))
+    bed.breaksOnPurpose('w-2', 'it was excluded when the job began')
+
+    const end = await bed.roll({ pools: { worker: {} }, reboot: true })
+
+    expect(stopped(bed)).toEqual(['w-1'])
+    expect(end).toMatchObject({ result: { account: { current: 0, missed: { names: ['w-2'] } } } })
+  })
+
   it('counts the new nodes of a replacement, and not the deleted ones', async () => {
     const sets = new ScaleSetBed(bed)
     await sets.startScaleSets({ workers: { capacity: 2 } })
