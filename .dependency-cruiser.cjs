@@ -28,6 +28,16 @@ const LAYERS = {
   },
 }
 
+/** The floors of src/core with their folders, the lowest first. A folder may import its own floor and the lower ones. */
+const FLOORS = {
+  text: ['text', 'time'],
+  model: ['findings', 'model', 'program'],
+  facts: ['cluster', 'groups', 'hosts', 'pools'],
+  pods: ['capacity', 'drain', 'offer', 'workloads'],
+  rules: ['access', 'admission', 'change', 'choice', 'data', 'goals', 'marks', 'notices', 'remedies', 'safety', 'steering', 'strategies', 'tasks'],
+  views: ['account', 'description', 'monitoring', 'report'],
+}
+
 /** Packages that only one provider may import, each with a pattern for the name of this provider. */
 const PROVIDER_PACKAGES = {
   '@kubernetes/client-node': 'kubernetes',
@@ -74,10 +84,27 @@ const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]
   return [ours, foreign]
 })
 
+const inCore = (folders) => `^src/core/(${folders.join('|')})/`
+const floorRules = Object.entries(FLOORS).map(([floor, folders], index) => ({
+  name: `core-floor-${floor}`,
+  comment: `The floor "${floor}" of src/core must not import a higher floor. Move the shared type or function down.`,
+  severity: 'error',
+  from: { path: inCore(folders) },
+  to: { path: '^src/core/', pathNot: inCore(Object.values(FLOORS).slice(0, index + 1).flat()) },
+}))
+
 /** @type {import('dependency-cruiser').IConfiguration} */
 module.exports = {
   forbidden: [
     ...layerRules,
+    ...floorRules,
+    {
+      name: 'core-known-floors',
+      comment: 'Each file of src/core needs a folder that has an entry in FLOORS in .dependency-cruiser.cjs.',
+      severity: 'error',
+      from: {},
+      to: { path: '^src/core/', pathNot: inCore(Object.values(FLOORS).flat()) },
+    },
     {
       name: 'cli-worker',
       comment: 'src/cli/worker.ts may import only src/worker and the folders that src/cli may import.',

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type MarkedNotice, NOTICE_CONDITION, NOTICE_MARK, type Notice } from '../core/notices/notice.js'
+import { type MarkedNotice, NOTICE_CONDITION, NOTICE_MARK, type Notice } from '../core/model/notice.js'
 import { fieldsIn, send } from './send.js'
 
 const REQUEST_MS = 10_000

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { mayApprove, takesNodeDown } from '../core/notices/notice.js'
+import { mayApprove, takesNodeDown } from '../core/model/notice.js'
 import type { NoticeSource } from '../ports/notice-source.js'
 import { type NodeAccess, reportOnNode } from './own-node.js'
 

@@ -1,4 +1,4 @@
-import { LEAD_SECONDS, MOST_NOTICES, NOTICE_WORD, type Notice, takesNodeDown } from '../core/notices/notice.js'
+import { LEAD_SECONDS, MOST_NOTICES, NOTICE_WORD, type Notice, takesNodeDown } from '../core/model/notice.js'
 import type { NoticeSource } from '../ports/notice-source.js'
 import { fieldsIn, send } from './send.js'
 

@@ -1,9 +1,9 @@
-import type { Acceptance, OwedHook } from '../core/change/change.js'
 import type { ChangeEvent } from '../core/change/events.js'
 import type { Inheritance } from '../core/change/inheritance.js'
 import type { Proof } from '../core/change/verdict.js'
 import type { OpenChange } from '../core/change/view.js'
-import type { RolloutSpec, Target } from '../core/spec.js'
+import type { Acceptance, OwedHook } from '../core/model/change.js'
+import type { RolloutSpec, Target } from '../core/model/spec.js'
 import type { InCluster, WithSpec } from './jobs.js'
 
 export interface AcceptJob extends Pick<Acceptance, 'id' | 'by' | 'reason'> {

@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure, CancelledFailure, TimeoutFailure } from '@temporalio/common'
-import type { RefusedSetting } from '../core/pools/refused-settings.js'
-import type { Remedy } from '../core/remedies/remedy.js'
+import type { Remedy } from '../core/findings/remedy.js'
+import type { RefusedSetting } from '../core/goals/refused-settings.js'
 
 /** Do not rename these failure types, because scripts depend on them. docs/troubleshooting.md explains them. */
 export const FAILURE_TYPES = [

@@ -1,7 +1,7 @@
 import { defineSearchAttributeKey } from '@temporalio/common'
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow'
 import type { Admission } from '../core/admission/rule.js'
-import type { Progress, ProgressRequest } from '../core/progress.js'
+import type { Progress, ProgressRequest } from '../core/model/progress.js'
 import type { PlanReport } from './activities.js'
 
 export interface CancelRequest {

@@ -1,7 +1,7 @@
 import { defineQuery } from '@temporalio/workflow'
+import type { Progress } from '../core/model/progress.js'
 import type { Notification } from '../core/monitoring/notification.js'
 import type { Timing } from '../core/monitoring/timing.js'
-import type { Progress } from '../core/progress.js'
 
 export const NOTIFICATION_WORKFLOW = 'sendNotification'
 

@@ -1,8 +1,8 @@
 import type { Returning } from '../core/drain/returning.js'
-import type { Subscription } from '../core/monitoring/notification.js'
-import type { Notice } from '../core/notices/notice.js'
+import type { Notice } from '../core/model/notice.js'
+import type { DrainPolicy, Limits, Target } from '../core/model/spec.js'
+import type { Subscription } from '../core/model/subscription.js'
 import type { NoticeWork } from '../core/notices/notice-state.js'
-import type { DrainPolicy, Limits, Target } from '../core/spec.js'
 
 /** How a worker treats the notices of one cluster (docs/notices.md). */
 export interface NoticeSettings {

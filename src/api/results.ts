@@ -1,11 +1,11 @@
 import type { NodeAccount } from '../core/account/account.js'
-import type { Acceptance } from '../core/change/change.js'
 import type { OpenChange } from '../core/change/view.js'
-import type { Skip } from '../core/choice/batch.js'
-import type { ChangeDescription } from '../core/description/description.js'
-import type { Capacity, ClusterState } from '../core/record.js'
-import type { Remedy } from '../core/remedies/remedy.js'
-import type { Approval } from '../core/steering/state.js'
+import type { Remedy } from '../core/findings/remedy.js'
+import type { Skip } from '../core/model/batch.js'
+import type { Acceptance } from '../core/model/change.js'
+import type { ChangeDescription } from '../core/model/description.js'
+import type { Capacity, ClusterState } from '../core/model/record.js'
+import type { Approval } from '../core/model/steering-state.js'
 import type { PoolReport } from './activities.js'
 
 /**

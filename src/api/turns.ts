@@ -1,5 +1,5 @@
-import type { Batch, RunningNode } from '../core/choice/batch.js'
-import type { RolloutSpec } from '../core/spec.js'
+import type { Batch, RunningNode } from '../core/model/batch.js'
+import type { RolloutSpec } from '../core/model/spec.js'
 import type { Disturbance, WorkloadNews } from '../core/workloads/ledger.js'
 
 export interface TurnJob {

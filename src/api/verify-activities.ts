@@ -1,9 +1,8 @@
-import type { BatchNode } from '../core/choice/batch.js'
+import type { BatchNode } from '../core/model/batch.js'
 import type { NodeRecord } from '../core/model/node.js'
-import type { Offer } from '../core/model/offer.js'
+import type { Offer, VerifiedOffer } from '../core/model/offer.js'
 import type { PoolSettings } from '../core/model/pool.js'
-import type { VerifiedOffer } from '../core/offer/verified-offers.js'
-import type { Limits, RolloutSpec } from '../core/spec.js'
+import type { Limits, RolloutSpec } from '../core/model/spec.js'
 import type { NodeJob } from './jobs.js'
 
 export interface VerifyJob extends NodeJob {

@@ -1,10 +1,10 @@
-import type { BatchJob } from '../core/choice/batch.js'
 import type { NextBatch } from '../core/choice/next-batch.js'
-import type { Remedy } from '../core/remedies/remedy.js'
-import type { RolloutSpec } from '../core/spec.js'
-import type { Changes, Disturbed, Disturbs, WorkloadNews, WorkloadState } from '../core/workloads/ledger.js'
+import type { Remedy } from '../core/findings/remedy.js'
+import type { BatchJob } from '../core/model/batch.js'
+import type { RolloutSpec } from '../core/model/spec.js'
+import type { Disturbed, WorkloadId, WorkloadState } from '../core/model/workload-state.js'
+import type { Changes, Disturbs, WorkloadNews } from '../core/workloads/ledger.js'
 import type { Occasion } from '../core/workloads/waiting.js'
-import type { WorkloadId } from '../core/workloads/workload.js'
 
 export type Choice = NextBatch & {
   readonly workloads?: WorkloadNews

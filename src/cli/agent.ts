@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { type AgentOptions, agentSettings } from '../agent/agent-settings.js'
 import type { AgentLog } from '../agent/run-agent.js'
-import { printableJson } from '../core/printable.js'
+import { printableJson } from '../core/text/printable.js'
 import { invalidSettings } from './session/connected.js'
 
 /** Keeps the heap small and the compilers off. Without this, some thousand polls double the agent's memory. */

@@ -1,4 +1,4 @@
-import type { RolloutSpec } from '../core/spec.js'
+import type { RolloutSpec } from '../core/model/spec.js'
 import { type Document, withLines } from '../files/read-document.js'
 import { type AcceptRequest, parseAcceptance } from '../spec/acceptance.js'
 import { parseRollout, parseTarget } from '../spec/parse.js'

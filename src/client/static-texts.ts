@@ -1,11 +1,11 @@
-import { sayLimit } from '../core/choice/budget.js'
-import type { ChangeDescription } from '../core/description/description.js'
 import { sayChange } from '../core/description/say.js'
 import { goalOf } from '../core/goals/table.js'
+import type { ChangeDescription } from '../core/model/description.js'
 import type { PoolSettings, PoolSpec } from '../core/model/pool.js'
-import { inMarkdown } from '../core/printable.js'
-import { sayNames } from '../core/progress.js'
-import type { RolloutSpec } from '../core/spec.js'
+import type { RolloutSpec } from '../core/model/spec.js'
+import { sayLimit } from '../core/pools/budget.js'
+import { sayNames } from '../core/text/lists.js'
+import { inMarkdown } from '../core/text/printable.js'
 
 const MOST_POOLS = 20
 

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { RolloutSpec } from '../core/spec.js'
+import type { RolloutSpec } from '../core/model/spec.js'
 import type { JsonSchema } from '../files/expected.js'
 import { PROVIDERS } from '../providers/table.js'
 import { providerOptions } from '../spec/fields.js'

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { Target } from '../core/spec.js'
+import type { Target } from '../core/model/spec.js'
 
 const PREFIX = 'noderoll-run/'
 

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { failure } from '../api/failures.js'
-import { isSameRollout } from '../core/holder.js'
 import {
   type Lock,
   type LockOwner,
@@ -9,8 +8,9 @@ import {
   sayTakeover,
   type Takeover,
   takeoverFrom,
-} from '../core/lock.js'
-import type { KubernetesAccess } from '../core/spec.js'
+} from '../core/cluster/lock.js'
+import { isSameRollout } from '../core/model/holder.js'
+import type { KubernetesAccess } from '../core/model/spec.js'
 import { answerWithin, type Deadline } from '../ports/deadline.js'
 import { portErrorKind } from '../ports/errors.js'
 import type { OwnLock } from '../ports/own-lock.js'

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util'
-import { printableLine } from '../core/printable.js'
+import { printableLine } from '../core/text/printable.js'
 import { answerWithin } from '../ports/deadline.js'
 import { type HostLog, keepOwnLogs } from '../providers/ssh/tasks/own-logs.js'
 

@@ -1,4 +1,4 @@
-import type { Holder } from '../core/holder.js'
+import type { Holder } from '../core/model/holder.js'
 import type { PodPlace } from '../core/safety/self-hosting.js'
 import type { Deadline } from './deadline.js'
 

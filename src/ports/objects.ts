@@ -1,4 +1,4 @@
-import type { ObjectGate } from '../core/steering/gate.js'
+import type { ObjectGate } from '../core/model/gate.js'
 import type { TestedObject } from '../core/steering/object-reading.js'
 import type { Deadline } from './deadline.js'
 

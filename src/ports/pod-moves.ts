@@ -1,7 +1,7 @@
 import type { PodChange } from '../core/drain/detached.js'
 import type { DeploymentRecord } from '../core/drain/start-first.js'
-import type { PodRecord } from '../core/pods.js'
-import type { PodSelector } from '../core/spec.js'
+import type { PodRecord } from '../core/model/pods.js'
+import type { PodSelector } from '../core/model/spec.js'
 import type { QuotaRoom } from '../core/workloads/successor-room.js'
 import type { Deadline } from './deadline.js'
 

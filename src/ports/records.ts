@@ -1,5 +1,5 @@
-import type { Lock } from '../core/lock.js'
-import type { ClusterRecord } from '../core/record.js'
+import type { Lock } from '../core/cluster/lock.js'
+import type { ClusterRecord } from '../core/model/record.js'
 import type { Deadline } from './deadline.js'
 
 export interface Versioned<T> {

@@ -1,5 +1,5 @@
+import type { HostAnswer } from '../core/model/task.js'
 import type { Effect } from '../core/tasks/effect.js'
-import type { HostAnswer } from '../core/tasks/task.js'
 import type { Deadline } from './deadline.js'
 
 /** The files of a task, as they go to the hosts. */

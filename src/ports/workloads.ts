@@ -1,5 +1,6 @@
-import type { LabelSelector, PodRecord } from '../core/pods.js'
-import type { Workload, WorkloadId } from '../core/workloads/workload.js'
+import type { LabelSelector, PodRecord } from '../core/model/pods.js'
+import type { WorkloadId } from '../core/model/workload-state.js'
+import type { Workload } from '../core/workloads/workload.js'
 import type { Deadline } from './deadline.js'
 import type { Watching } from './watching.js'
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Acceptance } from '../core/change/change.js'
+import type { Acceptance } from '../core/model/change.js'
 import { type Parsed, read } from './read.js'
 import { targetInSchema } from './schema.js'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
-import type { DrainPolicy, PodSelector } from '../core/spec.js'
+import type { DrainPolicy, PodSelector } from '../core/model/spec.js'
 import { duration } from './fields.js'
 
 const requirement = z

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ENDPOINT_NAME } from '../core/access/endpoints.js'
-import type { Gate, MetricGate } from '../core/steering/gate.js'
+import type { Gate, MetricGate } from '../core/model/gate.js'
 import { objectGate } from './object-gate.js'
 
 export const endpoint = z

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
-import type { Job, MachinesAccess } from '../core/spec.js'
+import type { Job, MachinesAccess } from '../core/model/spec.js'
 import { taskField, taskProblems, toTask } from './task.js'
 
 /** The selected names are in the input of many steps, so they fill the workflow history. */

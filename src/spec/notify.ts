@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { ENDPOINT_NAME } from '../core/access/endpoints.js'
-import { EVENTS, type Subscription } from '../core/monitoring/notification.js'
+import { EVENTS, type Subscription } from '../core/model/subscription.js'
 import { duration } from './fields.js'
 
 const BLOCKED_AFTER_SECONDS = 600

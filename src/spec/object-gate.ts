@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { ObjectGate } from '../core/steering/gate.js'
+import type { ObjectGate } from '../core/model/gate.js'
 import { whyNotExpression } from './expression.js'
 import { duration } from './fields.js'
 

@@ -1,6 +1,6 @@
 import type { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
-import type { MachinesAccess } from '../core/spec.js'
+import type { MachinesAccess } from '../core/model/spec.js'
 import { read } from './read.js'
 
 export type OptionSchemas = Readonly<Record<string, { readonly options: z.ZodType }>>

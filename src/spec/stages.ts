@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Stage } from '../core/steering/policy.js'
+import type { Stage } from '../core/model/steering-policy.js'
 import { duration, maxUnavailable } from './fields.js'
 
 const DAY_SECONDS = 86_400

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Problem } from '../core/model/problem.js'
-import type { MachinesAccess } from '../core/spec.js'
-import { RECIPES, type Task } from '../core/tasks/task.js'
+import type { MachinesAccess } from '../core/model/spec.js'
+import { RECIPES, type Task } from '../core/model/task.js'
 import { duration } from './fields.js'
 
 const DEFAULT_TIMEOUT_SECONDS = 1_800

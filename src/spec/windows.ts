@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Window } from '../core/steering/policy.js'
+import type { Window } from '../core/model/steering-policy.js'
 import { waitTime } from './stages.js'
 
 const DAY_NAMES = ['monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday', 'sunday']

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { WorkloadPolicy } from '../core/spec.js'
+import type { WorkloadPolicy } from '../core/model/spec.js'
 import { DEFAULT_POLICY } from '../core/workloads/workload.js'
 import { podSelector, toPodSelector } from './drain.js'
 import { duration, maxUnavailable } from './fields.js'

@@ -2,9 +2,9 @@ import { realpathSync } from 'node:fs'
 import { isAbsolute, resolve } from 'node:path'
 import { type Access, accessProblems, isListed, type Reference } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
+import type { KubernetesAccess } from '../core/model/spec.js'
+import { accessEntryOf, type Task } from '../core/model/task.js'
 import { LIBVIRT } from '../core/program/libvirt-uri.js'
-import type { KubernetesAccess } from '../core/spec.js'
-import { accessEntryOf, type Task } from '../core/tasks/task.js'
 import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
 
 /** Reports each file, URL or other resource that the access file does not allow. Resolves symbolic links first. */

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { MachinesAccess } from '../core/spec.js'
+import type { MachinesAccess } from '../core/model/spec.js'
 import { PortError } from '../ports/errors.js'
 import type { Machines } from '../ports/machines.js'
 import type { Provider } from '../providers/provider.js'

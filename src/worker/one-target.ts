@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { type Access, type Reference, referencesIn } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
-import type { Target } from '../core/spec.js'
+import type { Target } from '../core/model/spec.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'
 import { CONTROL_PLANES, MACHINES } from '../providers/table.js'

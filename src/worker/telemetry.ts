@@ -1,7 +1,7 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { DefaultLogger, type LogEntry, Runtime } from '@temporalio/worker'
 import { NoderollError } from '../client/noderoll-error.js'
-import { printable, printableJson } from '../core/printable.js'
+import { printable, printableJson } from '../core/text/printable.js'
 import type { WorkerConfig } from './config.js'
 
 /** Log fields of the SDK that noderoll leaves out, because they do not help an operator. */

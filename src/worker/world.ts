@@ -1,6 +1,6 @@
 import { type Access, accessProblems, isListed, referencesIn } from '../core/access/access.js'
 import type { Problem } from '../core/model/problem.js'
-import { etcdAccessOf, type KubernetesAccess, type MachinesAccess, type Target } from '../core/spec.js'
+import { etcdAccessOf, type KubernetesAccess, type MachinesAccess, type Target } from '../core/model/spec.js'
 import type { Connections, World } from '../ports/connections.js'
 import { PortError } from '../ports/errors.js'
 import type { Executions } from '../ports/executions.js'

@@ -1,5 +1,5 @@
 import type { AcceptResult } from '../api/changes.js'
-import { withFields } from '../core/remedies/further-fields.js'
+import { withFields } from '../core/findings/further-fields.js'
 import { withActivityErrors } from './activity-errors.js'
 import { step } from './steps.js'
 

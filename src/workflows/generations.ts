@@ -1,7 +1,7 @@
 import { patched, upsertMemo } from '@temporalio/workflow'
 import { failure } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
-import { areFields, withFields } from '../core/remedies/further-fields.js'
+import { areFields, withFields } from '../core/findings/further-fields.js'
 import { currentRollout } from './cluster-rollout.js'
 import type { NextRun } from './next-run.js'
 import { clusterRollout as releasedRollout } from './released/d6cf829c.generated.js'

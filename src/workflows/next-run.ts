@@ -1,7 +1,8 @@
 import { allHandlersFinished, condition, continueAsNew, setCurrentDetails, workflowInfo } from '@temporalio/workflow'
-import type { RolloutSpec } from '../core/spec.js'
-import { START_STATE } from '../core/steering/state.js'
-import { type Disturbed, EMPTY_LEDGER } from '../core/workloads/ledger.js'
+import type { RolloutSpec } from '../core/model/spec.js'
+import { START_STATE } from '../core/model/steering-state.js'
+import type { Disturbed } from '../core/model/workload-state.js'
+import { EMPTY_LEDGER } from '../core/workloads/ledger.js'
 import { type Carried, carriedOf, type RolloutState } from './state/rollout-state.js'
 
 const VERSION = 3

@@ -1,5 +1,5 @@
 import type { ClusterStatus, PlanReport } from '../api/activities.js'
-import { withFields } from '../core/remedies/further-fields.js'
+import { withFields } from '../core/findings/further-fields.js'
 import { withActivityErrors } from './activity-errors.js'
 import { planSteering, withSteering } from './steering/plan.js'
 import { step } from './steps.js'

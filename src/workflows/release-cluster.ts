@@ -1,7 +1,7 @@
 import { CancellationScope } from '@temporalio/workflow'
 import type { Released } from '../api/activities.js'
 import { failedOf } from '../api/failures.js'
-import { withFields } from '../core/remedies/further-fields.js'
+import { withFields } from '../core/findings/further-fields.js'
 import { withActivityErrors } from './activity-errors.js'
 import { afterTakeover, releaseLease, thisRollout } from './phases/begin.js'
 import { step } from './steps.js'

@@ -10,9 +10,9 @@ import {
   setMaxUnavailableUpdate,
   waitingSignal,
 } from '../api/messages.js'
-import type { PoolCounts } from '../core/choice/batch.js'
-import { unavailableClamp } from '../core/choice/budget.js'
+import type { PoolCounts } from '../core/model/batch.js'
 import type { MaxUnavailable } from '../core/model/pool.js'
+import { unavailableClamp } from '../core/pools/budget.js'
 import type { RolloutState } from './state/rollout-state.js'
 import { handleApprovals } from './steering/approve.js'
 

@@ -1,6 +1,6 @@
 import type { Choice } from '../api/workloads.js'
-import { isDrained, takesDown } from '../core/choice/batch.js'
 import { afterDrain, afterNode, saySlowStart } from '../core/choice/slow-start.js'
+import { isDrained, takesDown } from '../core/model/batch.js'
 import { withinRoom } from './choice-room.js'
 import type { RollingNode } from './node/rolling-node.js'
 import { asStepOf } from './node/step-failed.js'

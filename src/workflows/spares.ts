@@ -1,6 +1,6 @@
 import type { Healthy, VerifyJob } from '../api/verify-activities.js'
-import type { BatchNode } from '../core/choice/batch.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
+import type { BatchNode } from '../core/model/batch.js'
 import type { Offer } from '../core/model/offer.js'
 import { SharedSteps } from './shared-steps.js'
 import type { RolloutState } from './state/rollout-state.js'

@@ -2,7 +2,7 @@ import { ActivityFailure, ApplicationFailure, type TemporalFailure } from '@temp
 import { isCancellation } from '@temporalio/workflow'
 import { type FailureType, failedOf, failure, withoutStack } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
-import { remedyLines } from '../core/remedies/remedy.js'
+import { remedyLines } from '../core/findings/remedy.js'
 import { causeLines, type Stop, stopOf } from '../core/remedies/stop.js'
 import { starter } from './starter.js'
 

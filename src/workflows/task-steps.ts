@@ -1,5 +1,5 @@
 import type { RolloutId } from '../api/activities.js'
-import type { RolloutSpec } from '../core/spec.js'
+import type { RolloutSpec } from '../core/model/spec.js'
 import { SLACK_SECONDS, type StepOptions, step } from './steps.js'
 
 /** An older worker would ignore the task, and roll out the settings. It cannot run an activity that it does not know. */

@@ -1,4 +1,4 @@
-import type { BatchNode } from '../core/choice/batch.js'
+import type { BatchNode } from '../core/model/batch.js'
 import { SharedSteps } from './shared-steps.js'
 
 /** The nodes that have their spares, and wait for their turn to drain. */

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { PodSelector } from '../../src/core/spec.js'
+import type { PodSelector } from '../../src/core/model/spec.js'
 import { NODES, PODS, patient } from '../support/kubernetes/bed.js'
 import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
 import { DrainBed } from '../support/rollout/drain-bed.js'

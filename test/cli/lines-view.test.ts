@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { KnownSpec } from '../../src/cli/output/known-spec.js'
 import { linesView } from '../../src/cli/output/lines-view.js'
 import { createOutput, type Output } from '../../src/cli/output/output.js'
-import type { Progress } from '../../src/core/progress.js'
+import type { Progress } from '../../src/core/model/progress.js'
 
 const PROGRESS: Progress = {
   cluster: 'prod',

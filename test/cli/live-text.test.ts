@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { type Frame, liveText } from '../../src/cli/output/live-text.js'
 import { liveView } from '../../src/cli/output/live-view.js'
 import { createOutput } from '../../src/cli/output/output.js'
-import type { NodeProgress, Progress } from '../../src/core/progress.js'
+import type { NodeProgress, Progress } from '../../src/core/model/progress.js'
 
 const NOW = '2026-11-30T12:00:00.000Z'
 const FRAME: Frame = { columns: 80, rows: 40, unicode: false, now: NOW }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { progressLines as logLines } from '../../src/cli/output/lines-view.js'
 import { headline, progressText, shortTime } from '../../src/cli/output/progress-text.js'
-import type { NodeProgress, Progress } from '../../src/core/progress.js'
+import type { NodeProgress, Progress } from '../../src/core/model/progress.js'
 
 const NOW = '2026-11-30T12:00:00.000Z'
 

@@ -9,10 +9,10 @@ import { failureText, resultText } from '../../src/cli/output/result-text.js'
 import { statusText } from '../../src/cli/output/status-text.js'
 import { createProgram } from '../../src/cli/program.js'
 import type { ClusterStatus, Hold, OpenChange, Progress, RolloutResult } from '../../src/client/index.js'
-import { sayHold } from '../../src/core/admission/hold.js'
-import type { ActionKind, ChangeDescription, ChangedValue } from '../../src/core/description/description.js'
+import type { ActionKind, ChangeDescription, ChangedValue } from '../../src/core/model/description.js'
+import { sayHold } from '../../src/core/model/hold.js'
+import type { NodeStep } from '../../src/core/model/progress.js'
 import { progressMarkdown } from '../../src/core/monitoring/progress-markdown.js'
-import type { NodeStep } from '../../src/core/progress.js'
 import { FAILED_CHANGE, OPEN_CHANGE } from './open-changes.js'
 
 const COLUMNS = 80

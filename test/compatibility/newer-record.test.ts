@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { newChange } from '../../src/core/change/change.js'
+import { newChange } from '../../src/core/model/change.js'
 import { NO_SETTINGS } from '../../src/core/model/pool.js'
 import * as current from '../../src/providers/kubernetes/records/record-data.js'
 import { aRecord, LARGE } from '../support/builders.js'

@@ -1,7 +1,7 @@
 import { reattachChange } from '../../src/core/drain/detached.js'
 import { unmarkSpareChange } from '../../src/core/groups/spare-mark.js'
 import { releaseCanaryChange } from '../../src/core/marks/canary.js'
-import type { PodRecord } from '../../src/core/pods.js'
+import type { PodRecord } from '../../src/core/model/pods.js'
 import { readNode } from '../../src/providers/kubernetes/nodes/node-record.js'
 import { LEASE } from '../../src/providers/kubernetes/records/lease.js'
 import { type Data, recordOf } from '../../src/providers/kubernetes/records/record-data.js'

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { isSameRollout, parseHolder } from '../../src/core/holder.js'
+import { isSameRollout, parseHolder } from '../../src/core/model/holder.js'
 import { dataOf, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
 import { RELEASES } from './releases.js'
 import { readingOf, type StoredObjects } from './stored-objects.js'

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { SimulatedCloud } from '../../simulation/cloud/cloud.js'
 import type { SimulatedEtcdMember } from '../../simulation/cloud/cloud-state.js'
+import { whyNoQuorum } from '../../src/core/cluster/quorum.js'
 import type { EtcdMember } from '../../src/core/model/etcd.js'
-import { whyNoQuorum } from '../../src/core/safety/quorum.js'
 import { SimulatedControlPlane } from '../../src/providers/simulated/control-plane.js'
 import { signal } from './machines-contract.js'
 

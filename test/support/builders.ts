@@ -1,6 +1,6 @@
-import type { Baseline, Batch, BatchJob, BatchNode, How } from '../../src/core/choice/batch.js'
 import type { RolloutFacts } from '../../src/core/choice/work.js'
 import { needOf } from '../../src/core/goals/need.js'
+import type { Baseline, Batch, BatchJob, BatchNode, How } from '../../src/core/model/batch.js'
 import type { Difference } from '../../src/core/model/difference.js'
 import type { EtcdMember, EtcdView } from '../../src/core/model/etcd.js'
 import {
@@ -21,11 +21,11 @@ import {
 } from '../../src/core/model/marks.js'
 import { type Member, nameOf, type PooledMachine } from '../../src/core/model/member.js'
 import type { NodeRecord } from '../../src/core/model/node.js'
+import type { PodRecord } from '../../src/core/model/pods.js'
 import { NO_SETTINGS, type PoolSettings } from '../../src/core/model/pool.js'
-import type { PodRecord } from '../../src/core/pods.js'
+import { type ClusterRecord, EMPTY_RECORD } from '../../src/core/model/record.js'
+import type { DrainPolicy } from '../../src/core/model/spec.js'
 import { type EffectivePool, settingsOfPool } from '../../src/core/pools/settings.js'
-import { type ClusterRecord, EMPTY_RECORD } from '../../src/core/record.js'
-import type { DrainPolicy } from '../../src/core/spec.js'
 import type { MachineChange, MachineWants } from '../../src/ports/machines.js'
 
 /** Returns a healthy, running machine with the offering `small`. */

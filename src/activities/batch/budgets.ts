@@ -1,7 +1,7 @@
-import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/choice/batch.js'
 import { type NodePods, withoutSharedBudgets } from '../../core/drain/disruption-budgets.js'
 import type { Finding } from '../../core/findings/finding.js'
-import type { BudgetRecord } from '../../core/pods.js'
+import { type Batch, batchNodeName, isDrained, type RunningNode } from '../../core/model/batch.js'
+import type { BudgetRecord } from '../../core/model/pods.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 

@@ -1,7 +1,7 @@
 import { attemptAnnotation, MARK_KEYS } from '../../core/marks/marks.js'
 import type { Member } from '../../core/model/member.js'
+import { faultsOf, isLoss } from '../../core/offer/faults.js'
 import { withoutLosses } from '../../core/offer/losses.js'
-import { faultsOf, isLoss } from '../../core/safety/faults.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { changeNode } from '../node/change-node.js'
 import type { Step } from '../run/define-step.js'

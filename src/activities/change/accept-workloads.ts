@@ -1,9 +1,9 @@
-import type { Change } from '../../core/change/change.js'
 import type { Baseline } from '../../core/model/baseline.js'
-import type { ClusterRecord } from '../../core/record.js'
+import type { Change } from '../../core/model/change.js'
+import type { ClusterRecord } from '../../core/model/record.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
 import { afterAcceptance, baselineOf, emptyBaseline, withFirstLook } from '../../core/workloads/baseline.js'
 import { isShaky } from '../../core/workloads/waiting.js'
-import type { WorkloadId } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import { judgeAll } from '../workloads/stored-baseline.js'
 

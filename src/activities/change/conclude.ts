@@ -1,12 +1,12 @@
 import type { Concluded, ReleaseInput } from '../../api/activities.js'
-import { type Change, failureIdOf, isInSight } from '../../core/change/change.js'
 import { withClosed } from '../../core/change/closed.js'
 import { type ChangeEvent, withEvents } from '../../core/change/events.js'
 import { changesOf, withStoredChanges } from '../../core/change/migration.js'
 import { type Proof, verdictOf } from '../../core/change/verdict.js'
+import { type Change, failureIdOf, isInSight } from '../../core/model/change.js'
 import type { Machine } from '../../core/model/machine.js'
 import { isOutOfDate } from '../../core/model/member.js'
-import type { ClusterRecord } from '../../core/record.js'
+import type { ClusterRecord } from '../../core/model/record.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 
 /** What the final cleanup stores and reports about the open changes. */

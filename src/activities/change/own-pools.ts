@@ -3,7 +3,7 @@ import { reservedPools } from '../../core/change/other-specs.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { goalOf } from '../../core/goals/table.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
-import { isIncluded, isRolled, type RolloutSpec } from '../../core/spec.js'
+import { isIncluded, isRolled, type RolloutSpec } from '../../core/model/spec.js'
 import { type ClusterFacts, readFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
 

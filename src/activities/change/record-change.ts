@@ -1,5 +1,5 @@
 import { isOwn, withEvents } from '../../core/change/events.js'
-import { isAnothers } from '../../core/record.js'
+import { isAnothers } from '../../core/model/record.js'
 import { updateRecord } from '../cluster/update-record.js'
 import { defineStep, leaseLost } from '../run/define-step.js'
 

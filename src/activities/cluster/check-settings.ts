@@ -1,6 +1,6 @@
 import { failure } from '../../api/failures.js'
 import { isRefusal, sayFinding } from '../../core/findings/finding.js'
-import { isSameRollout } from '../../core/holder.js'
+import { isSameRollout } from '../../core/model/holder.js'
 import { runChecks } from '../plan/checks.js'
 import { defineStep } from '../run/define-step.js'
 import { checkAccess } from './check-access.js'

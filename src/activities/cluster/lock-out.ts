@@ -1,11 +1,12 @@
-import { type Batch, isDrained, START_POSITION, takesDown } from '../../core/choice/batch.js'
 import { planRollout } from '../../core/choice/plan.js'
 import { selectsPod } from '../../core/drain/filters.js'
 import { asReturned } from '../../core/drain/ties.js'
 import { attention, type Finding, withRemedies } from '../../core/findings/finding.js'
+import { type Batch, isDrained, START_POSITION, takesDown } from '../../core/model/batch.js'
 import type { ClusterNodes, Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import type { PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import {
   type Lifelines,
   type LockOutFacts,
@@ -15,7 +16,6 @@ import {
   temporalInsideWarning,
 } from '../../core/safety/lock-out.js'
 import { namespaceBehind, type ServiceNames } from '../../core/safety/service-names.js'
-import type { RolloutSpec } from '../../core/spec.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import type { Cluster } from '../../ports/cluster.js'
 import { portErrorKind } from '../../ports/errors.js'

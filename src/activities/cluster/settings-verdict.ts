@@ -1,17 +1,11 @@
+import { cannotLoseANode } from '../../core/cluster/quorum.js'
 import { attention, type Finding, refusalsFor } from '../../core/findings/finding.js'
+import { checkSettings, dedicatedGroups, type SettingsVerdict, settingsToAsk } from '../../core/goals/check-settings.js'
 import { modelChange } from '../../core/groups/group-model.js'
 import { emptyGroupWarnings, sharedModelProblems } from '../../core/groups/model-changes.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
-import {
-  asksAnything,
-  checkSettings,
-  dedicatedGroups,
-  type SettingsVerdict,
-  settingsToAsk,
-} from '../../core/pools/check-settings.js'
-import type { EffectivePool } from '../../core/pools/settings.js'
-import { cannotLoseANode } from '../../core/safety/quorum.js'
-import { isIncluded, isRolled, type RolloutSpec } from '../../core/spec.js'
+import { isIncluded, isRolled, type RolloutSpec } from '../../core/model/spec.js'
+import { asksAnything, type EffectivePool } from '../../core/pools/settings.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { MachineChange, MachineWants } from '../../ports/machines.js'

@@ -1,12 +1,19 @@
 import type { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../api/failures.js'
+import {
+  isSilentSince,
+  nextSign,
+  sayLastSign,
+  sayOwner,
+  TAKE_OVER_SILENT,
+  withTakeover,
+} from '../../core/cluster/lock.js'
 import { type Finding, refusal, sayFinding } from '../../core/findings/finding.js'
-import { type HolderState, isSameRollout, parseHolder, shortRunId } from '../../core/holder.js'
-import { isSilentSince, nextSign, sayLastSign, sayOwner, TAKE_OVER_SILENT, withTakeover } from '../../core/lock.js'
-import { isLeftBehind } from '../../core/record.js'
+import { type HolderState, isSameRollout, parseHolder, shortRunId } from '../../core/model/holder.js'
+import { isLeftBehind } from '../../core/model/record.js'
 import { capacityOf } from '../../core/safety/health.js'
 import { endRecord } from '../../core/safety/release.js'
-import { inShell } from '../../core/shell-word.js'
+import { inShell } from '../../core/text/shell-word.js'
 import { portErrorKind } from '../../ports/errors.js'
 import type { LeaseRecord, Versioned } from '../../ports/records.js'
 import type { PreviewInput } from '../plan/check-input.js'

@@ -1,8 +1,8 @@
 import { failure } from '../../api/failures.js'
 import { type Finding, isRefusal, refusal, sayFinding } from '../../core/findings/finding.js'
-import { safestFirst } from '../../core/remedies/remedy.js'
-import { saidOnce } from '../../core/said-once.js'
-import { etcdAccessOf, type Target } from '../../core/spec.js'
+import { safestFirst } from '../../core/findings/remedy.js'
+import { saidOnce } from '../../core/findings/said-once.js'
+import { etcdAccessOf, type Target } from '../../core/model/spec.js'
 import type { ClusterFacts } from './facts.js'
 
 /** Maximum number of problems in the message of a failure. The details of the failure contain all problems. */

@@ -1,4 +1,4 @@
-import type { ClusterRecord } from '../../core/record.js'
+import type { ClusterRecord } from '../../core/model/record.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { mayStillWrite, type Step } from '../run/define-step.js'
 

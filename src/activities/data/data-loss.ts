@@ -1,7 +1,7 @@
 import { failure } from '../../api/failures.js'
-import { type BatchNode, batchNodeName, START_POSITION } from '../../core/choice/batch.js'
 import { planRollout } from '../../core/choice/plan.js'
 import type { Work } from '../../core/choice/work.js'
+import { hasDedicatedEtcd, runsEtcd } from '../../core/cluster/quorum.js'
 import {
   dataVerdict,
   erasesDisks,
@@ -13,10 +13,10 @@ import {
 import { hasUnknownNode, type VolumeHost, volumesOn } from '../../core/data/local-volumes.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
 import { type Cause, type Finding, isRefusal, refusal, sayFinding, warning } from '../../core/findings/finding.js'
+import { type BatchNode, batchNodeName, START_POSITION } from '../../core/model/batch.js'
 import { type Member, nameOf } from '../../core/model/member.js'
-import type { PodRecord } from '../../core/pods.js'
-import { hasDedicatedEtcd, runsEtcd } from '../../core/safety/quorum.js'
-import type { RolloutSpec } from '../../core/spec.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import { isErased } from '../../core/strategies/rules.js'
 import { PortError } from '../../ports/errors.js'
 import type { CheckInput, PlanInput, StartInput } from '../plan/check-input.js'

@@ -1,7 +1,7 @@
 import { failure } from '../../api/failures.js'
 import { drainAdvice, type StoppedDrain } from '../../core/drain/drain-advice.js'
-import { podName } from '../../core/pods.js'
-import { sayRemedies } from '../../core/remedies/remedy.js'
+import { sayRemedies } from '../../core/findings/remedy.js'
+import { podName } from '../../core/model/pods.js'
 import type { Step } from '../run/define-step.js'
 import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
 

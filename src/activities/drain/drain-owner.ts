@@ -1,7 +1,7 @@
 import type { Returning } from '../../core/drain/returning.js'
 import type { Transition } from '../../core/marks/transition.js'
 import type { NodeChange, NodeRecord } from '../../core/model/node.js'
-import type { PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/model/pods.js'
 
 /** The batch of a rollout, or the notice, for which a node is drained. */
 export interface DrainOwner {

@@ -1,7 +1,7 @@
 import { withVolumes } from '../../core/drain/ties.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
 import { type Finding, warning } from '../../core/findings/finding.js'
-import type { PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import { PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 

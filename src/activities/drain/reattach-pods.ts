@@ -1,5 +1,5 @@
 import { DETACHED_PODS, hasMoveMarks, isDetached, reattachChange, replicaSetOf } from '../../core/drain/detached.js'
-import { type PodRecord, podName } from '../../core/pods.js'
+import { type PodRecord, podName } from '../../core/model/pods.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
 

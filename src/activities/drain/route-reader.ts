@@ -5,7 +5,7 @@ import {
   type Route,
   servesFor,
 } from '../../core/drain/routes.js'
-import type { PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import { portErrorKind } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 

@@ -1,10 +1,10 @@
-import { staysCordoned, whyKeepsPods } from '../../core/drain/foreign-cordon.js'
+import { staysCordoned, whyKeepsPods } from '../../core/choice/foreign-cordon.js'
 import type { GoalFacts } from '../../core/goals/goal.js'
 import { assessJob } from '../../core/goals/job.js'
 import { nameOf, type PooledMachine } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
+import type { JobSpec, RolloutSpec } from '../../core/model/spec.js'
 import type { PooledNodes } from '../../core/pools/settings.js'
-import type { JobSpec, RolloutSpec } from '../../core/spec.js'
 import type { Step } from '../run/define-step.js'
 import { volumeReader } from './read-volumes.js'
 

@@ -10,8 +10,8 @@ import {
   whyNoSuccessor,
 } from '../../core/drain/start-first.js'
 import { patienceSeconds } from '../../core/drain/successor-patience.js'
-import { type PodRecord, podName } from '../../core/pods.js'
-import type { DrainPolicy, WorkloadPolicy } from '../../core/spec.js'
+import { type PodRecord, podName } from '../../core/model/pods.js'
+import type { DrainPolicy, WorkloadPolicy } from '../../core/model/spec.js'
 import { DEFAULT_POLICY, isServing } from '../../core/workloads/workload.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'

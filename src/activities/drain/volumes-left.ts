@@ -1,5 +1,5 @@
 import { attachmentsLeft, sayAttachment } from '../../core/drain/volumes.js'
-import { type PodRecord, podName } from '../../core/pods.js'
+import { type PodRecord, podName } from '../../core/model/pods.js'
 import type { Cluster } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'

@@ -1,6 +1,6 @@
 import type { NodeJob } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
-import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/choice/batch.js'
+import { type BatchNode, batchNodeName, offeringsToTry } from '../../core/model/batch.js'
 import { hasOffering, reportedBehind } from '../../core/model/machine.js'
 import { isInGroups, recordedGroups } from '../../core/pools/affinity-groups.js'
 import { capabilityOf, type MachineWants } from '../../ports/machines.js'

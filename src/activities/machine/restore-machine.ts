@@ -1,6 +1,6 @@
 import type { NodeJob } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
-import { batchNodeName } from '../../core/choice/batch.js'
+import { batchNodeName } from '../../core/model/batch.js'
 import type { Machine } from '../../core/model/machine.js'
 import { isInGroups } from '../../core/pools/affinity-groups.js'
 import { isTemporary } from '../../ports/errors.js'

@@ -1,5 +1,5 @@
 import type { NodeJob, Started } from '../../api/activities.js'
-import { batchNodeName } from '../../core/choice/batch.js'
+import { batchNodeName } from '../../core/model/batch.js'
 import { PortError } from '../../ports/errors.js'
 import { capabilityOf } from '../../ports/machines.js'
 import { type NodeEvent, normal, warning } from '../node/node-events.js'

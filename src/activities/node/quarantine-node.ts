@@ -1,4 +1,4 @@
-import { isDeletedByNoderoll } from '../../core/leaving-nodes.js'
+import { isDeletedByNoderoll } from '../../core/cluster/leaving-nodes.js'
 import { quarantine } from '../../core/marks/quarantine.js'
 import { defineStep } from '../run/define-step.js'
 import { changeNode, writerOf } from './change-node.js'

@@ -1,6 +1,6 @@
 import type { NodeJob } from '../../api/activities.js'
-import { batchNodeName } from '../../core/choice/batch.js'
 import { type Undo, undo, undoMachine } from '../../core/marks/undo.js'
+import { batchNodeName } from '../../core/model/batch.js'
 import { DONOR_WHY } from '../../core/steering/donor.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { allEnded, changeNode } from './change-node.js'

@@ -1,6 +1,6 @@
 import type { NoticeApproval } from '../../api/notices.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { LEAD_SECONDS } from '../../core/notices/notice.js'
+import { LEAD_SECONDS } from '../../core/model/notice.js'
 import { approvalChange, markedNotice } from '../../core/notices/notice-mark.js'
 import { batchOfNotice, isOfControlPlane, whyControlPlaneNeeds } from '../../core/notices/notice-quorum.js'
 import { currentNotice } from '../../core/notices/notice-state.js'

@@ -1,7 +1,7 @@
-import { takesDown } from '../../core/choice/batch.js'
 import { toBatch } from '../../core/choice/next-batch.js'
 import { type Finding, warning } from '../../core/findings/finding.js'
 import { withoutPredictions } from '../../core/findings/lists.js'
+import { takesDown } from '../../core/model/batch.js'
 import { nameOf } from '../../core/model/member.js'
 import { sayApiDowntime, stopsTheApi } from '../../core/safety/api-downtime.js'
 import { failingPreflight, firstHoldups, recoversFirst } from '../../core/safety/first-preflight.js'

@@ -1,6 +1,6 @@
 import { Context } from '@temporalio/activity'
 import type { ApplicationFailure } from '@temporalio/common'
-import { type BatchNode, batchNodeName } from '../../core/choice/batch.js'
+import { type BatchNode, batchNodeName } from '../../core/model/batch.js'
 import type { HeartbeatDetails } from './attempt.js'
 import { reportWait } from './wait-report.js'
 

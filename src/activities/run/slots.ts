@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common'
 import type { NodeJob, RolloutActivities } from '../../api/activities.js'
-import { ACTIVITIES, type ActivityRow } from '../../core/steps.js'
+import { ACTIVITIES, type ActivityRow } from '../../core/monitoring/steps.js'
 import { postpone } from './postpone.js'
 
 export const DEFAULT_SLOTS = 100

@@ -1,6 +1,6 @@
 import { type FailureType, failure } from '../../api/failures.js'
-import { sayReasons } from '../../core/progress.js'
-import type { Remedy } from '../../core/remedies/remedy.js'
+import type { Remedy } from '../../core/findings/remedy.js'
+import { sayReasons } from '../../core/text/lists.js'
 import { pauseBeforeCheck } from '../../core/time/pauses.js'
 import { isTemporary } from '../../ports/errors.js'
 import type { Watching } from '../../ports/watching.js'

@@ -1,9 +1,9 @@
 import type { EndpointUse } from '../../core/access/endpoints.js'
-import { hasWayBack } from '../../core/change/change.js'
 import { type Finding, refusal, refusalsFor, warning } from '../../core/findings/finding.js'
-import { isMetricGate } from '../../core/steering/gate.js'
+import { hasWayBack } from '../../core/model/change.js'
+import { isMetricGate } from '../../core/model/gate.js'
+import type { SteeringPolicy } from '../../core/model/steering-policy.js'
 import { gateFinding } from '../../core/steering/plan-notes.js'
-import type { SteeringPolicy } from '../../core/steering/policy.js'
 import type { SteeringInput } from '../plan/check-input.js'
 import { readGates } from './read-gates.js'
 

@@ -1,6 +1,6 @@
 import { judgeGate, unknownGate } from '../../core/admission/gate.js'
-import { type Gate, isObjectGate } from '../../core/steering/gate.js'
-import type { GateReading } from '../../core/steering/state.js'
+import { type Gate, isObjectGate } from '../../core/model/gate.js'
+import type { GateReading } from '../../core/model/steering-state.js'
 import type { Deadline } from '../../ports/deadline.js'
 import type { Endpoints } from '../../ports/endpoints.js'
 import { PortError } from '../../ports/errors.js'

@@ -1,4 +1,4 @@
-import type { ClusterRecord } from '../../core/record.js'
+import type { ClusterRecord } from '../../core/model/record.js'
 import type { LeaseStep } from '../run/define-step.js'
 import { releaseCanaries } from '../steering/protect-canaries.js'
 import { checkStoredGroups, settleGroups } from './replace/stored-groups.js'

@@ -1,5 +1,5 @@
 import type { ClusterNodes } from '../../core/model/member.js'
-import type { ApiVersions } from '../../core/tasks/task.js'
+import type { ApiVersions } from '../../core/model/task.js'
 import type { Step } from '../run/define-step.js'
 
 export async function readApiVersions({ connections, attempt }: Step, { members }: ClusterNodes): Promise<ApiVersions> {

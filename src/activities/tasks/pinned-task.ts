@@ -1,4 +1,4 @@
-import type { RolloutSpec } from '../../core/spec.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import type { World } from '../../ports/connections.js'
 import { PortError } from '../../ports/errors.js'
 import type { Parsed } from '../../spec/read.js'

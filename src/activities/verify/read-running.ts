@@ -1,5 +1,5 @@
+import type { RolloutSpec } from '../../core/model/spec.js'
 import type { Running } from '../../core/offer/offer-of-node.js'
-import type { RolloutSpec } from '../../core/spec.js'
 import { byWorkload, isDaemonSet, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { READS_AT_ONCE, type WorkloadReader } from '../workloads/workload-reader.js'

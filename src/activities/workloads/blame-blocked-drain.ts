@@ -1,6 +1,6 @@
 import { failedOf, failure } from '../../api/failures.js'
 import type { Pace } from '../../core/drain/pace.js'
-import { sayReasons } from '../../core/progress.js'
+import { sayReasons } from '../../core/text/lists.js'
 import { failsOnChanged } from '../../core/workloads/judgement.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import type { Step } from '../run/define-step.js'

@@ -1,10 +1,10 @@
 import type { Occasion, Recovery } from '../../api/workloads.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { sayNames, sayReasons } from '../../core/progress.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
-import { skipRemedies } from '../../core/remedies/for-workloads.js'
-import type { Remedy } from '../../core/remedies/remedy.js'
+import { sayNames, sayReasons } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
+import { skipRemedies } from '../../core/workloads/skip-remedies.js'
 
 type Broken = Extract<Recovery, { kind: 'broken' }>
 

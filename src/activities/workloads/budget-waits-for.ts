@@ -1,5 +1,5 @@
 import type { WaitingBudget } from '../../core/drain/drain-advice.js'
-import type { PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import { isFinished } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import { MOST_PODS_OF_WORKLOAD } from './workload-reader.js'

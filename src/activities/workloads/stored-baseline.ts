@@ -1,7 +1,7 @@
-import type { Change } from '../../core/change/change.js'
 import { isOwn, withEvents } from '../../core/change/events.js'
 import type { Baseline } from '../../core/model/baseline.js'
-import type { ClusterRecord } from '../../core/record.js'
+import type { Change } from '../../core/model/change.js'
+import type { ClusterRecord } from '../../core/model/record.js'
 import {
   afterLook,
   afterRest,

@@ -1,4 +1,5 @@
-import { union } from '../../core/change/change.js'
+import { union } from '../../core/model/change.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
 import { countOf } from '../../core/workloads/count.js'
 import { gapsWith, type Judged, judge } from '../../core/workloads/judgement.js'
 import { type Memory, pastOf } from '../../core/workloads/past.js'
@@ -11,7 +12,7 @@ import {
   type Scrutiny,
 } from '../../core/workloads/scope.js'
 import type { Surroundings } from '../../core/workloads/surroundings.js'
-import { type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { ClusterPods } from '../../ports/workloads.js'
 import type { Step } from '../run/define-step.js'

@@ -1,6 +1,6 @@
 import type { UnfitNode } from '../../api/workloads.js'
-import { NO_BASELINE } from '../../core/choice/batch.js'
 import { settingsOfMachine } from '../../core/choice/next-batch.js'
+import { NO_BASELINE } from '../../core/model/batch.js'
 import { NO_SETTINGS } from '../../core/model/pool.js'
 import type { ChangedNode } from '../../core/workloads/changed-nodes.js'
 import { gapsWith, type Judged } from '../../core/workloads/judgement.js'

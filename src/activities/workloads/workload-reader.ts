@@ -1,5 +1,5 @@
 import { sayFinding } from '../../core/findings/finding.js'
-import type { BudgetRecord } from '../../core/pods.js'
+import type { BudgetRecord } from '../../core/model/pods.js'
 import { isOfOperator, uncheckedKind, type Workload } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 

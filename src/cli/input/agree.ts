@@ -1,6 +1,6 @@
 import { fstatSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { printable } from '../../core/printable.js'
+import { printable } from '../../core/text/printable.js'
 import { foldLines, terminalWidth } from '../output/layout.js'
 
 /** Returns whether `agrees` would ask a user who cannot see stdout, because it goes to a file. */

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { NoderollError } from '../../client/noderoll-error.js'
-import { NOT_FOR_UNDO } from '../../core/remedies/further-fields.js'
+import { NOT_FOR_UNDO } from '../../core/findings/further-fields.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { type GlobalOptions, poolOption } from './options.js'
 import { readRollout } from './spec-file.js'

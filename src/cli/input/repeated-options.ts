@@ -1,8 +1,9 @@
 // Advice repeats the options of a call. It leaves out `--yes`, so that a person sees the plan of a retry.
-import { printableLine } from '../../core/printable.js'
+
+import type { NoderollUser } from '../../core/findings/reader.js'
+import type { JobSpec } from '../../core/model/spec.js'
 import { commandOf, isShortCommand } from '../../core/remedies/again.js'
-import type { NoderollUser } from '../../core/remedies/reader.js'
-import type { JobSpec } from '../../core/spec.js'
+import { printableLine } from '../../core/text/printable.js'
 
 /** For each option, its flag. */
 type Flags = Readonly<Record<string, string>>

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { strictJsonSchema } from '../../client/strict-spec.js'
-import { sayNames } from '../../core/progress.js'
+import { sayNames } from '../../core/text/lists.js'
 import { bytesOfStream } from '../../files/bytes.js'
 import { FileError } from '../../files/file-error.js'
 import { type Document, readDocument } from '../../files/read-document.js'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { TargetRequest } from '../../client/check-request.js'
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { DEFAULT_SPEC, type KnownSpec } from '../output/known-spec.js'
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NoderollError } from '../../client/noderoll-error.js'
-import { RECIPES } from '../../core/tasks/task.js'
+import { RECIPES } from '../../core/model/task.js'
 
 export interface TaskOptions {
   readonly task?: string

@@ -1,6 +1,6 @@
 import { relative } from 'node:path'
-import { inShell } from '../../core/shell-word.js'
-import { accessEntryOf, type Task } from '../../core/tasks/task.js'
+import { accessEntryOf, type Task } from '../../core/model/task.js'
+import { inShell } from '../../core/text/shell-word.js'
 import { DEFAULT_SPEC } from './known-spec.js'
 
 /** Returns the command that continues an interrupted `run` from `folder`. Older versions have stored no path. */

@@ -1,4 +1,4 @@
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import type { Format } from '../input/options.js'
 

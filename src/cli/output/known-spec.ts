@@ -1,6 +1,6 @@
-import { printableLine } from '../../core/printable.js'
+import { type NoderollUser, type Reader, withSpec } from '../../core/findings/reader.js'
 import { withSpecOption } from '../../core/remedies/older-sentences.js'
-import { type NoderollUser, type Reader, withSpec } from '../../core/remedies/reader.js'
+import { printableLine } from '../../core/text/printable.js'
 
 export const DEFAULT_SPEC = 'rollout.yaml'
 

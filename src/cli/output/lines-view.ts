@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
+import type { NodeProgress, Progress } from '../../core/model/progress.js'
 import { sayWait, sayWaits } from '../../core/monitoring/waits.js'
-import { printableIn } from '../../core/printable.js'
-import { counted, type NodeProgress, type Progress } from '../../core/progress.js'
+import { counted } from '../../core/text/lists.js'
+import { printableIn } from '../../core/text/printable.js'
 import type { Output, WatchView } from './output.js'
 import { changeLine, headline, lastErrorLine, sayStep, shortTime } from './progress-text.js'
 

@@ -1,6 +1,6 @@
 import type { ListedRollout } from '../../client/list-rollouts.js'
-import { shortRunId } from '../../core/holder.js'
-import { counted } from '../../core/progress.js'
+import { shortRunId } from '../../core/model/holder.js'
+import { counted } from '../../core/text/lists.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import type { Interruption } from '../session/open-rollout.js'
 import { paragraphs, table, terminalWidth } from './layout.js'

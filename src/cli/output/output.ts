@@ -1,6 +1,6 @@
 import { stringify } from 'yaml'
-import { printable, printableIn, printableJson } from '../../core/printable.js'
-import type { Progress, ProgressRequest } from '../../core/progress.js'
+import type { Progress, ProgressRequest } from '../../core/model/progress.js'
+import { printable, printableIn, printableJson } from '../../core/text/printable.js'
 import type { Format } from '../input/options.js'
 import { KnownSpec } from './known-spec.js'
 import { foldLines, terminalWidth } from './layout.js'

@@ -1,10 +1,10 @@
 import type { PlannedGroup, PlanReport } from '../../api/activities.js'
-import { sayMoment } from '../../core/admission/hold.js'
 import { sayCapacity } from '../../core/capacity/pool-capacity.js'
-import type { ChangeDescription, PoolAction } from '../../core/description/description.js'
 import { sayIrreversible, sayPoolAction, sayTotals } from '../../core/description/say.js'
-import { counted, sayNames } from '../../core/progress.js'
+import type { ChangeDescription, PoolAction } from '../../core/model/description.js'
+import { sayMoment } from '../../core/model/hold.js'
 import type { PlannedStage, Schedule } from '../../core/steering/schedule.js'
+import { counted, sayNames } from '../../core/text/lists.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import { capped } from './capped.js'
 

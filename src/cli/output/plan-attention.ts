@@ -1,7 +1,7 @@
 import type { PlanReport } from '../../api/activities.js'
 import { type FindingLevel, sayFinding } from '../../core/findings/finding.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
-import { counted, sayNames } from '../../core/progress.js'
+import { counted, sayNames } from '../../core/text/lists.js'
 import { findingsOf } from './older-findings.js'
 import { scopeLines } from './scope-text.js'
 

@@ -1,6 +1,6 @@
 import type { PlanReport } from '../../api/activities.js'
 import { sayAction, sayIrreversible } from '../../core/description/say.js'
-import { counted } from '../../core/progress.js'
+import { counted } from '../../core/text/lists.js'
 
 /** Returns the first line of a plan, without the name of the cluster. */
 export function planHeadline(plan: PlanReport): string {

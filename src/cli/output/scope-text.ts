@@ -1,5 +1,5 @@
 import type { PlanReport } from '../../api/activities.js'
-import { counted, sayNames } from '../../core/progress.js'
+import { counted, sayNames } from '../../core/text/lists.js'
 
 /** Older workers report no scope. An account names the nodes in no pool itself. */
 export function scopeLines({ scope, account }: Pick<PlanReport, 'scope' | 'account'>): string[] {

@@ -1,5 +1,5 @@
-import { inMarkdown } from '../../core/printable.js'
 import type { RolloutReport } from '../../core/report/report.js'
+import { inMarkdown } from '../../core/text/printable.js'
 import { KnownSpec } from '../output/known-spec.js'
 import { paragraphs } from '../output/layout.js'
 import { nodeTables, packageTables } from './node-tables.js'

@@ -1,4 +1,4 @@
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import type { Table } from './tables.js'
 
 export interface Markup {

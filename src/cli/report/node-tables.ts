@@ -1,7 +1,7 @@
 import { sayGroup } from '../../core/account/say.js'
-import { counted, sayNames } from '../../core/progress.js'
 import { type RolloutReport, secondsOf } from '../../core/report/report.js'
 import { bySamePackages, type Effect } from '../../core/tasks/effect.js'
+import { counted, sayNames } from '../../core/text/lists.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import { sayTime, type Table, workSeconds } from './tables.js'
 

@@ -1,7 +1,6 @@
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
-import { printableLine } from '../../core/printable.js'
-import { remedyLines } from '../../core/remedies/remedy.js'
+import { remedyLines } from '../../core/findings/remedy.js'
 import { causesOf, repeats, sayCause } from '../../core/remedies/stop.js'
 import {
   type Period,
@@ -10,6 +9,7 @@ import {
   type RolloutReport,
   secondsOf,
 } from '../../core/report/report.js'
+import { printableLine } from '../../core/text/printable.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import type { KnownSpec } from '../output/known-spec.js'
 

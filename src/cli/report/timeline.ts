@@ -1,3 +1,4 @@
+import { ACTIVITIES } from '../../core/monitoring/steps.js'
 import {
   type Period,
   type ReportedHold,
@@ -6,7 +7,6 @@ import {
   type RolloutReport,
   secondsOf,
 } from '../../core/report/report.js'
-import { ACTIVITIES } from '../../core/steps.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import { html, type Markup, tableMarkup } from './markup.js'
 import { sayLength, sayTime, stepTable, workSeconds } from './tables.js'

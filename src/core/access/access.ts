@@ -1,6 +1,6 @@
+import { type ObjectGate, resourceOf } from '../model/gate.js'
 import type { Problem } from '../model/problem.js'
-import type { Target } from '../spec.js'
-import { type ObjectGate, resourceOf } from '../steering/gate.js'
+import type { Target } from '../model/spec.js'
 import { isSameAddress } from './address.js'
 import type { NamedEndpoints } from './endpoints.js'
 

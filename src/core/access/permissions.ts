@@ -1,5 +1,5 @@
 import { type Finding, refusal, warning } from '../findings/finding.js'
-import type { RolloutSpec } from '../spec.js'
+import type { RolloutSpec } from '../model/spec.js'
 
 /** One permission in Kubernetes. Without `namespace`, it applies to the whole cluster. */
 export interface Permission {

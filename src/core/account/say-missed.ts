@@ -1,5 +1,5 @@
 import { EXCLUDE_KEY } from '../goals/selection.js'
-import { sayNames } from '../progress.js'
+import { sayNames } from '../text/lists.js'
 import type { NodeAccount } from './account.js'
 
 /** Says why a job is not complete, and what to do. */

@@ -1,4 +1,4 @@
-import { counted, sayNames } from '../progress.js'
+import { counted, sayNames } from '../text/lists.js'
 import type { AccountReason, NodeAccount } from './account.js'
 
 const WORDS = { changed: 'changed', current: 'current', outOfDate: 'out of date', notChecked: 'not checked' } as const

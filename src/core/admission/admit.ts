@@ -1,4 +1,4 @@
-import { sayNames } from '../progress.js'
+import { sayNames } from '../text/lists.js'
 import { untilApproved } from './approval.js'
 import { untilGatesPass } from './gate.js'
 import { untilObjectsPass, untilSoakMayCount } from './object-gate.js'

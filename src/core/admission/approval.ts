@@ -1,7 +1,7 @@
-import { MOST_NAMES } from '../progress.js'
+import { sayMoment } from '../model/hold.js'
+import type { Approval, SteeringState } from '../model/steering-state.js'
 import { currentStage, positionIn, sayStage, withPosition } from '../steering/stages.js'
-import type { Approval, SteeringState } from '../steering/state.js'
-import { sayMoment } from './hold.js'
+import { MOST_NAMES } from '../text/lists.js'
 import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
 
 const LONGEST_NAME = 200

@@ -1,6 +1,6 @@
-import { sayReasons } from '../progress.js'
-import type { Gate, MetricGate } from '../steering/gate.js'
-import type { GateReading } from '../steering/state.js'
+import type { Gate, MetricGate } from '../model/gate.js'
+import type { GateReading } from '../model/steering-state.js'
+import { sayReasons } from '../text/lists.js'
 import { type Admission, type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
 
 interface Series {

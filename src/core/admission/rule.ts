@@ -1,8 +1,8 @@
-import type { Progress } from '../progress.js'
-import type { ObjectGate } from '../steering/gate.js'
-import type { SteeringPolicy } from '../steering/policy.js'
-import type { SteeringState } from '../steering/state.js'
-import type { HoldKind } from './hold.js'
+import type { ObjectGate } from '../model/gate.js'
+import type { HoldKind } from '../model/hold.js'
+import type { Progress } from '../model/progress.js'
+import type { SteeringPolicy } from '../model/steering-policy.js'
+import type { SteeringState } from '../model/steering-state.js'
 
 /**
  * What a node wants to do. A node that returns to service never asks.

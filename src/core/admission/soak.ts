@@ -1,7 +1,7 @@
-import type { BatchNode } from '../choice/batch.js'
-import { sayReasons } from '../progress.js'
+import type { BatchNode } from '../model/batch.js'
+import type { GateReading, Harm, Observed, Soak, SteeringState } from '../model/steering-state.js'
 import { sayStage } from '../steering/stages.js'
-import type { GateReading, Harm, Observed, Soak, SteeringState } from '../steering/state.js'
+import { sayReasons } from '../text/lists.js'
 import { type AdmissionRule, LONGEST_GATE_HOLD_HOURS, type SteeringFacts, YES } from './rule.js'
 import { outsideWindows } from './window.js'
 

@@ -1,8 +1,8 @@
 import { USUAL_NODE_SECONDS } from '../choice/node-times.js'
 import { type Finding, refusal, sayFinding } from '../findings/finding.js'
-import type { SteeringPolicy } from '../steering/policy.js'
+import type { SteeringPolicy } from '../model/steering-policy.js'
+import type { Calendar, Span, SteeringState } from '../model/steering-state.js'
 import { currentStage } from '../steering/stages.js'
-import type { Calendar, Span, SteeringState } from '../steering/state.js'
 import { type AdmissionRule, type SteeringFacts, YES } from './rule.js'
 
 /** How far a calendar looks ahead. */

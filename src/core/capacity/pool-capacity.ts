@@ -1,5 +1,5 @@
 import type { Member } from '../model/member.js'
-import type { PodRecord, Resources } from '../pods.js'
+import type { PodRecord, Resources } from '../model/pods.js'
 import { takesRoom } from './packing.js'
 import { allocatableAfter, type Resize, sumOf } from './resize.js'
 

@@ -1,6 +1,6 @@
 import type { Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
-import type { Resources } from '../pods.js'
+import type { Resources } from '../model/pods.js'
 
 const RESOURCES: readonly (keyof Resources)[] = ['cpu', 'memoryMiB']
 

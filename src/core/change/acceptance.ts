@@ -1,10 +1,10 @@
+import { isLeft, isOutOfService, reachedBy, reachOf } from '../cluster/reach.js'
+import { type Acceptance, type Change, union } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
 import { type Member, nameOf } from '../model/member.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import type { Loss } from '../offer/losses.js'
-import { MOST_NAMES } from '../progress.js'
-import type { WorkloadId } from '../workloads/workload.js'
-import { type Acceptance, type Change, union } from './change.js'
-import { keyOf } from './machine-key.js'
-import { isLeft, isOutOfService, reachedBy, reachOf } from './reach.js'
+import { MOST_NAMES } from '../text/lists.js'
 
 /** An acceptance is part of the ConfigMap, so a change keeps only its latest ones. */
 const MOST_ACCEPTANCES = MOST_NAMES / 10

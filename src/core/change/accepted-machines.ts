@@ -1,12 +1,13 @@
 // An acceptance belongs to one change. But a machine that is down stays accepted in all changes, until it is Ready.
+
+import { isDown, isOutOfService } from '../cluster/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
+import { type Change, union } from '../model/change.js'
+import { keyOf, keysOf, type MachineKey } from '../model/machine-key.js'
 import { isNamedIn, isOutOfDate, type Member, type PooledMachine } from '../model/member.js'
-import type { ClusterRecord } from '../record.js'
-import type { JobSpec } from '../spec.js'
-import { type Change, union } from './change.js'
+import type { ClusterRecord } from '../model/record.js'
+import type { JobSpec } from '../model/spec.js'
 import { isOwn } from './events.js'
-import { keyOf, keysOf, type MachineKey } from './machine-key.js'
-import { isDown, isOutOfService } from './reach.js'
 
 /** The keys of deleted machines stay, because a spec need not list all machines. */
 const MOST_DEAD = 1_000

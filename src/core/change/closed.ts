@@ -1,10 +1,11 @@
 // A change that lacks only skipped nodes is closed. While these nodes lack its settings, the ConfigMap keeps its way
 // back and its acceptances. No rollout checks it again.
+
+import { isLeft } from '../cluster/reach.js'
+import { type Change, hasWayBack, isInSight, needsApproval, newChange, union } from '../model/change.js'
 import type { Member } from '../model/member.js'
-import type { ClusterRecord } from '../record.js'
+import type { ClusterRecord } from '../model/record.js'
 import { isStillAccepted } from './acceptance.js'
-import { type Change, hasWayBack, isInSight, needsApproval, newChange, union } from './change.js'
-import { isLeft } from './reach.js'
 import type { Seen } from './verdict.js'
 
 /** Returns the key `closedChanges` after a rollout has closed the changes in `closing`. */

@@ -1,12 +1,12 @@
-import { isSameRollout } from '../holder.js'
-import { type VerifiedOffer, withOffer, withoutMachine } from '../offer/verified-offers.js'
-import { bounded, MOST_NAMES } from '../progress.js'
-import type { Approval, PoolPosition } from '../steering/state.js'
+import { type Change, type ChangeFailure, FIRST_STAGE, type OwedHook, union } from '../model/change.js'
+import { isSameRollout } from '../model/holder.js'
+import { keyOf } from '../model/machine-key.js'
+import type { VerifiedOffer } from '../model/offer.js'
+import type { Approval, PoolPosition } from '../model/steering-state.js'
+import type { Disturbed, WorkloadId, WorkloadState } from '../model/workload-state.js'
+import { withOffer, withoutMachine } from '../offer/verified-offers.js'
+import { bounded, MOST_NAMES } from '../text/lists.js'
 import { withEvictions, withExcuses } from '../workloads/evictions.js'
-import type { Disturbed, WorkloadState } from '../workloads/ledger.js'
-import type { WorkloadId } from '../workloads/workload.js'
-import { type Change, type ChangeFailure, FIRST_STAGE, type OwedHook, union } from './change.js'
-import { keyOf } from './machine-key.js'
 
 /** What a rollout tells its changes. Each event may arrive twice. One without a pool is for all its changes. */
 export type ChangeEvent = { readonly pool?: string } & EventContent

@@ -1,14 +1,15 @@
 // Failures last, but progress expires. Otherwise, last month's work would count for today's "done".
+
+import { isDown, isOutOfService, reachedBy } from '../cluster/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
+import { type Change, FIRST_STAGE, union } from '../model/change.js'
+import { keyOf, keysOf, type MachineKey } from '../model/machine-key.js'
 import { bootIdOf, nameOf, type PooledMachine } from '../model/member.js'
-import { addedMachines } from '../record.js'
-import type { JobSpec } from '../spec.js'
-import { isBegun, progressOf } from '../tasks/progress.js'
-import { type Change, FIRST_STAGE, union } from './change.js'
-import { keyOf, keysOf, type MachineKey } from './machine-key.js'
+import { addedMachines } from '../model/record.js'
+import type { JobSpec } from '../model/spec.js'
+import { isBegun, progressOf } from '../model/task-progress.js'
 import { isSameWork } from './named-jobs.js'
 import { isOld, lastProgressOf, lastWorkOf, withProgressAt } from './progress-age.js'
-import { isDown, isOutOfService, reachedBy } from './reach.js'
 
 type Facts = Pick<GoalFacts<PooledMachine>, 'changes' | 'members' | 'record' | 'nowMs'>
 

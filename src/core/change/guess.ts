@@ -1,15 +1,16 @@
 // Version 0.3.0 did not store whether its last change was finished. An open change from that time is a guess. A guess
 // serves only a retry or an undo of the same settings: no other change may return to its old settings.
+
+import { hasTraces, reachedBy } from '../cluster/reach.js'
 import { isSame } from '../goals/last-change.js'
+import { type Change, hasWayBack } from '../model/change.js'
 import type { Machine } from '../model/machine.js'
+import { keyOf } from '../model/machine-key.js'
 import { isMarked } from '../model/marks.js'
 import { nameOf, type PooledMachine } from '../model/member.js'
 import type { PoolSettings, SettingsChange } from '../model/pool.js'
+import type { ClusterRecord, LastChange } from '../model/record.js'
 import { settingDifferences } from '../pools/differences.js'
-import type { ClusterRecord, LastChange } from '../record.js'
-import { type Change, hasWayBack } from './change.js'
-import { keyOf } from './machine-key.js'
-import { hasTraces, reachedBy } from './reach.js'
 
 /** The last change counts as open if a machine of the pool still has the settings from before it. */
 export function guessedChange(

@@ -1,12 +1,12 @@
+import { hasTraces, isLeft, reachedBy } from '../cluster/reach.js'
+import { type Acceptance, type Change, union } from '../model/change.js'
+import type { Gate } from '../model/gate.js'
 import { isBeingDeleted } from '../model/machine.js'
+import { keyOf } from '../model/machine-key.js'
 import { isMarked } from '../model/marks.js'
 import type { Member } from '../model/member.js'
-import type { Gate } from '../steering/gate.js'
-import type { PoolPosition, SteeringState } from '../steering/state.js'
+import type { PoolPosition, SteeringState } from '../model/steering-state.js'
 import type { Ledger } from '../workloads/ledger.js'
-import { type Acceptance, type Change, union } from './change.js'
-import { keyOf } from './machine-key.js'
-import { hasTraces, isLeft, reachedBy } from './reach.js'
 
 /** What a rollout must check before it takes a further machine. */
 export interface Settling {

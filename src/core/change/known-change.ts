@@ -1,4 +1,5 @@
 import type { Offer } from '../model/offer.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import {
   type ChangedNow,
   EMPTY_LEDGER,
@@ -9,7 +10,6 @@ import {
   withOpenChanged,
   withRecovered,
 } from '../workloads/ledger.js'
-import type { WorkloadId } from '../workloads/workload.js'
 import type { ChangeEvent } from './events.js'
 import type { Inheritance } from './inheritance.js'
 

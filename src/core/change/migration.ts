@@ -1,12 +1,12 @@
-import { isSameRollout } from '../holder.js'
+import { hasRebooted, reachOf } from '../cluster/reach.js'
+import { type Change, type ChangeKind, changeIn, newChange, union } from '../model/change.js'
+import { isSameRollout } from '../model/holder.js'
 import type { Machine } from '../model/machine.js'
+import { keyOf, keysOf } from '../model/machine-key.js'
 import { isMarked } from '../model/marks.js'
 import type { PooledMachine } from '../model/member.js'
-import { addedMachines, type ClusterRecord } from '../record.js'
-import { type Change, type ChangeKind, changeIn, newChange, union } from './change.js'
+import { addedMachines, type ClusterRecord } from '../model/record.js'
 import { guessedChange, withGuessContained, withWaysBack } from './guess.js'
-import { keyOf, keysOf } from './machine-key.js'
-import { hasRebooted, reachOf } from './reach.js'
 
 /** Returns the open changes. Releases had none, so this also reads what they stored in `lastChange`, `reboot` and `unverified`. */
 export function changesOf(record: ClusterRecord, members: readonly PooledMachine[], nowMs: number): readonly Change[] {

@@ -1,13 +1,13 @@
+import { isOutOfService } from '../cluster/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
+import { type Change, FIRST_STAGE } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
 import { isNamedIn, type PooledMachine } from '../model/member.js'
-import { isRolled, type Job, type JobSpec } from '../spec.js'
-import { type Change, FIRST_STAGE } from './change.js'
+import { isRolled, type Job, type JobSpec } from '../model/spec.js'
 import { isOwn } from './events.js'
 import { dueAgain, withoutOldProgress } from './expiry.js'
-import { keyOf } from './machine-key.js'
 import { concernsNamedJob, isForNamedNodes, isSameWork, namesKeyOf } from './named-jobs.js'
 import { merged } from './opening.js'
-import { isOutOfService } from './reach.js'
 
 type Facts = Pick<GoalFacts<PooledMachine>, 'changes' | 'members' | 'record' | 'nowMs'>
 

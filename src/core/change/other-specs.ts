@@ -1,11 +1,11 @@
+import { hasTraces } from '../cluster/reach.js'
 import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
+import type { Remedy } from '../findings/remedy.js'
 import type { GoalFacts } from '../goals/goal.js'
+import { type Change, type ChangeKind, needsApproval, sayKind } from '../model/change.js'
 import type { PooledMachine } from '../model/member.js'
-import type { Remedy } from '../remedies/remedy.js'
-import type { RolloutSpec } from '../spec.js'
-import { isRolled, type JobSpec } from '../spec.js'
-import { type Change, type ChangeKind, needsApproval, sayKind } from './change.js'
-import { hasTraces } from './reach.js'
+import type { RolloutSpec } from '../model/spec.js'
+import { isRolled, type JobSpec } from '../model/spec.js'
 import { waysToEnd } from './ways-on.js'
 
 const ONLY_URGENT: Remedy = { kind: 'skip', text: 'name only the urgent nodes with --node (nodes)' }

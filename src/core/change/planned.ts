@@ -1,7 +1,7 @@
 import type { GoalFacts } from '../goals/goal.js'
 import { goalOf } from '../goals/table.js'
-import type { RolloutSpec } from '../spec.js'
-import type { Change } from './change.js'
+import type { Change } from '../model/change.js'
+import type { RolloutSpec } from '../model/spec.js'
 import { withOpened } from './opening.js'
 
 /** Stands for the rollout that a plan describes. */

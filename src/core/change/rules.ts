@@ -1,10 +1,10 @@
 import { type Finding, refusal, withRemedies } from '../findings/finding.js'
-import { sayNames } from '../progress.js'
-import { isRolled, type JobSpec, type RolloutSpec } from '../spec.js'
-import { type Gate, isObjectGate } from '../steering/gate.js'
-import { NO_STEERING, type SteeringPolicy } from '../steering/policy.js'
+import type { Change } from '../model/change.js'
+import { type Gate, isObjectGate } from '../model/gate.js'
+import { isRolled, type JobSpec, type RolloutSpec } from '../model/spec.js'
+import { NO_STEERING, type SteeringPolicy } from '../model/steering-policy.js'
 import { stagesOf } from '../steering/stages.js'
-import type { Change } from './change.js'
+import { sayNames } from '../text/lists.js'
 
 /** Returns the rules that a change stores: those of the spec, with only the stages of its own pool. */
 export function rulesOfPool(steering: SteeringPolicy | undefined, pool: string): SteeringPolicy | null {

@@ -1,12 +1,12 @@
+import { isOutOfService, reachedBy, reachOf } from '../cluster/reach.js'
+import { type Change, sayKind } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
 import type { Member } from '../model/member.js'
 import { isOutOfDate } from '../model/member.js'
-import { addedMachines, type ClusterRecord } from '../record.js'
-import { isIncluded, type JobSpec } from '../spec.js'
-import { isHalfChanged } from '../tasks/progress.js'
-import { type Change, sayKind } from './change.js'
+import { addedMachines, type ClusterRecord } from '../model/record.js'
+import { isIncluded, type JobSpec } from '../model/spec.js'
+import { isHalfChanged } from '../model/task-progress.js'
 import { lastTurnsOf } from './expiry.js'
-import { keyOf } from './machine-key.js'
-import { isOutOfService, reachedBy, reachOf } from './reach.js'
 
 /**
  * Shows on each member what its open change knows about it. A rollout that settles a change selects only the machines

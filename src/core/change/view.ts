@@ -1,11 +1,12 @@
+import { isLeft, reachedBy } from '../cluster/reach.js'
+import { type Acceptance, type Change, type ChangeFailure, type ChangeKind, hasWayBack } from '../model/change.js'
 import { type Member, nameOf } from '../model/member.js'
-import { degradedNodes } from '../offer/later-faults.js'
-import { bounded, counted, sayNames } from '../progress.js'
+import { brokenNodes } from '../safety/health.js'
 import { stageAt } from '../steering/stages.js'
-import { brokenNodes, failedNodes } from '../workloads/changed-nodes.js'
+import { bounded, counted, sayNames } from '../text/lists.js'
+import { failedNodes } from '../workloads/changed-nodes.js'
 import { isStillAccepted } from './acceptance.js'
-import { type Acceptance, type Change, type ChangeFailure, type ChangeKind, hasWayBack } from './change.js'
-import { isLeft, reachedBy } from './reach.js'
+import { degradedNodes } from './later-faults.js'
 import { isEmpty } from './verdict.js'
 
 /** A change that no rollout has finished yet. The next rollout of its pool continues it. */

@@ -1,9 +1,9 @@
+import { type Batch, takesDown } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
 import { type Member, nameOf } from '../model/member.js'
-import { sayNames } from '../progress.js'
-import { faultsOf } from '../safety/faults.js'
-import { type Batch, takesDown } from './batch.js'
-import { type Fleet, isUnavailable } from './budget.js'
+import { faultsOf } from '../offer/faults.js'
+import { type Fleet, isUnavailable } from '../pools/budget.js'
+import { sayNames } from '../text/lists.js'
 
 /** True if the node runs pods, and takes new ones. */
 function isWorking(member: Member): boolean {

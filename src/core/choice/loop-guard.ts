@@ -1,5 +1,5 @@
-import { counted } from '../progress.js'
-import { type BatchNode, batchNodeName } from './batch.js'
+import { type BatchNode, batchNodeName } from '../model/batch.js'
+import { counted } from '../text/lists.js'
 
 /** What a rollout did with a node that it chose. `none`: the node had to wait, or needed no change after all. */
 export type TurnKind = 'change' | 'start' | 'none'

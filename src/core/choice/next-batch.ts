@@ -1,16 +1,8 @@
+import { hasDedicatedEtcd, runsEtcd } from '../cluster/quorum.js'
+import { inCurrentZone, zoneOf } from '../cluster/zones.js'
 import { erasesTempDisk } from '../data/data-loss.js'
 import { type Finding, note, sayFinding } from '../findings/finding.js'
 import { goesAlone } from '../hosts/host-rules.js'
-import { stopsWholeHost } from '../hosts/whole-hosts.js'
-import { hasModelOrRelease, type Machine } from '../model/machine.js'
-import type { Member } from '../model/member.js'
-import { isOutOfDate } from '../model/member.js'
-import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
-import { comparableGroups } from '../pools/affinity-groups.js'
-import { sayNames } from '../progress.js'
-import { hasDedicatedEtcd, runsEtcd } from '../safety/quorum.js'
-import { isIncluded, isRolled } from '../spec.js'
-import { rulesOf, rulesOfPool } from '../strategies/rules.js'
 import {
   type Batch,
   type BatchNode,
@@ -19,11 +11,18 @@ import {
   type Position,
   type Skip,
   serverName,
-} from './batch.js'
-import { isUnavailable, LARGEST_BATCH } from './budget.js'
+} from '../model/batch.js'
+import { hasModelOrRelease, type Machine, stopsWholeHost } from '../model/machine.js'
+import type { Member } from '../model/member.js'
+import { isOutOfDate } from '../model/member.js'
+import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
+import { isIncluded, isRolled } from '../model/spec.js'
+import { comparableGroups } from '../pools/affinity-groups.js'
+import { isUnavailable, LARGEST_BATCH } from '../pools/budget.js'
+import { rulesOf, rulesOfPool } from '../strategies/rules.js'
+import { sayNames } from '../text/lists.js'
 import { awaitsOthers, lastWorking } from './last-working.js'
 import { hasOwnQuarantine, inQuarantine, openWork, type RolloutFacts, type Work } from './work.js'
-import { inCurrentZone, zoneOf } from './zones.js'
 
 export type NextBatch =
   | { readonly kind: 'batch'; readonly batch: Batch; readonly view: FleetView }

@@ -1,16 +1,16 @@
+import { zoneOf } from '../cluster/zones.js'
 import { type Finding, note } from '../findings/finding.js'
 import { goesAlone } from '../hosts/host-rules.js'
+import { type PoolCounts, type Position, takesDown } from '../model/batch.js'
 import { type Difference, sayCause, sayDifference } from '../model/difference.js'
+import { LARGEST_BATCH } from '../pools/budget.js'
 import type { EffectivePool } from '../pools/settings.js'
-import { counted, sayNames } from '../progress.js'
 import { rulesOf, rulesOfPool } from '../strategies/rules.js'
-import { type PoolCounts, type Position, takesDown } from './batch.js'
-import { LARGEST_BATCH } from './budget.js'
+import { counted, sayNames } from '../text/lists.js'
 import { clampNotes } from './next-batch.js'
 import { USUAL_NODE_SECONDS } from './node-times.js'
 import { roundsOf } from './slow-start.js'
 import { openWork, type RolloutFacts, type Work } from './work.js'
-import { zoneOf } from './zones.js'
 
 export const ONLY_STORED: Finding = note(
   'onlyStores',

@@ -1,4 +1,4 @@
-import { type Batch, type BatchNode, isDrained, type Position } from './batch.js'
+import { type Batch, type BatchNode, isDrained, type Position } from '../model/batch.js'
 import { nextBatch } from './next-batch.js'
 import type { RolloutFacts } from './work.js'
 

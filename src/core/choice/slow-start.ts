@@ -1,4 +1,4 @@
-import { counted, sayNames } from '../progress.js'
+import { counted, sayNames } from '../text/lists.js'
 
 /** How far the slow start of one pool has come (docs/adr/0019). The limits of the pool apply as well. */
 export interface SlowStart {

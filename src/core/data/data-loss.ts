@@ -1,9 +1,9 @@
 import type { Work } from '../choice/work.js'
 import type { VolumeRecord } from '../drain/volumes.js'
 import { type Finding, refusal, warning } from '../findings/finding.js'
-import { sayNames } from '../progress.js'
-import type { AcceptedLoss } from '../spec.js'
+import type { AcceptedLoss } from '../model/spec.js'
 import { isErased } from '../strategies/rules.js'
+import { sayNames } from '../text/lists.js'
 import { sayVolume } from './local-volumes.js'
 
 const NO_LOSS: AcceptedLoss = { volumes: [], storageClasses: [], etcdMembers: false }

@@ -1,13 +1,13 @@
-import { takesDown } from '../choice/batch.js'
 import { bySource, type PlanGroup } from '../choice/plan.js'
 import type { RolloutFacts, Work } from '../choice/work.js'
 import { erasesDisks } from '../data/data-loss.js'
+import { takesDown } from '../model/batch.js'
+import type { Action, ActionKind, ChangeDescription, Irreversible, PoolAction } from '../model/description.js'
 import type { StrategyName } from '../model/machine.js'
 import { type Member, nameOf } from '../model/member.js'
+import type { Job } from '../model/spec.js'
 import { minorOf } from '../model/version.js'
-import { bounded } from '../progress.js'
-import type { Job } from '../spec.js'
-import type { Action, ActionKind, ChangeDescription, Irreversible, PoolAction } from './description.js'
+import { bounded } from '../text/lists.js'
 import { mergedValues, reasonsOf, valuesOf } from './values.js'
 
 const MOST_NAMES = 5

@@ -1,5 +1,5 @@
-import { counted, sayNames } from '../progress.js'
-import type { Action, ChangeDescription, ChangedValue, Irreversible, PoolAction } from './description.js'
+import type { Action, ChangeDescription, ChangedValue, Irreversible, PoolAction } from '../model/description.js'
+import { counted, sayNames } from '../text/lists.js'
 import { mergedValues } from './values.js'
 
 const VALUES_IN_A_LINE = 2

@@ -1,10 +1,10 @@
 import type { Work } from '../choice/work.js'
+import type { ChangedValue } from '../model/description.js'
 import { type Difference, sayDifference } from '../model/difference.js'
 import type { Member } from '../model/member.js'
+import type { Job } from '../model/spec.js'
 import { whyOtherVersion } from '../model/version.js'
-import type { Job } from '../spec.js'
 import { plainVersion, versionLike } from '../tasks/versions.js'
-import type { ChangedValue } from './description.js'
 
 const MOST_VALUES = 10
 const MOST_OLD_VALUES = 4

@@ -1,4 +1,4 @@
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
 import type { Route } from './routes.js'
 
 /** Where a drain stands in its order. */

@@ -1,6 +1,6 @@
-import { type BudgetRecord, type PodRecord, podName } from '../pods.js'
-import { counted, sayNames } from '../progress.js'
-import type { Remedy } from '../remedies/remedy.js'
+import type { Remedy } from '../findings/remedy.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import { counted, sayNames } from '../text/lists.js'
 import { mayHoldData, withDataWarning } from './data-warning.js'
 import { keepsUnhealthy } from './disruption-budgets.js'
 

@@ -1,10 +1,10 @@
 // A drain claims pods on its own Node, reads the claims of all others, and only then evicts. Of two drains that do
 // this at the same time, at least one sees the other (docs/adr/0029).
-import { keyOf } from '../change/machine-key.js'
+import { keyOf } from '../model/machine-key.js'
 import type { Claims } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../pods.js'
-import type { WorkloadId } from '../workloads/workload.js'
+import type { PodRecord } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
 
 export const CLAIMS_MARK = 'noderoll.io/evicting'
 

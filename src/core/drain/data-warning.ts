@@ -1,5 +1,5 @@
-import type { PodRecord } from '../pods.js'
-import type { Remedy } from '../remedies/remedy.js'
+import type { Remedy } from '../findings/remedy.js'
+import type { PodRecord } from '../model/pods.js'
 import { operatorKind } from './operator-budgets.js'
 
 export function mayHoldData({ claims, controller }: PodRecord): boolean {

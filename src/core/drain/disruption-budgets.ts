@@ -1,7 +1,7 @@
-import { type Batch, type BatchNode, batchNodeName } from '../choice/batch.js'
 import { type Finding, note } from '../findings/finding.js'
-import { type BudgetRecord, type PodRecord, selectsLabels } from '../pods.js'
-import { counted, sayNames } from '../progress.js'
+import { type Batch, type BatchNode, batchNodeName } from '../model/batch.js'
+import { type BudgetRecord, type PodRecord, selectsLabels } from '../model/pods.js'
+import { counted, sayNames } from '../text/lists.js'
 
 /** The pods of one node at the time when its batch is planned. */
 export interface NodePods {

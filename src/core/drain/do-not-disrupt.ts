@@ -1,4 +1,4 @@
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
 
 const KARPENTER = 'karpenter.sh/do-not-disrupt'
 const AUTOSCALER = 'cluster-autoscaler.kubernetes.io/safe-to-evict'

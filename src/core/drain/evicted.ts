@@ -1,7 +1,8 @@
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import type { Count } from '../workloads/count.js'
 import { isUnschedulable } from '../workloads/pod-health.js'
-import { byWorkload, type WorkloadId } from '../workloads/workload.js'
+import { byWorkload } from '../workloads/workload.js'
 
 /** The workloads that need not run elsewhere before the deletion of a drained machine. */
 export interface Exempt {

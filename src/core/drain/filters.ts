@@ -1,6 +1,6 @@
 import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, podName, selectsLabels } from '../pods.js'
-import type { DrainPolicy, PodSelector } from '../spec.js'
+import { type PodRecord, podName, selectsLabels } from '../model/pods.js'
+import type { DrainPolicy, PodSelector } from '../model/spec.js'
 import { isDetached } from './detached.js'
 import { doNotDisruptKey } from './do-not-disrupt.js'
 import { hasReturned, type Returning } from './returning.js'

@@ -1,5 +1,5 @@
-import type { Forced } from '../record.js'
-import type { DrainPolicy } from '../spec.js'
+import type { Forced } from '../model/record.js'
+import type { DrainPolicy } from '../model/spec.js'
 import type { PodStanding } from './standing.js'
 
 /** Returns the oldest pod that noderoll may now delete despite its disruption budget, or null. */

@@ -1,7 +1,7 @@
 import { type Finding, warning } from '../findings/finding.js'
-import { type BudgetRecord, type PodRecord, podName } from '../pods.js'
-import { sayNames } from '../progress.js'
-import type { Remedy } from '../remedies/remedy.js'
+import type { Remedy } from '../findings/remedy.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import { sayNames } from '../text/lists.js'
 
 /** Returns the kind of a controller that is not part of Kubernetes, such as `InstanceManager.longhorn.io`, or null. */
 export function operatorKind(owner: PodRecord['controller'] | undefined): string | null {

@@ -1,5 +1,5 @@
-import { CRITICAL_CLASSES, type PodRecord } from '../pods.js'
-import type { EvictionOrder } from '../spec.js'
+import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.js'
+import type { EvictionOrder } from '../model/spec.js'
 import { type PodsLeft, selectsPod } from './filters.js'
 import { hasItsTurn, type PodStanding } from './standing.js'
 

@@ -1,5 +1,5 @@
-import type { PodRecord } from '../pods.js'
-import type { EvictionOrder } from '../spec.js'
+import type { PodRecord } from '../model/pods.js'
+import type { EvictionOrder } from '../model/spec.js'
 import { isDetached } from './detached.js'
 import type { PodsLeft } from './filters.js'
 

@@ -1,10 +1,5 @@
-import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
 import type { AttemptMark } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { type PodRecord, podName, tolerates } from '../pods.js'
-
-/** noderoll cannot read a much longer annotation. */
-const LONGEST_MARK = 7_000
+import { type PodRecord, podName, tolerates } from '../model/pods.js'
 
 export function ownerOf({ namespace, controller }: PodRecord): string | null {
   return controller === null ? null : `${controller.kind} ${namespace}/${controller.name}`
@@ -17,18 +12,6 @@ export function toleratesCordon(pod: PodRecord): boolean {
 /** True if the pod's controller keeps putting pods on the cordoned node, so that another eviction would not help. */
 export function hasReturned(pod: PodRecord, returning: Returning): boolean {
   return returning?.[ownerOf(pod) ?? '']?.includes(pod.uid) === false
-}
-
-/** Records that these pods are the last ones of their controllers that the batch evicts from the node. */
-export function lastEvictionsChange(
-  { marks: { attempt } }: NodeRecord,
-  token: string,
-  pods: readonly PodRecord[],
-): NodeChange | null {
-  if (attempt?.token !== token) return null
-  const next: MarkAfterDrain = { ...attempt, returning: withLastEvictions(returningOf(attempt), pods) }
-  const mark = attemptAnnotation(next)
-  return mark.length > LONGEST_MARK ? null : { annotations: { [MARK_KEYS.attempt]: mark } }
 }
 
 export function withLastEvictions(earlier: Returning, pods: readonly PodRecord[]): Returning {
@@ -57,7 +40,7 @@ export function sayProtectedReturn(budget: Pick<PodRecord, 'namespace' | 'name'>
 /** Controllers that put pods on the node despite the cordon, each with the UIDs of the last pods to evict. */
 export type Returning = Readonly<Record<string, readonly string[]>> | undefined
 
-interface MarkAfterDrain extends AttemptMark {
+export interface MarkAfterDrain extends AttemptMark {
   readonly returning?: Returning
 }
 

@@ -1,7 +1,6 @@
-import { isExcluded } from '../marks/exclusion.js'
 import { isMarked } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
-import { type LabelSelector, type PodRecord, selectsLabels } from '../pods.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
+import { type LabelSelector, type PodRecord, selectsLabels } from '../model/pods.js'
 import { belongsToNode } from '../workloads/room.js'
 
 /** A load balancer uses a new pod only after some health checks of its node. */
@@ -53,4 +52,8 @@ export function othersAmong(
   // The clock of a kubelet can be ahead.
   const isNew = ({ readySeconds }: PodRecord): boolean => Math.abs(readySeconds ?? Infinity) < DISCOVERY_SECONDS
   return others.every(isNew) ? 'new' : 'serving'
+}
+
+export function isExcluded({ labels }: Pick<NodeRecord, 'labels'>): boolean {
+  return EXCLUDE_FROM_LOAD_BALANCERS in labels
 }

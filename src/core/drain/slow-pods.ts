@@ -1,7 +1,7 @@
-import { type PodRecord, podName } from '../pods.js'
-import { sayNames } from '../progress.js'
-import type { Remedy } from '../remedies/remedy.js'
-import type { DrainPolicy } from '../spec.js'
+import type { Remedy } from '../findings/remedy.js'
+import { type PodRecord, podName } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
+import { sayNames } from '../text/lists.js'
 import { isAwaitedJob } from './filters.js'
 
 export function graceSecondsOf(pod: PodRecord, policy: DrainPolicy): number {

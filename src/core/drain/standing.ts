@@ -1,5 +1,5 @@
-import { type PodRecord, podName } from '../pods.js'
-import { sayNames } from '../progress.js'
+import { type PodRecord, podName } from '../model/pods.js'
+import { sayNames } from '../text/lists.js'
 
 export type Standing =
   /** `due`: eviction not requested yet. `asked`: eviction accepted. `queued`: an earlier eviction group comes first. */

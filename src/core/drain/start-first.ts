@@ -1,5 +1,5 @@
-import { type LabelSelector, type PodRecord, podName } from '../pods.js'
-import type { DrainPolicy } from '../spec.js'
+import { type LabelSelector, type PodRecord, podName } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
 import { isFinished, isServing } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'

@@ -1,5 +1,5 @@
-import type { PodRecord } from '../pods.js'
-import type { DrainPolicy } from '../spec.js'
+import type { PodRecord } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
 import { repelsSuccessor } from '../workloads/successor-room.js'
 
 /** The scheduler can need some seconds for a node that has just returned, for a new volume, or for a preemption. */

@@ -1,6 +1,6 @@
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, podName } from '../pods.js'
+import { type PodRecord, podName } from '../model/pods.js'
 import { belongsToNode, mayFit, type Room, roomOn } from '../workloads/room.js'
 import { APPS_KINDS, isFinished, partsOf, workloadOf } from '../workloads/workload.js'
 import { isDetached } from './detached.js'

@@ -1,6 +1,6 @@
-import type { Batch } from '../choice/batch.js'
 import type { Finding } from '../findings/finding.js'
-import type { BudgetRecord } from '../pods.js'
+import type { Batch } from '../model/batch.js'
+import type { BudgetRecord } from '../model/pods.js'
 import { type NodePods, withoutSharedBudgets } from './disruption-budgets.js'
 
 /**

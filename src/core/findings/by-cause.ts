@@ -1,4 +1,4 @@
-import { sayNames } from '../progress.js'
+import { sayNames } from '../text/lists.js'
 import type { Cause } from './finding.js'
 
 /** Joins the names that have the same cause. */

@@ -1,7 +1,7 @@
-import type { PredictedFailure } from '../description/predicted-failure.js'
 import type { Problem } from '../model/problem.js'
-import type { Reader } from '../remedies/reader.js'
-import { type Remedy, safestFirst, sayRemedies } from '../remedies/remedy.js'
+import type { PredictedFailure } from './predicted-failure.js'
+import type { Reader } from './reader.js'
+import { type Remedy, safestFirst, sayRemedies } from './remedy.js'
 
 /**
  * - `refusal`: the rollout does not begin.

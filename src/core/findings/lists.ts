@@ -1,6 +1,6 @@
-import type { PredictedFailure } from '../description/predicted-failure.js'
-import { bounded, MOST_NAMES } from '../progress.js'
+import { bounded, MOST_NAMES } from '../text/lists.js'
 import { type Finding, type FindingLevel, sayFinding } from './finding.js'
+import type { PredictedFailure } from './predicted-failure.js'
 
 /** The findings of a plan, and the same as lists of sentences, which programs for earlier releases read. */
 export interface FindingLists {

@@ -1,12 +1,12 @@
-import { type Change, changeIn, hasWayBack } from '../change/change.js'
 import { closedIn } from '../change/closed.js'
 import { type GroupModel, modelChange } from '../groups/group-model.js'
-import { isSameRollout } from '../holder.js'
+import { type Change, changeIn, hasWayBack } from '../model/change.js'
+import { isSameRollout } from '../model/holder.js'
 import type { PooledMachine } from '../model/member.js'
 import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
+import type { LastChange } from '../model/record.js'
+import { isRolled, type JobSpec } from '../model/spec.js'
 import type { EffectivePool } from '../pools/settings.js'
-import type { LastChange } from '../record.js'
-import { isRolled, type JobSpec } from '../spec.js'
 import type { GoalFacts, Wanted } from './goal.js'
 
 type Facts = Omit<GoalFacts<PooledMachine>, 'signals'>

@@ -1,8 +1,8 @@
-import type { Change, ChangeKind } from '../change/change.js'
-import { keyOf } from '../change/machine-key.js'
-import { hasRebooted, reachOf } from '../change/reach.js'
+import { hasRebooted, reachOf } from '../cluster/reach.js'
+import type { Change, ChangeKind } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
 import { bootIdOf, isOutOfDate, type PooledMachine } from '../model/member.js'
-import { isIncluded, isRolled, type JobSpec } from '../spec.js'
+import { isIncluded, isRolled, type JobSpec } from '../model/spec.js'
 import type { GoalFacts } from './goal.js'
 
 /** The open reboot or replacement of one pool. */

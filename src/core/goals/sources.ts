@@ -1,4 +1,4 @@
-import { changeIn } from '../change/change.js'
+import { changeIn } from '../model/change.js'
 import type { EffectivePool } from '../pools/settings.js'
 import type { GoalFacts } from './goal.js'
 

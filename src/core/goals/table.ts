@@ -1,4 +1,4 @@
-import type { JobSpec } from '../spec.js'
+import type { JobSpec } from '../model/spec.js'
 import type { Goal } from './goal.js'
 import { reboot } from './reboot.js'
 import { settings } from './settings.js'

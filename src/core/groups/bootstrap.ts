@@ -1,6 +1,6 @@
 import type { Difference } from '../model/difference.js'
 import { type Machine, reportedBehind } from '../model/machine.js'
-import type { BootstrapRecord } from '../record.js'
+import type { BootstrapRecord } from '../model/record.js'
 
 type Stored = Readonly<Record<string, BootstrapRecord>> | undefined
 

@@ -1,4 +1,4 @@
-import { type Baseline, NO_BASELINE } from '../choice/batch.js'
+import { type Baseline, NO_BASELINE } from '../model/batch.js'
 import { isBeingDeleted, type Machine } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'

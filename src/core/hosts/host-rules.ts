@@ -1,8 +1,8 @@
-import type { MachineType } from '../model/machine.js'
+import { cannotLoseANode } from '../cluster/quorum.js'
+import { type MachineType, stopsWholeHost } from '../model/machine.js'
 import { type ClusterNodes, type Member, roleOf } from '../model/member.js'
-import { cannotLoseANode } from '../safety/quorum.js'
 import { serversOn } from './servers.js'
-import { nodesOfHosts, stopsWholeHost } from './whole-hosts.js'
+import { nodesOfHosts } from './whole-hosts.js'
 
 /**
  * Gives each role of a host the rules of the servers that its change can stop, whatever its group in the inventory is

@@ -1,4 +1,4 @@
-import type { How } from '../choice/batch.js'
+import type { How } from '../model/batch.js'
 import { type MachineType, TYPE_ORDER } from '../model/machine.js'
 import { type Member, roleOf } from '../model/member.js'
 

@@ -1,9 +1,9 @@
-import type { How } from '../choice/batch.js'
+import type { How } from '../model/batch.js'
+import { stopsWholeHost } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import type { Member } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import { waitsForRole } from './role-order.js'
-import { stopsWholeHost } from './whole-hosts.js'
 
 /**
  * Only the last role of a host counts its Node. An earlier role gets the Node for its own change, so that noderoll

@@ -1,13 +1,6 @@
-import type { Machine, StrategyName } from '../model/machine.js'
+import type { Machine } from '../model/machine.js'
 import type { ClusterNodes, PooledMachine } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
-
-const FOR_WHOLE_HOSTS: readonly StrategyName[] = ['reboot', 'task']
-
-/** True if the strategy stops all roles of a host at once. Its goal must then use `asWholeHosts`. */
-export function stopsWholeHost({ strategy }: { readonly strategy?: StrategyName }): boolean {
-  return strategy !== undefined && FOR_WHOLE_HOSTS.includes(strategy)
-}
 
 /** Returns the Node of each host, by the name of the host. Only one role of a host has the Node itself. */
 export function nodesOfHosts({ members }: ClusterNodes<PooledMachine>): Map<string, NodeRecord> {

@@ -1,9 +1,9 @@
-import type { BatchJob } from '../choice/batch.js'
+import { isExcluded } from '../drain/routes.js'
+import type { BatchJob } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
 import { rulesOf } from '../strategies/rules.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS } from './additions.js'
-import { EXCLUDED, isExcluded } from './exclusion.js'
+import { EXCLUDED } from './exclusion.js'
 import { actingAnnotation, attemptAnnotation, MARK_KEYS } from './marks.js'
 import { NOTHING, ownMark, type Transition, type Writer } from './transition.js'
 

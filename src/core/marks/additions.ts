@@ -1,10 +1,7 @@
 import type { Added } from '../model/marks.js'
-import type { NodeRecord } from '../model/node.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
 
 export const NOTHING_ADDED: Added = { labels: {}, annotations: {} }
-
-/** Cloud controllers remove a node with this label from their load balancers. The label's value does not matter. */
-export const EXCLUDE_FROM_LOAD_BALANCERS = 'node.kubernetes.io/exclude-from-external-load-balancers'
 
 /** These annotations prevent autoscalers from deleting a node while it is empty. */
 const PROTECTIONS: Readonly<Record<string, string>> = {

@@ -1,4 +1,4 @@
-import type { Baseline, BatchNode } from '../choice/batch.js'
+import type { Baseline, BatchNode } from '../model/batch.js'
 import type { Machine } from '../model/machine.js'
 import { baselineBootId, isMarked } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'

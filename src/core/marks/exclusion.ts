@@ -1,14 +1,11 @@
+import { isExcluded } from '../drain/routes.js'
 import type { Added } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../model/node.js'
 import { noticeAnnotation } from '../notices/hand-over.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, priors } from './additions.js'
+import { priors } from './additions.js'
 import { attemptAnnotation, MARK_KEYS } from './marks.js'
 
 export const EXCLUDED: Readonly<Record<string, string>> = { [EXCLUDE_FROM_LOAD_BALANCERS]: '' }
-
-export function isExcluded({ labels }: Pick<NodeRecord, 'labels'>): boolean {
-  return EXCLUDE_FROM_LOAD_BALANCERS in labels
-}
 
 /** Takes a node of this batch out of its load balancers, or returns it to them unless it has a notice. */
 export function exclusionForBatch(node: NodeRecord, token: string, exclude: boolean): NodeChange | null {

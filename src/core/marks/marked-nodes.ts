@@ -1,4 +1,4 @@
-import { isSameRollout } from '../holder.js'
+import { isSameRollout } from '../model/holder.js'
 import type { NodeRecord } from '../model/node.js'
 import type { ReleaseDecision } from '../safety/release.js'
 

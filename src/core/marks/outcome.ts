@@ -1,4 +1,4 @@
-import type { Baseline, BatchJob } from '../choice/batch.js'
+import type { Baseline, BatchJob } from '../model/batch.js'
 import { type Added, type FailureMark, isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import { whyUnfitForPods } from '../safety/fit-for-pods.js'

@@ -1,7 +1,7 @@
-import { isSameRollout } from '../holder.js'
+import { isSameRollout } from '../model/holder.js'
 import type { AttemptMark, QuarantineMark } from '../model/marks.js'
-import type { NodeChange, NodeRecord } from '../model/node.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS, NOTHING_ADDED, priors } from './additions.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeChange, type NodeRecord } from '../model/node.js'
+import { NOTHING_ADDED, priors } from './additions.js'
 import { attemptAnnotation, MARK_KEYS, ownCordonMark, quarantineAnnotation } from './marks.js'
 import { LONGEST_REASON, NOTHING, type Transition } from './transition.js'
 

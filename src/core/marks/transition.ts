@@ -1,4 +1,4 @@
-import type { BatchJob, BatchNode } from '../choice/batch.js'
+import type { BatchJob, BatchNode } from '../model/batch.js'
 import type { AttemptMark } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
 import { isSameMachine } from '../safety/verify.js'

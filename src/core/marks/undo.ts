@@ -1,4 +1,4 @@
-import type { BatchJob, BatchNode } from '../choice/batch.js'
+import type { BatchJob, BatchNode } from '../model/batch.js'
 import { type Machine, sayPower } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'

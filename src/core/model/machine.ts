@@ -156,3 +156,10 @@ export function isBeingDeleted({ operation }: Machine): boolean {
 
 /** A host has no VM size. This stands in its place. */
 export const HOST_OFFERING = 'host'
+
+const FOR_WHOLE_HOSTS: readonly StrategyName[] = ['reboot', 'task']
+
+/** True if the strategy stops all roles of a host at once. Its goal must then use `asWholeHosts`. */
+export function stopsWholeHost({ strategy }: { readonly strategy?: StrategyName }): boolean {
+  return strategy !== undefined && FOR_WHOLE_HOSTS.includes(strategy)
+}

@@ -1,4 +1,4 @@
-import type { MarkedNotice } from '../notices/notice.js'
+import type { MarkedNotice } from './notice.js'
 import type { Offer } from './offer.js'
 
 /** The annotations that noderoll wrote on a node (`noderoll.io/…`), parsed. */

@@ -1,6 +1,6 @@
-import type { Notice } from '../notices/notice.js'
 import type { Size } from './machine.js'
 import type { Claims, Marks, NoticeMark } from './marks.js'
+import type { Notice } from './notice.js'
 
 export type Readiness = 'ready' | 'notReady' | 'unknown'
 
@@ -59,3 +59,6 @@ export interface NodeChange {
   readonly annotations?: Readonly<Record<string, string | null>>
   readonly labels?: Readonly<Record<string, string | null>>
 }
+
+/** Cloud controllers remove a node with this label from their load balancers. The label's value does not matter. */
+export const EXCLUDE_FROM_LOAD_BALANCERS = 'node.kubernetes.io/exclude-from-external-load-balancers'

@@ -1,4 +1,5 @@
 import type { Size } from './machine.js'
+import type { MachineKey } from './machine-key.js'
 
 /**
  * What a node offered before its change, or what the old nodes of a group have in common. A node is back in service
@@ -44,4 +45,15 @@ export interface OfferedLabel {
   readonly value: string
   /** The workload of that pod, or the pod if it has none. */
   readonly by: string
+}
+
+/** The extended resources and static pods with which a node has passed its verification, and the conditions that it may have. */
+export type VerifiedOffer = Pick<Offer, 'offering' | 'resources' | 'staticPods'> & {
+  readonly taints?: readonly string[] | undefined
+}
+
+/** An open change stores each distinct offer once. The latest machine is last. */
+export interface SharedOffer {
+  readonly offer: VerifiedOffer
+  readonly machines: readonly MachineKey[]
 }

@@ -1,5 +1,7 @@
-import { isEnded, type Progress, STEP_WORDS, sayReasons } from '../progress.js'
+import { isEnded, type Progress } from '../model/progress.js'
+import { sayReasons } from '../text/lists.js'
 import { sayTimeSpan } from '../time/time-span.js'
+import { STEP_WORDS } from './headline.js'
 import type { Timing } from './timing.js'
 import { sayWait } from './waits.js'
 

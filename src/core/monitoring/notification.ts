@@ -1,15 +1,7 @@
 import type { EndpointUse } from '../access/endpoints.js'
 import type { NodeAccount } from '../account/account.js'
-import type { ChangeDescription } from '../description/description.js'
-
-export const EVENTS = ['started', 'blocked', 'needsApproval', 'failed', 'cancelled', 'done'] as const
-
-/** One entry of `notify` in a spec. */
-export interface Subscription {
-  readonly endpoint: string
-  readonly events: readonly (typeof EVENTS)[number][]
-  readonly blockedAfterSeconds: number
-}
+import type { ChangeDescription } from '../model/description.js'
+import type { EVENTS, Subscription } from '../model/subscription.js'
 
 export interface Notification {
   readonly kind: 'rollout' | 'notice'

@@ -1,10 +1,12 @@
-import type { PoolCounts } from '../choice/batch.js'
 import { sayChange } from '../description/say.js'
-import { inWebUi, printableLine } from '../printable.js'
-import { bounded, headline, type Progress, STEP_WORDS, sayReasons } from '../progress.js'
-import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../remedies/reader.js'
-import { adviceOf } from '../remedies/remedy.js'
+import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../findings/reader.js'
+import { adviceOf } from '../findings/remedy.js'
+import type { PoolCounts } from '../model/batch.js'
+import type { Progress } from '../model/progress.js'
 import { causeLines, type Stop } from '../remedies/stop.js'
+import { bounded, sayReasons } from '../text/lists.js'
+import { inWebUi, printableLine } from '../text/printable.js'
+import { headline, STEP_WORDS } from './headline.js'
 import { sayWaits } from './waits.js'
 
 /** Returns the progress as Markdown for Temporal's Web UI. A failure comes first, then the nodes that wait. */

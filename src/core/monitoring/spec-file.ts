@@ -1,4 +1,4 @@
-import { SPEC_OPTION, withSpec } from '../remedies/reader.js'
+import { SPEC_OPTION, withSpec } from '../findings/reader.js'
 
 /** Completes the commands in a notification. A rollout that a Schedule or a program has started has no file. */
 export function withSpecFile(lines: readonly string[], file: unknown): readonly string[] {

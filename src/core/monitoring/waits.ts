@@ -1,5 +1,5 @@
-import { type Hold, sayMoment } from '../admission/hold.js'
-import type { Progress } from '../progress.js'
+import { type Hold, sayMoment } from '../model/hold.js'
+import type { Progress } from '../model/progress.js'
 
 const WAYS_ON: Readonly<Partial<Record<Hold['kind'], string>>> = { pause: 'continue', approval: 'approve' }
 

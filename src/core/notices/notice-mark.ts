@@ -4,10 +4,10 @@ import { attemptAnnotation, MARK_KEYS } from '../marks/marks.js'
 import { addsAnything } from '../marks/quarantine.js'
 import { baselineBootId, isMarked } from '../model/marks.js'
 import type { NodeChange, NodeRecord } from '../model/node.js'
+import { LEAD_SECONDS, type MarkedNotice, type Notice, removesMachine } from '../model/notice.js'
+import type { PodRecord } from '../model/pods.js'
 import { oldDamageOf } from '../offer/offer-of-node.js'
-import type { PodRecord } from '../pods.js'
 import { bothAdded, noticeAnnotation } from './hand-over.js'
-import { LEAD_SECONDS, type MarkedNotice, type Notice, removesMachine } from './notice.js'
 import { drainEndsAtMs, isImminent } from './notice-drain.js'
 
 export function markedNotice({ noticeMark }: NodeRecord, id: string): MarkedNotice | undefined {

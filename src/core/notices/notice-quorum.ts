@@ -1,10 +1,10 @@
-import type { Batch } from '../choice/batch.js'
+import { expectedVoters } from '../cluster/quorum.js'
+import type { Batch } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import { NO_SETTINGS } from '../model/pool.js'
-import { sayReadiness } from '../safety/faults.js'
+import { sayReadiness } from '../offer/faults.js'
 import { type PreflightFacts, quorumHoldups } from '../safety/preflight.js'
-import { expectedVoters } from '../safety/quorum.js'
 
 export function isOfControlPlane({ controlPlane, etcdRole }: NodeRecord): boolean {
   return controlPlane || etcdRole

@@ -1,7 +1,7 @@
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
-import type { PodRecord } from '../pods.js'
-import { faultsOf } from '../safety/faults.js'
+import type { PodRecord } from '../model/pods.js'
+import { faultsOf } from '../offer/faults.js'
 import { markedNotice } from './notice-mark.js'
 
 /** False if the notice does not keep the node out of service, for example because an operator has uncordoned it. */

@@ -1,5 +1,5 @@
 import type { NodeRecord } from '../model/node.js'
-import { NOTICE_CONDITION, type Notice, needsDrain, takesNodeDown } from './notice.js'
+import { NOTICE_CONDITION, type Notice, needsDrain, takesNodeDown } from '../model/notice.js'
 import { markedNotice } from './notice-mark.js'
 
 /** Returns a notice as the agent reports it now. Null if its event has ended, is cancelled or is postponed. */

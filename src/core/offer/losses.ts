@@ -1,7 +1,8 @@
 import type { Machine } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
-import { type PodRecord, podName } from '../pods.js'
+import { type PodRecord, podName } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import {
   APPS_KINDS,
   isDaemonSet,
@@ -10,7 +11,6 @@ import {
   partsOf,
   sayUnready,
   type Workload,
-  type WorkloadId,
   workloadOf,
 } from '../workloads/workload.js'
 import { staticPodsOf } from './offer-of-node.js'

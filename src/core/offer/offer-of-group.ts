@@ -1,6 +1,6 @@
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
-import { podName } from '../pods.js'
+import { podName } from '../model/pods.js'
 import { boundedOffer, oncePerKey } from './offer-of-node.js'
 
 /**

@@ -2,8 +2,9 @@ import { selectsPod } from '../drain/filters.js'
 import type { Machine, Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
-import { CRITICAL_CLASSES, type PodRecord, podName } from '../pods.js'
-import type { WorkloadPolicy } from '../spec.js'
+import { CRITICAL_CLASSES, type PodRecord, podName } from '../model/pods.js'
+import type { WorkloadPolicy } from '../model/spec.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import { isLooping, timingOf } from '../workloads/pod-health.js'
 import {
   isDaemonSet,
@@ -12,7 +13,6 @@ import {
   missingPods,
   partsOf,
   type Workload,
-  type WorkloadId,
   workloadOf,
 } from '../workloads/workload.js'
 import { isOfTheMachine, labelsOf, namesTheNode, neededKeys } from './placement.js'

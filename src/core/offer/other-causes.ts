@@ -1,7 +1,8 @@
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
-import { type PodRecord, podName } from '../pods.js'
-import { partsOf, type Replicas, type WorkloadId } from '../workloads/workload.js'
+import { type PodRecord, podName } from '../model/pods.js'
+import type { Replicas, WorkloadId } from '../model/workload-state.js'
+import { partsOf } from '../workloads/workload.js'
 import { labelsOf, selectsNode, untolerated } from './placement.js'
 
 const LONGEST_PATIENCE_SECONDS = 60

@@ -1,5 +1,5 @@
 import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, podName } from '../pods.js'
+import { type PodRecord, podName } from '../model/pods.js'
 import { isFinished, workloadOf } from '../workloads/workload.js'
 import { labelsOf, selectsNode } from './placement.js'
 

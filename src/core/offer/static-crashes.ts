@@ -1,4 +1,4 @@
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
 import { mayCrashAgain, type Timing } from '../workloads/pod-health.js'
 import type { Loss } from './losses.js'
 import { ownNameOf } from './offer-of-node.js'

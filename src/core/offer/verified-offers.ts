@@ -1,16 +1,5 @@
-import type { MachineKey } from '../change/machine-key.js'
-import type { Offer } from '../model/offer.js'
-
-/** The extended resources and static pods with which a node has passed its verification, and the conditions that it may have. */
-export type VerifiedOffer = Pick<Offer, 'offering' | 'resources' | 'staticPods'> & {
-  readonly taints?: readonly string[] | undefined
-}
-
-/** An open change stores each distinct offer once. The latest machine is last. */
-export interface SharedOffer {
-  readonly offer: VerifiedOffer
-  readonly machines: readonly MachineKey[]
-}
+import type { MachineKey } from '../model/machine-key.js'
+import type { SharedOffer, VerifiedOffer } from '../model/offer.js'
 
 /** The characters for the distinct offers of one change, so that the ConfigMap stays small. */
 const LONGEST_OFFERS = 20_000

@@ -1,4 +1,4 @@
-import { matchMachines, type PoolSelection } from '../membership.js'
+import { matchMachines, type PoolSelection } from '../cluster/membership.js'
 import type { Machine } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 

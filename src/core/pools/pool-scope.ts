@@ -1,10 +1,9 @@
 import { type Finding, refusal, warning } from '../findings/finding.js'
 import type { PoolSpec, Selector } from '../model/pool.js'
-import { bounded, counted, sayNames } from '../progress.js'
-import type { ClusterRecord } from '../record.js'
-import { isRolled, type RolloutSpec } from '../spec.js'
-import { asksAnything } from './check-settings.js'
-import type { PooledNodes } from './settings.js'
+import type { ClusterRecord } from '../model/record.js'
+import { isRolled, type RolloutSpec } from '../model/spec.js'
+import { bounded, counted, sayNames } from '../text/lists.js'
+import { asksAnything, type PooledNodes } from './settings.js'
 
 /** Which nodes the pools cover. */
 export interface PoolScope {

@@ -1,10 +1,10 @@
-import { allowedByMinAvailable } from '../choice/min-available.js'
-import type { PoolSelection } from '../membership.js'
+import type { PoolSelection } from '../cluster/membership.js'
 import { type Machine, TYPE_ORDER } from '../model/machine.js'
 import type { ClusterNodes, Member, PooledMachine } from '../model/member.js'
 import { type MaxUnavailable, NO_SETTINGS, type PoolSettings, type PoolSpec, type Selector } from '../model/pool.js'
-import type { ClusterRecord } from '../record.js'
+import type { ClusterRecord } from '../model/record.js'
 import { comparableGroups } from './affinity-groups.js'
+import { allowedByMinAvailable } from './min-available.js'
 
 /** A pool with its effective settings: settings in the request override the stored settings (CKS-01). */
 export interface EffectivePool extends PoolSelection, Pick<PoolSpec, 'asked' | 'maxUnavailable' | 'limits'> {
@@ -100,4 +100,9 @@ function over(asked: PoolSettings, stored: PoolSettings): PoolSettings {
     affinityGroups: asked.affinityGroups ?? stored.affinityGroups,
     ...(asked.imageVersion === undefined ? {} : { imageVersion: asked.imageVersion }),
   }
+}
+
+/** True if the request contains at least one setting of this pool. */
+export function asksAnything({ asked }: Pick<EffectivePool, 'asked'>): boolean {
+  return Object.values(asked).some((setting) => setting !== null)
 }

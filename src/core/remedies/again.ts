@@ -1,9 +1,9 @@
 import type { OpenChange } from '../change/view.js'
-import type { ChangeDescription } from '../description/description.js'
-import type { JobSpec } from '../spec.js'
-import { accessEntryOf } from '../tasks/task.js'
+import type { Remedy } from '../findings/remedy.js'
+import type { ChangeDescription } from '../model/description.js'
+import type { JobSpec } from '../model/spec.js'
+import { accessEntryOf } from '../model/task.js'
 import { withWorkflows } from './older-sentences.js'
-import type { Remedy } from './remedy.js'
 import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
 
 const LONGEST_COMMAND = 1_000

@@ -1,5 +1,5 @@
-import type { WorkflowCall } from './reader.js'
-import type { Remedy } from './remedy.js'
+import type { WorkflowCall } from '../findings/reader.js'
+import type { Remedy } from '../findings/remedy.js'
 
 export const UNDO_ROLLOUT: WorkflowCall = { type: 'clusterRollout', fields: { undo: true } }
 

@@ -1,13 +1,13 @@
-import type { Batch } from '../choice/batch.js'
 import { type OnlyWorking, onlyWorkingIn } from '../choice/last-working.js'
+import type { Remedy } from '../findings/remedy.js'
 import { EXCLUDE_KEY } from '../goals/selection.js'
 import { isSilentWorker } from '../hosts/silent-worker.js'
+import type { Batch } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
 import { isOutOfDate, type Member, nameOf } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
-import { bounded, sayNames } from '../progress.js'
-import { inShell } from '../shell-word.js'
-import type { Remedy } from './remedy.js'
+import { bounded, sayNames } from '../text/lists.js'
+import { inShell } from '../text/shell-word.js'
 
 /** Returns the ways out if other nodes keep this batch from beginning. */
 export function preflightRemedies(batch: Batch, members: readonly Member[]): Remedy[] {

@@ -1,6 +1,6 @@
 // Releases have stored and sent some facts only as sentences. This is the one place that reads them back.
-import { SPEC_OPTION } from './reader.js'
-import { type Remedy, SAME_ROLLOUT } from './remedy.js'
+import { SPEC_OPTION } from '../findings/reader.js'
+import { type Remedy, SAME_ROLLOUT } from '../findings/remedy.js'
 
 /** Up to version 0.5.0, only the text said which remedy starts the rollout again. */
 export function withWorkflows(remedies: readonly Remedy[]): readonly Remedy[] {

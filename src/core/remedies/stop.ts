@@ -1,6 +1,7 @@
 // The one view of a stop: its causes, the state of the nodes, and the ways out. Each output only lays it out.
-import { counted, sayNames } from '../progress.js'
-import type { Remedy } from './remedy.js'
+
+import type { Remedy } from '../findings/remedy.js'
+import { counted, sayNames } from '../text/lists.js'
 
 const MOST_CAUSES = 10
 /** A mark and an open change store only the start of a long reason. */

@@ -1,7 +1,7 @@
 import type { OpenChange } from '../change/view.js'
-import type { ChangeDescription } from '../description/description.js'
+import { type Remedy, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
+import type { ChangeDescription } from '../model/description.js'
 import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.js'
-import { type Remedy, SAME_ROLLOUT, safestFirst } from './remedy.js'
 
 /** The fields of a result that decide how the operator can go on. */
 export interface Stopped {

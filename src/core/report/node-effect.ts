@@ -1,5 +1,5 @@
-import type { Baseline } from '../choice/batch.js'
-import { rowOf } from '../steps.js'
+import type { Baseline } from '../model/batch.js'
+import { rowOf } from '../monitoring/steps.js'
 import type { Effect } from '../tasks/effect.js'
 import type { RecordedStep } from './report.js'
 

@@ -1,6 +1,6 @@
-import { type BatchNode, batchNodeName } from '../choice/batch.js'
+import { type BatchNode, batchNodeName } from '../model/batch.js'
+import { rowOf } from '../monitoring/steps.js'
 import { DONOR_WHY } from '../steering/donor.js'
-import { rowOf } from '../steps.js'
 import { type Answer, effectOf } from './node-effect.js'
 import type { NodeOutcome, RecordedStep, ReportedNode, ReportedStep } from './report.js'
 

@@ -1,9 +1,9 @@
 import type { NamedNodes, NodeAccount } from '../account/account.js'
-import type { Hold } from '../admission/hold.js'
-import type { Acceptance } from '../change/change.js'
-import type { BatchNode } from '../choice/batch.js'
-import type { ChangeDescription } from '../description/description.js'
-import type { Remedy } from '../remedies/remedy.js'
+import type { Remedy } from '../findings/remedy.js'
+import type { BatchNode } from '../model/batch.js'
+import type { Acceptance } from '../model/change.js'
+import type { ChangeDescription } from '../model/description.js'
+import type { Hold } from '../model/hold.js'
 import type { Effect, NamedEffect } from '../tasks/effect.js'
 
 /** Both are ISO times. If the period has not ended, `end` is the time of the report. */

@@ -1,7 +1,7 @@
 import type { Machine } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
-import { faultsOf } from './faults.js'
+import { faultsOf } from '../offer/faults.js'
 
 /**
  * Returns why a Ready node cannot run all its pods (CKS-18). `before`: the state of the node before the change. Leaves

@@ -1,12 +1,13 @@
+import { expectedVoters, whyNoQuorum } from '../cluster/quorum.js'
 import type { EtcdView } from '../model/etcd.js'
 import { type Machine, sayPower } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, type Member, nameOf } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
-import type { Capacity } from '../record.js'
+import type { Capacity } from '../model/record.js'
+import { faultsOf, sayReadiness } from '../offer/faults.js'
 import { rulesOf } from '../strategies/rules.js'
-import { faultsOf, sayReadiness } from './faults.js'
-import { expectedVoters, whyNoQuorum } from './quorum.js'
+import { isStaying } from '../workloads/changed-nodes.js'
 
 /** Returns why the cluster is not healthy (CKS-21). Nodes that another client cordoned still count as healthy. */
 export function whyUnhealthy(nodes: ClusterNodes, etcd: EtcdView | null): string[] {
@@ -45,4 +46,8 @@ export function capacityOf(machines: readonly Machine[]): Capacity | null {
     memoryMiB += machine.memoryMiB
   }
   return { machines: machines.length, cpu, memoryMiB }
+}
+
+export function brokenNodes(members: readonly Member[]): string[] {
+  return members.filter(isStaying).flatMap((member) => whyNotReady(member) ?? [])
 }

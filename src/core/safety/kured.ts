@@ -1,7 +1,7 @@
 import { daemonSetOf } from '../drain/filters.js'
 import { type Finding, warning } from '../findings/finding.js'
-import type { PodRecord } from '../pods.js'
-import { sayNames } from '../progress.js'
+import type { PodRecord } from '../model/pods.js'
+import { sayNames } from '../text/lists.js'
 
 /** Unlike a deletion, this is easy to take back: kured still runs on each node that gets the label. */
 const ONLY_LABELLED_NODES = JSON.stringify({ spec: { template: { spec: { nodeSelector: { kured: 'enabled' } } } } })

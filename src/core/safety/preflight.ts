@@ -1,15 +1,22 @@
-import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../choice/batch.js'
+import {
+  acceptsApiDowntime,
+  allVoters,
+  controlNodes,
+  expectedVoters,
+  hasDedicatedEtcd,
+  whyNoQuorum,
+} from '../cluster/quorum.js'
 import { waitsForRole } from '../hosts/role-order.js'
 import { isSilentWorker } from '../hosts/silent-worker.js'
+import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../model/batch.js'
 import type { EtcdMember, EtcdView, Health } from '../model/etcd.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.js'
-import { isIncluded, type RolloutSpec } from '../spec.js'
+import { isIncluded, type RolloutSpec } from '../model/spec.js'
+import { sayReadiness } from '../offer/faults.js'
 import { rulesOf } from '../strategies/rules.js'
 import { leaderIn } from './etcd-view.js'
-import { sayReadiness } from './faults.js'
 import { whyNotReady } from './health.js'
-import { acceptsApiDowntime, allVoters, controlNodes, expectedVoters, hasDedicatedEtcd, whyNoQuorum } from './quorum.js'
 
 export interface PreflightFacts extends ClusterNodes {
   /** Missing if the batch contains only workers, because they need no etcd check. */

@@ -1,8 +1,8 @@
-import type { How } from '../choice/batch.js'
+import { unsettled } from '../cluster/quorum.js'
+import type { How } from '../model/batch.js'
 import { baselineBootId, isMarked, type Marks, type QuarantineMark } from '../model/marks.js'
 import type { Member } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
-import { unsettled } from './quorum.js'
 
 /** How to recover a node that is stopped or that an earlier rollout left unfinished (CKS-11, CKS-22). */
 export type NodeRecovery =

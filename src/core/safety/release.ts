@@ -1,12 +1,12 @@
-import type { Skip } from '../choice/batch.js'
-import { matchMachines } from '../membership.js'
+import { matchMachines } from '../cluster/membership.js'
+import { unsettled } from '../cluster/quorum.js'
+import type { Skip } from '../model/batch.js'
 import { type Machine, sayPower } from '../model/machine.js'
 import { baselineBootId, isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
-import type { Capacity, ClusterRecord } from '../record.js'
+import type { Capacity, ClusterRecord } from '../model/record.js'
 import { usualRules } from '../strategies/rules.js'
 import { whyUnfitForPods } from './fit-for-pods.js'
-import { unsettled } from './quorum.js'
 import { bootedSince, sayQuarantine, sayUnreadable } from './recovery.js'
 
 /** What noderoll does with one node at the end of a rollout (CKS-21). */

@@ -1,8 +1,8 @@
-import { takesDown } from '../choice/batch.js'
 import type { Work } from '../choice/work.js'
+import { controlNodes, hasNoEtcd } from '../cluster/quorum.js'
 import { attention, type Finding } from '../findings/finding.js'
+import { takesDown } from '../model/batch.js'
 import type { ClusterNodes } from '../model/member.js'
-import { controlNodes, hasNoEtcd } from './quorum.js'
 
 /** The database that several servers share may run on one of them. */
 export function datastoreNotes(cluster: ClusterNodes, works: readonly Work[]): Finding[] {

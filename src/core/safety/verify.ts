@@ -1,16 +1,16 @@
-import type { Baseline, BatchNode } from '../choice/batch.js'
-import { cloudIdOf, matchGuests } from '../guest-match.js'
+import { cloudIdOf, matchGuests } from '../cluster/guest-match.js'
+import { whyDown } from '../cluster/quorum.js'
+import type { Baseline, BatchNode } from '../model/batch.js'
 import { sayDifference } from '../model/difference.js'
 import type { EtcdView, Health } from '../model/etcd.js'
 import { type Machine, type StrategyName, sayPower, usualStrategy } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
 import type { PoolSettings } from '../model/pool.js'
+import { sayReadiness } from '../offer/faults.js'
 import { differences } from '../pools/differences.js'
 import { rulesOf } from '../strategies/rules.js'
-import { sayReadiness } from './faults.js'
 import { whyUnfitForPods } from './fit-for-pods.js'
-import { whyDown } from './quorum.js'
 
 export interface VerifyFacts {
   readonly machine: Machine | null

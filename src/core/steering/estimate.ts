@@ -1,9 +1,9 @@
 import { usualSeconds } from '../admission/window.js'
 import { roundsOf } from '../choice/slow-start.js'
-import { settleSecondsOf } from './gate.js'
-import type { Stage, SteeringPolicy } from './policy.js'
+import { settleSecondsOf } from '../model/gate.js'
+import type { Stage, SteeringPolicy } from '../model/steering-policy.js'
+import type { Span, SteeringState } from '../model/steering-state.js'
 import { isUnsoaked, positionIn, sizeOf, stageAt } from './stages.js'
-import type { Span, SteeringState } from './state.js'
 
 export interface PoolWork {
   readonly pool: string

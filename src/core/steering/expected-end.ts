@@ -1,10 +1,10 @@
-import type { Hold } from '../admission/hold.js'
-import type { FleetView, Position } from '../choice/batch.js'
-import { unavailableClamp } from '../choice/budget.js'
 import type { NodeTimes } from '../choice/node-times.js'
+import type { FleetView, Position } from '../model/batch.js'
+import type { Hold } from '../model/hold.js'
+import type { SteeringPolicy } from '../model/steering-policy.js'
+import type { SteeringState } from '../model/steering-state.js'
+import { unavailableClamp } from '../pools/budget.js'
 import { estimateEndMs, type PoolWork } from './estimate.js'
-import type { SteeringPolicy } from './policy.js'
-import type { SteeringState } from './state.js'
 
 interface Running {
   readonly plan: { readonly order: readonly Pick<PoolWork, 'pool' | 'atOnce'>[] } | null

@@ -1,6 +1,6 @@
-import { counted, sayNames } from '../progress.js'
-import { type ObjectGate, resourceOf } from './gate.js'
-import type { GateReading } from './state.js'
+import { type ObjectGate, resourceOf } from '../model/gate.js'
+import type { GateReading } from '../model/steering-state.js'
+import { counted, sayNames } from '../text/lists.js'
 
 /** What the expression of a gate says about one object. It contains no value of the object. */
 export type ObjectResult =

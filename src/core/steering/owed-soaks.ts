@@ -1,9 +1,9 @@
 import type { Settling } from '../change/inheritance.js'
+import type { SteeringPolicy } from '../model/steering-policy.js'
+import type { SteeringState } from '../model/steering-state.js'
 import type { PoolWork } from './estimate.js'
-import type { SteeringPolicy } from './policy.js'
 import type { PlannedStage, Schedule } from './schedule.js'
 import { currentStage, isUnsoaked, positionIn } from './stages.js'
-import type { SteeringState } from './state.js'
 
 /** Returns the pools that have no node left, but still their soak. */
 export function onlySoaking(policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[]): PoolWork[] {

@@ -1,9 +1,9 @@
 import { nextFitting, noWindow, usualSeconds } from '../admission/window.js'
 import { type Finding, failingAt, note, warning } from '../findings/finding.js'
+import type { SteeringPolicy } from '../model/steering-policy.js'
+import type { GateReading, SteeringState } from '../model/steering-state.js'
 import { type PoolWork, type StageWork, stagesLeft } from './estimate.js'
-import type { SteeringPolicy } from './policy.js'
 import { stagesOf } from './stages.js'
-import type { GateReading, SteeringState } from './state.js'
 
 type InPlan = (policy: SteeringPolicy, state: SteeringState, works: readonly PoolWork[], nowMs: number) => Finding[]
 

@@ -1,12 +1,12 @@
-import { sayMoment } from '../admission/hold.js'
 import { nextFitting } from '../admission/window.js'
 import { type Finding, note } from '../findings/finding.js'
-import { bounded, counted } from '../progress.js'
+import { sayMoment } from '../model/hold.js'
+import type { SteeringPolicy } from '../model/steering-policy.js'
+import type { SteeringState } from '../model/steering-state.js'
+import { bounded, counted } from '../text/lists.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { type PoolWork, stagesLeft } from './estimate.js'
-import type { SteeringPolicy } from './policy.js'
 import { positionIn, stagesOf } from './stages.js'
-import type { SteeringState } from './state.js'
 
 /** When the nodes of a plan may begin. */
 export interface Schedule {

@@ -1,6 +1,6 @@
-import { type Batch, batchNodeName } from '../choice/batch.js'
-import type { Stage, SteeringPolicy } from './policy.js'
-import type { PoolPosition, SteeringState } from './state.js'
+import { type Batch, batchNodeName } from '../model/batch.js'
+import type { Stage, SteeringPolicy } from '../model/steering-policy.js'
+import type { PoolPosition, SteeringState } from '../model/steering-state.js'
 
 /** Follows the last stage of the spec. */
 const REST: Stage = { nodes: null, soakSeconds: 0, approval: null, ignoresWindows: false }

@@ -1,4 +1,4 @@
-import { START_POSITION } from '../choice/batch.js'
+import { START_POSITION } from '../model/batch.js'
 import { isBeingDeleted, sayPower } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import { type Member, nameOf } from '../model/member.js'

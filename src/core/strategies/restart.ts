@@ -1,7 +1,7 @@
-import { clampOf, takeWithinBudget, tooManyNow } from '../choice/budget.js'
-import { minAvailableProblems } from '../choice/min-available.js'
 import { NO_SETTINGS } from '../model/pool.js'
+import { clampOf, takeWithinBudget, tooManyNow } from '../pools/budget.js'
 import { differences } from '../pools/differences.js'
+import { minAvailableProblems } from '../pools/min-available.js'
 import { recoveryOf } from '../safety/recovery.js'
 import type { StrategyRules } from './strategy.js'
 

@@ -1,4 +1,4 @@
-import type { BatchNode } from '../choice/batch.js'
+import type { BatchNode } from '../model/batch.js'
 import { type Machine, type StrategyName, usualStrategy } from '../model/machine.js'
 import { bootIdOf, type Member } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'

@@ -1,7 +1,7 @@
-import { LARGEST_BATCH, sayLimit } from '../choice/budget.js'
 import { sayPower } from '../model/machine.js'
 import { isMarked } from '../model/marks.js'
 import { type Member, roleOf } from '../model/member.js'
+import { LARGEST_BATCH, sayLimit } from '../pools/budget.js'
 import { restart } from './restart.js'
 import { hostsAtOnce } from './services/serial.js'
 import type { StrategyRules } from './strategy.js'

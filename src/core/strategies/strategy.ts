@@ -1,9 +1,9 @@
-import type { Batch, MachineSettings, Position } from '../choice/batch.js'
-import type { Clamp, Fleet, TooMany } from '../choice/budget.js'
+import type { Batch, MachineSettings, Position } from '../model/batch.js'
 import type { Machine, MachineType } from '../model/machine.js'
 import type { Member } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Problem } from '../model/problem.js'
+import type { Clamp, Fleet, TooMany } from '../pools/budget.js'
 import type { EffectivePool } from '../pools/settings.js'
 import type { NodeRecovery, RecoveryOptions } from '../safety/recovery.js'
 

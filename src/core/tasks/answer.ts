@@ -1,5 +1,5 @@
-import { printableLine } from '../printable.js'
-import type { CheckAnswer, CheckDetails } from './task.js'
+import type { CheckAnswer, CheckDetails } from '../model/task.js'
+import { printableLine } from '../text/printable.js'
 
 const LONGEST_REASON = 300
 /** A refusal or a warning also has a remedy. */

@@ -1,6 +1,6 @@
 import { byCause } from '../findings/by-cause.js'
 import { type Finding, warning } from '../findings/finding.js'
-import type { HostAnswer } from './task.js'
+import type { HostAnswer } from '../model/task.js'
 
 /**
  * `patch` puts one of these labels before a colon if a host gets no updates. Long lists keep their start, and some

@@ -1,14 +1,14 @@
-import { type Change, union } from '../change/change.js'
 import { inNewRound } from '../change/expiry.js'
-import { keyOf } from '../change/machine-key.js'
 import { isSameWork } from '../change/named-jobs.js'
 import { isOld, lastProgressOf } from '../change/progress-age.js'
-import { hasTraces } from '../change/reach.js'
+import { hasTraces } from '../cluster/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
+import { type Change, union } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
 import { nameOf, type PooledMachine } from '../model/member.js'
-import type { Job } from '../spec.js'
-import { changeIdIn, DONE, progressOf } from './progress.js'
-import type { HostAnswer } from './task.js'
+import type { Job } from '../model/spec.js'
+import type { HostAnswer } from '../model/task.js'
+import { changeIdIn, DONE, progressOf } from '../model/task-progress.js'
 
 /** After this time, a proven trial with `limit` no longer decides what the other hosts get. */
 const TRIAL_MS = 7 * 24 * 3_600_000

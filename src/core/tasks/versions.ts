@@ -1,7 +1,7 @@
+import { cannotLoseANode } from '../cluster/quorum.js'
 import { type ClusterNodes, type Member, nameOf, type PooledMachine } from '../model/member.js'
-import { cannotLoseANode } from '../safety/quorum.js'
-import { isIncluded, type RolloutSpec } from '../spec.js'
-import type { ApiVersions } from './task.js'
+import { isIncluded, type RolloutSpec } from '../model/spec.js'
+import type { ApiVersions } from '../model/task.js'
 
 /** How many minor versions a kubelet may be older than the API servers. */
 const KUBELET_LAG = 3

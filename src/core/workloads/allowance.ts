@@ -1,10 +1,11 @@
 // What a judged workload means for the next node.
 
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
+import type { Disturbed } from '../model/workload-state.js'
 import { type Gap, mayBecomeWitness, runsAmong } from './causes.js'
 import type { Count } from './count.js'
 import { budgetOf, gapsWith, has, type Judged, type WorkloadLimits } from './judgement.js'
-import type { Disturbed, OpenWorkload } from './ledger.js'
+import type { OpenWorkload } from './ledger.js'
 import { wasStarting } from './past.js'
 import { failingSeconds, isLooping } from './pod-health.js'
 import { isDaemonSet, isOfOperator, podsAtOnce, templateOf } from './workload.js'

@@ -1,14 +1,16 @@
 // How the baseline of a change begins, learns and ends (docs/adr/0041).
-import { type Change, union } from '../change/change.js'
-import { keyOf } from '../change/machine-key.js'
+
 import { type Baseline, MOST_RUNNING } from '../model/baseline.js'
-import type { PodRecord } from '../pods.js'
-import type { ClusterRecord } from '../record.js'
+import { type Change, union } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
+import type { PodRecord } from '../model/pods.js'
+import type { ClusterRecord } from '../model/record.js'
+import type { Replicas, WorkloadId } from '../model/workload-state.js'
 import { excusesOf } from './causes.js'
 import type { Count } from './count.js'
 import { gapsWith, type Judged } from './judgement.js'
 import { isCreatedSince, isStarting, mayCrashAgain, ROUNDING_SECONDS, type Timing } from './pod-health.js'
-import { byWorkload, type Replicas, type WorkloadId } from './workload.js'
+import { byWorkload } from './workload.js'
 
 type Level = Replicas & { readonly id: WorkloadId }
 

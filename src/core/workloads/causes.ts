@@ -1,5 +1,6 @@
-import { keyOf } from '../change/machine-key.js'
-import type { PodRecord } from '../pods.js'
+import { keyOf } from '../model/machine-key.js'
+import type { PodRecord } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import type { Past } from './past.js'
 import {
   failingSeconds,
@@ -11,7 +12,7 @@ import {
   OPERATOR_SECONDS,
 } from './pod-health.js'
 import { isLate, isOnDeadNode, type Surroundings } from './surroundings.js'
-import { isDaemonSet, isOfOperator, partsOf, templateOf, type Workload, type WorkloadId } from './workload.js'
+import { isDaemonSet, isOfOperator, partsOf, templateOf, type Workload } from './workload.js'
 
 /**
  * Why a workload lacks one pod. All checks use these words.

@@ -1,10 +1,9 @@
-import type { Change } from '../change/change.js'
-import { keyOf } from '../change/machine-key.js'
-import { isLeft, reachedBy } from '../change/reach.js'
+import { isLeft, reachedBy } from '../cluster/reach.js'
+import type { Change } from '../model/change.js'
 import { isBeingDeleted } from '../model/machine.js'
+import { keyOf } from '../model/machine-key.js'
 import { type Member, nameOf, type PooledMachine } from '../model/member.js'
-import { whyNotReady } from '../safety/health.js'
-import type { RolloutSpec } from '../spec.js'
+import type { RolloutSpec } from '../model/spec.js'
 import type { Changes, OpenWorkload } from './ledger.js'
 
 export interface ChangedNode {
@@ -60,10 +59,6 @@ export function isFirstInPlace(
 /** A node that another tool takes down, such as an autoscaler, proves nothing and is not broken. */
 export function isStaying({ machine, node }: PooledMachine): boolean {
   return !isBeingDeleted(machine) && !node?.busyWith
-}
-
-export function brokenNodes(members: readonly Member[]): string[] {
-  return members.filter(isStaying).flatMap((member) => whyNotReady(member) ?? [])
 }
 
 /** Such a node stays cordoned until a rollout recovers it, so waiting does not help. */

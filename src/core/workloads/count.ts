@@ -1,18 +1,10 @@
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
+import type { Replicas, WorkloadId } from '../model/workload-state.js'
 import { type Gap, type Lack, withCauses } from './causes.js'
 import { type Past, wasStarting } from './past.js'
 import { failingSeconds, isAvailable, isLooping, isStarting, isUnschedulable, ROUNDING_SECONDS } from './pod-health.js'
 import { isOnDeadNode, type Surroundings } from './surroundings.js'
-import {
-  expectedPods,
-  isDaemonSet,
-  isFinished,
-  isOfOperator,
-  isReplacedAtOnce,
-  type Replicas,
-  type Workload,
-  type WorkloadId,
-} from './workload.js'
+import { expectedPods, isDaemonSet, isFinished, isOfOperator, isReplacedAtOnce, type Workload } from './workload.js'
 
 /** One workload, as a check has read it. */
 export interface Subject {

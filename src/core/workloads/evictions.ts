@@ -1,5 +1,5 @@
 // The open change notes each workload before its pods are evicted. So a retry knows which pods must still return.
-import type { Disturbed, WorkloadState } from './ledger.js'
+import type { Disturbed, WorkloadState } from '../model/workload-state.js'
 import { lostPods } from './workload.js'
 
 /** Adds the present state of workloads. A note follows an update or a scaling, but never a loss of pods. */

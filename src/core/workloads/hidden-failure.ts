@@ -1,4 +1,4 @@
-import type { Change } from '../change/change.js'
+import type { Change } from '../model/change.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import type { ChangedNode } from './changed-nodes.js'

@@ -1,10 +1,10 @@
 import type { DrainFacts } from '../drain/filters.js'
 import type { Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../pods.js'
-import type { DrainPolicy } from '../spec.js'
+import type { PodRecord } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import type { Guards } from './outage.js'
-import type { WorkloadId } from './workload.js'
 
 export interface PlannedDrain {
   /** True if noderoll adds a node before this drain. */

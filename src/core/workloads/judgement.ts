@@ -1,8 +1,8 @@
 // The one judgement of a workload (docs/adr/0041).
 import { selectsPod } from '../drain/disruption-budgets.js'
+import type { BudgetRecord } from '../model/pods.js'
 import type { MaxUnavailable } from '../model/pool.js'
-import type { BudgetRecord } from '../pods.js'
-import { sayReasons } from '../progress.js'
+import { sayReasons } from '../text/lists.js'
 import { type Cause, type Gap, runsAmong } from './causes.js'
 import type { Count } from './count.js'
 import { isLooping } from './pod-health.js'

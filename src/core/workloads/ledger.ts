@@ -1,22 +1,4 @@
-import type { Replicas, WorkloadId } from './workload.js'
-
-/** The state of a workload at one moment. Older noderoll versions do not set the optional fields. */
-export interface WorkloadState extends Replicas {
-  readonly revision: string
-  readonly atMs: number
-  /** The template of the pods that the rollout was about to evict. */
-  readonly template?: string | undefined
-  /** Only version 0.5.0 sets these two fields, and its workers need them. */
-  readonly brokenAt?: readonly string[] | undefined
-  readonly cameLater?: true | undefined
-}
-
-/** A workload as it was before the rollout disturbed it. */
-export interface Disturbed extends WorkloadState {
-  readonly id: WorkloadId
-  /** Only from version 0.5.0: a worse state that the change has not caused. */
-  readonly excused?: WorkloadState | undefined
-}
+import type { Disturbed, WorkloadId } from '../model/workload-state.js'
 
 /** A workload that has not been seen whole since the rollout disturbed it. */
 export interface OpenWorkload extends Disturbed {

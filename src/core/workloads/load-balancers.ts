@@ -1,10 +1,9 @@
 import type { ExternalService } from '../drain/routes.js'
 import { type Finding, impact, note } from '../findings/finding.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS } from '../marks/additions.js'
-import type { NodeRecord } from '../model/node.js'
-import { podName } from '../pods.js'
-import { sayNames } from '../progress.js'
-import type { DrainPolicy } from '../spec.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../model/node.js'
+import { podName } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
+import { sayNames } from '../text/lists.js'
 
 export const BALANCERS_UNCHECKED: Finding = note(
   'loadBalancersUnchecked',

@@ -1,6 +1,6 @@
 // What the new pods of a rollout show about its nodes.
-import type { PodRecord } from '../pods.js'
-import type { Disturbed } from './ledger.js'
+import type { PodRecord } from '../model/pods.js'
+import type { Disturbed } from '../model/workload-state.js'
 import { isAvailable, isCreatedSince, isPlaceholder } from './pod-health.js'
 import type { Surroundings } from './surroundings.js'
 import { isDaemonSet, isFinished, sayUnready, workloadOf } from './workload.js'

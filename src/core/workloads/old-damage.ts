@@ -1,9 +1,9 @@
-import type { Change } from '../change/change.js'
 import { attention, type Finding } from '../findings/finding.js'
+import type { Change } from '../model/change.js'
 import type { Member } from '../model/member.js'
+import type { PodRecord } from '../model/pods.js'
 import { ownNameOf } from '../offer/offer-of-node.js'
-import type { PodRecord } from '../pods.js'
-import { counted, sayNames } from '../progress.js'
+import { counted, sayNames } from '../text/lists.js'
 import { isAvailable, timingOf } from './pod-health.js'
 import { DEFAULT_POLICY, isFinished, missingPods, workloadOf } from './workload.js'
 

@@ -1,7 +1,7 @@
 import { selectsPod as isUnderBudget } from '../drain/disruption-budgets.js'
 import { selectsPod } from '../drain/filters.js'
-import type { BudgetRecord, PodRecord } from '../pods.js'
-import type { WorkloadPolicy } from '../spec.js'
+import type { BudgetRecord, PodRecord } from '../model/pods.js'
+import type { WorkloadPolicy } from '../model/spec.js'
 import { podsAtOnce } from './workload.js'
 
 export interface Guards {

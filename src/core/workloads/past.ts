@@ -1,8 +1,7 @@
-import { keyOf } from '../change/machine-key.js'
 import { type Baseline, MOST_RUNNING } from '../model/baseline.js'
-import type { PodRecord } from '../pods.js'
-import type { Disturbed } from './ledger.js'
-import type { Replicas, WorkloadId } from './workload.js'
+import { keyOf } from '../model/machine-key.js'
+import type { PodRecord } from '../model/pods.js'
+import type { Disturbed, Replicas, WorkloadId } from '../model/workload-state.js'
 
 /** What noderoll remembers of all workloads. */
 export interface Memory {

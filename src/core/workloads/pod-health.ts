@@ -1,4 +1,4 @@
-import type { PodRecord } from '../pods.js'
+import type { PodRecord } from '../model/pods.js'
 import { isServing } from './workload.js'
 
 /** All times of the checks are shares of `workloads.timeout`. */

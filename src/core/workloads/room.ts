@@ -1,7 +1,7 @@
 import { allocatableAfter } from '../capacity/resize.js'
 import type { Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, type Resources, selectsLabels, tolerates } from '../pods.js'
+import { type PodRecord, type Resources, selectsLabels, tolerates } from '../model/pods.js'
 import { isDaemonSet, workloadOf } from './workload.js'
 
 /** A node, its pods, and the resources that more pods can request. An unknown amount is infinite. */

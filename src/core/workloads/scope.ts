@@ -1,16 +1,17 @@
 // Which workloads a check judges, and what it remembers of them.
-import type { Change } from '../change/change.js'
-import { keyOf } from '../change/machine-key.js'
-import { isLeft, isOutOfService, reachedBy } from '../change/reach.js'
+
+import { isLeft, isOutOfService, reachedBy } from '../cluster/reach.js'
 import type { Baseline } from '../model/baseline.js'
+import type { Change } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
 import type { Member } from '../model/member.js'
-import { CRITICAL_CLASSES, type PodRecord, selectsLabels } from '../pods.js'
-import type { RolloutSpec } from '../spec.js'
+import { CRITICAL_CLASSES, type PodRecord, selectsLabels } from '../model/pods.js'
+import type { RolloutSpec } from '../model/spec.js'
+import type { Disturbed, WorkloadId } from '../model/workload-state.js'
 import type { Subject } from './count.js'
-import type { Disturbed } from './ledger.js'
 import type { Memory, Past } from './past.js'
 import { isAvailable, isStarting, mayCrashAgain, type Timing } from './pod-health.js'
-import { isDaemonSet, partsOf, type WorkloadId, workloadPolicy } from './workload.js'
+import { isDaemonSet, partsOf, workloadPolicy } from './workload.js'
 
 export type CheckedSpec = Pick<RolloutSpec, 'workloads' | 'settles'> & Partial<Pick<RolloutSpec, 'limits'>>
 

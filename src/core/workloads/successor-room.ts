@@ -1,4 +1,4 @@
-import { type PodRecord, type Resources, selectsLabels } from '../pods.js'
+import { type PodRecord, type Resources, selectsLabels } from '../model/pods.js'
 import { isEnough, mayFit, type Room } from './room.js'
 
 /** What a ResourceQuota still allows in its namespace. An amount without a limit is infinite. */

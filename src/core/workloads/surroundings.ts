@@ -1,11 +1,11 @@
-import type { Change } from '../change/change.js'
-import { reachOf } from '../change/reach.js'
-import { isDeletedByNoderoll } from '../leaving-nodes.js'
+import { isDeletedByNoderoll } from '../cluster/leaving-nodes.js'
+import { reachOf } from '../cluster/reach.js'
+import type { Change } from '../model/change.js'
 import { isMarked } from '../model/marks.js'
 import type { ClusterNodes } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../pods.js'
-import { faultsOf } from '../safety/faults.js'
+import type { PodRecord } from '../model/pods.js'
+import { faultsOf } from '../offer/faults.js'
 import type { Timing } from './pod-health.js'
 
 /** The nodes and the time, as all workloads of one check share them. */

@@ -1,14 +1,15 @@
 // What judged workloads mean for a wait: it goes on, ends, or fails.
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.js'
-import { skipRemedies } from '../remedies/for-workloads.js'
-import type { Harm } from '../steering/state.js'
+import type { Harm } from '../model/steering-state.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
 import { wasStarting } from './past.js'
 import { mayCrashAgain } from './pod-health.js'
+import { skipRemedies } from './skip-remedies.js'
 import { isLate, type Surroundings } from './surroundings.js'
-import { isDaemonSet, isOfOperator, type WorkloadId } from './workload.js'
+import { isDaemonSet, isOfOperator } from './workload.js'
 
 export type Occasion =
   /** These workloads keep the next node from starting. Older versions name only disturbed ones, beside the occasion. */

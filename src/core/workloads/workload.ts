@@ -1,16 +1,9 @@
-import { keyOf } from '../change/machine-key.js'
 import { type Finding, warning } from '../findings/finding.js'
+import { keyOf } from '../model/machine-key.js'
+import { type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { MaxUnavailable } from '../model/pool.js'
-import { type LabelSelector, type PodRecord, podName } from '../pods.js'
-import type { RolloutSpec, WorkloadPolicy } from '../spec.js'
-
-/** Identifies a workload, in the form that messages use: `Deployment shop/web`. */
-export type WorkloadId = string
-
-export interface Replicas {
-  readonly ready: number
-  readonly wanted: number
-}
+import type { RolloutSpec, WorkloadPolicy } from '../model/spec.js'
+import type { Replicas, WorkloadId } from '../model/workload-state.js'
 
 export interface Workload extends Replicas {
   /** By the worker's clock. Missing for the workload of an operator. */

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { posix } from 'node:path'
 import { parseLibvirtUri, URI_RULE } from '../../core/program/libvirt-uri.js'
-import { inShell } from '../../core/shell-word.js'
+import { inShell } from '../../core/text/shell-word.js'
 import type { ErrorKind } from '../../ports/program.js'
 
 /** Shorter than noderoll's limit, so that the error can name the silent hypervisor. */

@@ -1,11 +1,11 @@
 import { parse } from 'yaml'
 import { checkRollout } from '../../client/check-request.js'
+import { membership } from '../../core/cluster/membership.js'
 import { knownBehind } from '../../core/groups/bootstrap.js'
-import { membership } from '../../core/membership.js'
 import { sayDifference } from '../../core/model/difference.js'
 import { differences } from '../../core/pools/differences.js'
 import { effectivePools, poolsInForce, settingsOfPool } from '../../core/pools/settings.js'
-import { counted, sayNames } from '../../core/progress.js'
+import { counted, sayNames } from '../../core/text/lists.js'
 import type { Survey } from './survey.js'
 
 /** A new spec is not always idle: a scale set can have a newer model, and an earlier rollout can have stored settings. */

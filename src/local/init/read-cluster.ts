@@ -1,5 +1,5 @@
 import { NoderollError } from '../../client/noderoll-error.js'
-import type { KubernetesAccess } from '../../core/spec.js'
+import type { KubernetesAccess } from '../../core/model/spec.js'
 import type { Connections } from '../../ports/connections.js'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'

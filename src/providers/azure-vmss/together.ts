@@ -1,4 +1,4 @@
-import { sayNames } from '../../core/progress.js'
+import { sayNames } from '../../core/text/lists.js'
 import type { Together } from '../../ports/machines.js'
 import { quotaRefusals, type SizeChange } from '../azure/quotas.js'
 import type { Region } from '../azure/region.js'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import type { Sample } from '../../ports/endpoints.js'
 import { PortError } from '../../ports/errors.js'
 import { mustSucceed, type Post, type Reply } from './request.js'

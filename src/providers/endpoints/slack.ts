@@ -1,4 +1,4 @@
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import type { ChatMessage } from '../../ports/endpoints.js'
 import type { Post } from './request.js'
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import type { WebhookAnswer, WebhookMessage } from '../../ports/endpoints.js'
 import { mustSucceed, type Post, type Reply } from './request.js'
 import type { Resolved } from './resolve.js'

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { MachinesAccess } from '../../core/spec.js'
+import type { MachinesAccess } from '../../core/model/spec.js'
 import type { Cluster } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
 import type { ControlPlane } from '../../ports/etcd.js'

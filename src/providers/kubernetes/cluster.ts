@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { AttachmentRecord } from '../../core/drain/volumes.js'
-import type { PodRecord } from '../../core/pods.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import type { Cluster } from '../../ports/cluster.js'
 import { isAllowed } from './client/access-review.js'
 import type { KubernetesApi } from './client/api.js'

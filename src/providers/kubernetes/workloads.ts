@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
-import { missingPods, partsOf, type Replicas, type WorkloadId } from '../../core/workloads/workload.js'
+import type { Replicas, WorkloadId } from '../../core/model/workload-state.js'
+import { missingPods, partsOf } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import type { Workloads } from '../../ports/workloads.js'
 import type { KubernetesApi } from './client/api.js'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import { CONTRACT_VERSION, ERROR_KINDS, type ProgramAnswer, type Verb } from '../../ports/program.js'
 import { type Ended, ProgramFault } from './run.js'
 

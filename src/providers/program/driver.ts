@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { LIBVIRT } from '../../core/program/libvirt-uri.js'
-import { inShell } from '../../core/shell-word.js'
+import { inShell } from '../../core/text/shell-word.js'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
 import { PortError, type PortErrorKind } from '../../ports/errors.js'
 import {

@@ -1,5 +1,5 @@
 import type { RebootSignal } from '../../core/model/machine.js'
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import { UNSUPPORTED } from './host-scripts.js'
 import { KERNELS, kernelSignalIn } from './kernels.js'
 

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import { printableLine } from '../../core/printable.js'
+import { printableLine } from '../../core/text/printable.js'
 import { type Deadline, unlessAborted } from '../../ports/deadline.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import { type Address, mustBePlain } from './address.js'

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import type { Connection } from '@temporalio/client'
 import type { NativeConnection } from '@temporalio/worker'
-import type { Holder } from '../../core/holder.js'
+import type { Holder } from '../../core/model/holder.js'
 import type { PodPlace } from '../../core/safety/self-hosting.js'
 import { PortError } from '../../ports/errors.js'
 import type { Executions } from '../../ports/executions.js'

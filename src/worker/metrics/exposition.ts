@@ -1,6 +1,6 @@
 import type { Measured } from '../../api/monitoring.js'
+import { isEnded } from '../../core/model/progress.js'
 import { BUCKET_SECONDS, holdKindOf } from '../../core/monitoring/timing.js'
-import { isEnded } from '../../core/progress.js'
 
 export interface SeenRollout {
   readonly cluster: string

@@ -1,6 +1,6 @@
 import { CancellationScope } from '@temporalio/workflow'
 import type { RolloutId } from '../../api/activities.js'
-import type { RolloutSpec } from '../../core/spec.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import type { HandedOver } from '../next-run.js'
 import { asStepOf, failureOf } from '../node/step-failed.js'
 import type { Ending } from '../outcome.js'

@@ -1,5 +1,5 @@
 import type { FailureType } from '../../api/failures.js'
-import { failureIdOf } from '../../core/change/change.js'
+import { failureIdOf } from '../../core/model/change.js'
 import { withNode } from '../../core/remedies/stop.js'
 import { currentStage } from '../../core/steering/stages.js'
 import type { BatchFailure } from '../outcome.js'

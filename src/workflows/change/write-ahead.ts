@@ -1,4 +1,4 @@
-import { takesDown } from '../../core/choice/batch.js'
+import { takesDown } from '../../core/model/batch.js'
 import { positionIn } from '../../core/steering/stages.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { asStepOf } from '../node/step-failed.js'

@@ -1,8 +1,9 @@
 import { CancellationScope, log, startChild, uuid4, workflowInfo } from '@temporalio/workflow'
 import { NOTIFICATION_WORKFLOW } from '../../api/monitoring.js'
-import type { Notification, Subscription } from '../../core/monitoring/notification.js'
+import type { Subscription } from '../../core/model/subscription.js'
+import type { Notification } from '../../core/monitoring/notification.js'
 import { withSpecFile } from '../../core/monitoring/spec-file.js'
-import { inMarkdown } from '../../core/printable.js'
+import { inMarkdown } from '../../core/text/printable.js'
 import type { sendNotification } from './send-notification.js'
 
 const LONGEST_LINE = 2_000

@@ -1,6 +1,6 @@
 import type { HookCall } from '../../api/steering.js'
-import type { OwedHook } from '../../core/change/change.js'
-import { takesDown } from '../../core/choice/batch.js'
+import { takesDown } from '../../core/model/batch.js'
+import type { OwedHook } from '../../core/model/change.js'
 import { writeAhead } from '../change/write-ahead.js'
 import type { Rollout } from '../rollout.js'
 import { Withdrawn } from '../rollout.js'

@@ -1,5 +1,5 @@
 import { failedOf } from '../../api/failures.js'
-import { sayNames } from '../../core/progress.js'
+import { sayNames } from '../../core/text/lists.js'
 import type { FailedStep } from '../outcome.js'
 import { step } from '../steps.js'
 import type { RollingNode } from './rolling-node.js'

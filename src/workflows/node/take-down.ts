@@ -1,4 +1,4 @@
-import { sayTooLate, takesDown } from '../../core/choice/batch.js'
+import { sayTooLate, takesDown } from '../../core/model/batch.js'
 import { Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { drain } from './drain.js'

@@ -1,5 +1,4 @@
-import { batchNodeName } from '../../core/choice/batch.js'
-import { sayBatch } from '../../core/progress.js'
+import { batchNodeName, sayBatch } from '../../core/model/batch.js'
 import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { awaitRecovery } from '../workloads/recovery.js'

@@ -1,6 +1,6 @@
 import { NODE_MONITOR_SECONDS } from '../../api/timing.js'
 import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
-import { batchNodeName } from '../../core/choice/batch.js'
+import { batchNodeName } from '../../core/model/batch.js'
 import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { markFailed } from './mark-failed.js'

@@ -3,7 +3,7 @@ import { CancellationScope, isCancellation, sleep, workflowInfo } from '@tempora
 import type { InCluster, RolloutId } from '../../api/activities.js'
 import { failedOf, failure, RELEASE_COMMAND } from '../../api/failures.js'
 import { TAKEOVER_SECONDS } from '../../api/timing.js'
-import type { RolloutSpec } from '../../core/spec.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import { inherit } from '../change/inherit.js'
 import type { RolloutState } from '../state/rollout-state.js'
 import { checkSteering } from '../steering/plan.js'

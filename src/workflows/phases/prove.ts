@@ -1,6 +1,6 @@
 import type { Owed } from '../../api/changes.js'
 import type { Proof } from '../../core/change/verdict.js'
-import { isMetricGate, type MetricGate } from '../../core/steering/gate.js'
+import { isMetricGate, type MetricGate } from '../../core/model/gate.js'
 import { currentStage } from '../../core/steering/stages.js'
 import { completeGroups } from '../new-nodes.js'
 import { repeatHook } from '../node/hooks.js'

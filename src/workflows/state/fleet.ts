@@ -1,3 +1,6 @@
+import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../../core/choice/loop-guard.js'
+import { type NodeTimes, withNodeTime } from '../../core/choice/node-times.js'
+import { ONE_SLOT, type SlowStart } from '../../core/choice/slow-start.js'
 import {
   type Batch,
   type BatchNode,
@@ -7,12 +10,10 @@ import {
   type Position,
   START_POSITION,
   takesDown,
-} from '../../core/choice/batch.js'
-import { NO_TURNS, type TurnKind, type Turns, withTurn } from '../../core/choice/loop-guard.js'
-import { type NodeTimes, withNodeTime } from '../../core/choice/node-times.js'
-import { ONE_SLOT, type SlowStart } from '../../core/choice/slow-start.js'
-import { bounded, type LoggedStep, MOST_NAMES, type NodeStep, type Progress } from '../../core/progress.js'
+} from '../../core/model/batch.js'
+import type { LoggedStep, NodeStep, Progress } from '../../core/model/progress.js'
 import { isToDelete } from '../../core/strategies/rules.js'
+import { bounded, MOST_NAMES } from '../../core/text/lists.js'
 import { NodeSteps } from './node-steps.js'
 import type { Requests } from './requests.js'
 

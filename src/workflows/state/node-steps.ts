@@ -1,5 +1,5 @@
-import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../../core/choice/batch.js'
-import { isEnded, type LoggedStep, type NodeProgress, type NodeStep } from '../../core/progress.js'
+import { type Batch, type BatchNode, batchNodeName, type RunningNode } from '../../core/model/batch.js'
+import { isEnded, type LoggedStep, type NodeProgress, type NodeStep } from '../../core/model/progress.js'
 
 interface Tracked {
   readonly of: BatchNode

@@ -1,5 +1,5 @@
-import type { Position } from '../../core/choice/batch.js'
-import type { Progress } from '../../core/progress.js'
+import type { Position } from '../../core/model/batch.js'
+import type { Progress } from '../../core/model/progress.js'
 import { Resets } from './resets.js'
 
 export interface CancelRequest {

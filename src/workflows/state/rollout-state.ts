@@ -1,5 +1,5 @@
 import { type KnownChange, NO_CHANGE } from '../../core/change/known-change.js'
-import { START_STATE, type SteeringState } from '../../core/steering/state.js'
+import { START_STATE, type SteeringState } from '../../core/model/steering-state.js'
 import { type CarriedDisplay, Display } from './display.js'
 import { type CarriedFleet, Fleet } from './fleet.js'
 import { Requests } from './requests.js'

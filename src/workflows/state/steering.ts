@@ -2,23 +2,8 @@ import { withApproval, withQuestion } from '../../core/admission/approval.js'
 import type { SteeringFacts } from '../../core/admission/rule.js'
 import { withDonorTried } from '../../core/admission/soak.js'
 import type { KnownChange } from '../../core/change/known-change.js'
-import type { ObjectGate } from '../../core/steering/gate.js'
-import {
-  type ReadingTimes,
-  withNodeReturned,
-  withReadings,
-  withSlotTaken,
-  withWatch,
-} from '../../core/steering/object-watch.js'
-import type { SteeringPolicy } from '../../core/steering/policy.js'
-import {
-  positionIn,
-  withNodeDone,
-  withPosition,
-  withSoak,
-  withSoakPassed,
-  withStagesEnded,
-} from '../../core/steering/stages.js'
+import type { ObjectGate } from '../../core/model/gate.js'
+import type { SteeringPolicy } from '../../core/model/steering-policy.js'
 import {
   type Approval,
   type GateReading,
@@ -27,7 +12,22 @@ import {
   type Soak,
   START_STATE,
   type SteeringState,
-} from '../../core/steering/state.js'
+} from '../../core/model/steering-state.js'
+import {
+  type ReadingTimes,
+  withNodeReturned,
+  withReadings,
+  withSlotTaken,
+  withWatch,
+} from '../../core/steering/object-watch.js'
+import {
+  positionIn,
+  withNodeDone,
+  withPosition,
+  withSoak,
+  withSoakPassed,
+  withStagesEnded,
+} from '../../core/steering/stages.js'
 import type { RolloutChange } from './rollout-change.js'
 
 type Watched = Omit<SteeringState, keyof KnownChange['steering']>

@@ -2,7 +2,7 @@ import { setHandler } from '@temporalio/workflow'
 import { failure } from '../../api/failures.js'
 import { type ApproveRequest, approveUpdate } from '../../api/steering.js'
 import { whyNotApprovable } from '../../core/admission/approval.js'
-import type { Approval } from '../../core/steering/state.js'
+import type { Approval } from '../../core/model/steering-state.js'
 import type { RolloutState } from '../state/rollout-state.js'
 
 export function handleApprovals({ steering, requests, display }: RolloutState): void {

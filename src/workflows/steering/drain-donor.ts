@@ -1,4 +1,4 @@
-import type { BatchNode } from '../../core/choice/batch.js'
+import type { BatchNode } from '../../core/model/batch.js'
 import { Cohort } from '../node/cohort.js'
 import { cordon, preflight } from '../node/cordon.js'
 import { evictPods, reattachPods } from '../node/drain.js'

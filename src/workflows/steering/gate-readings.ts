@@ -1,4 +1,4 @@
-import type { GateReading } from '../../core/steering/state.js'
+import type { GateReading } from '../../core/model/steering-state.js'
 import type { Rollout } from '../rollout.js'
 
 /** No node begins with an older reading of the gates. */

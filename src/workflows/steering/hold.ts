@@ -1,8 +1,8 @@
 import { condition } from '@temporalio/workflow'
 import { approvalRequest } from '../../core/admission/approval-request.js'
-import type { Hold, HoldKind } from '../../core/admission/hold.js'
 import type { Held } from '../../core/admission/rule.js'
 import { nextCheckMs } from '../../core/admission/soak.js'
+import type { Hold, HoldKind } from '../../core/model/hold.js'
 import type { Rollout } from '../rollout.js'
 
 /** Shows a hold. Returns when the admission may answer differently, or when `mustWake` is true. */

@@ -1,4 +1,4 @@
-import { takesDown } from '../../core/choice/batch.js'
+import { takesDown } from '../../core/model/batch.js'
 import { NO_SETTINGS, type PoolSettings } from '../../core/model/pool.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { takeDown } from '../node/take-down.js'

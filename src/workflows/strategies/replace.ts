@@ -1,6 +1,6 @@
 import { condition } from '@temporalio/workflow'
 import type { VerifyJob } from '../../api/verify-activities.js'
-import { takesDown } from '../../core/choice/batch.js'
+import { takesDown } from '../../core/model/batch.js'
 import { overLimits } from '../../core/pools/worker-limit.js'
 import { smallerSurge } from '../../core/strategies/replace/surge-bounds.js'
 import { checkOfNewNode, readPeers } from '../new-nodes.js'

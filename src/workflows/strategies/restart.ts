@@ -1,5 +1,5 @@
 import type { Started } from '../../api/activities.js'
-import { offeringsToTry } from '../../core/choice/batch.js'
+import { offeringsToTry } from '../../core/model/batch.js'
 import { NO_SETTINGS } from '../../core/model/pool.js'
 import type { RollingNode } from '../node/rolling-node.js'
 import { failureOf, StepFailed } from '../node/step-failed.js'

@@ -1,4 +1,4 @@
-import type { BatchNode } from '../../core/choice/batch.js'
+import type { BatchNode } from '../../core/model/batch.js'
 import type { StrategyName } from '../../core/model/machine.js'
 import { powerCycle, reboot } from './reboot.js'
 import { reimage } from './reimage.js'

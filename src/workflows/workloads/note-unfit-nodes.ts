@@ -1,4 +1,4 @@
-import type { Disturbed } from '../../core/workloads/ledger.js'
+import type { Disturbed } from '../../core/model/workload-state.js'
 import { asStepOf, failureOf } from '../node/step-failed.js'
 import type { Rollout } from '../rollout.js'
 import { step } from '../steps.js'

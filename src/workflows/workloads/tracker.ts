@@ -1,16 +1,16 @@
 import type { Occasion, RecoveryJob, UnfitNode } from '../../api/workloads.js'
-import { type BatchJob, batchNodeName } from '../../core/choice/batch.js'
-import type { RolloutSpec } from '../../core/spec.js'
+import { type BatchJob, batchNodeName } from '../../core/model/batch.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
+import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import {
   type Disturbance,
-  type Disturbed,
   type Disturbs,
   disturbanceOf,
   type WorkloadNews,
   withDisturbed,
 } from '../../core/workloads/ledger.js'
-import { isDaemonSet, type WorkloadId, workloadPolicy } from '../../core/workloads/workload.js'
+import { isDaemonSet, workloadPolicy } from '../../core/workloads/workload.js'
 import type { RolloutState } from '../state/rollout-state.js'
 
 /** As a share of `workloads.timeout`. */

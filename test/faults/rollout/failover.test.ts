@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { pausedRollout } from '../../support/rollout/story-world.js'
 import { waitUntil } from '../../support/wait.js'

@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { batchesOf } from '../../support/rollout/batch-history.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/marks/additions.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
 import {
   cordon,
   isCordoned,

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { matchMachines } from '../../../src/core/membership.js'
+import { matchMachines } from '../../../src/core/cluster/membership.js'
 import { azureOptions } from '../../../src/providers/azure/options.js'
 import { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
 import { addVm, GROUP, machinesOn, startArm } from '../../support/azure/stand-in.js'

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { matchMachines } from '../../../src/core/membership.js'
+import { matchMachines } from '../../../src/core/cluster/membership.js'
 import type { AzureVmssMachines } from '../../../src/providers/azure-vmss/machines.js'
 import { addScaleSet, GROUP, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
 import { aNode } from '../../support/builders.js'

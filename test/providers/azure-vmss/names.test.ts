@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { matchMachines } from '../../../src/core/membership.js'
+import { matchMachines } from '../../../src/core/cluster/membership.js'
 import { toMachine } from '../../../src/providers/azure-vmss/machine.js'
 import { aNode } from '../../support/builders.js'
 import { anInstance, aScaleSet, scaleSetId } from './scale-set-builders.js'

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
-import type { KubernetesAccess } from '../../../src/core/spec.js'
+import type { KubernetesAccess } from '../../../src/core/model/spec.js'
 import { loadKubeConfig } from '../../../src/providers/kubernetes/kubeconfig/kubeconfig.js'
 import { portError } from '../../support/kubernetes/bed.js'
 

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../src/core/pods.js'
+import type { PodRecord } from '../../../src/core/model/pods.js'
 import type { Kept } from '../../../src/ports/watching.js'
 import { addNode, addPod, Bed, PODS, patient, portError } from '../../support/kubernetes/bed.js'
 import { answer, blackHole } from '../../support/proxy.js'

@@ -1,9 +1,12 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/marks/additions.js'
 import { attemptAnnotation, clearMarksChange, MARK_KEYS } from '../../../src/core/marks/marks.js'
 import type { AttemptMark } from '../../../src/core/model/marks.js'
 import { NO_MARKS } from '../../../src/core/model/marks.js'
-import type { NodeChange, NodeRecord } from '../../../src/core/model/node.js'
+import {
+  EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE,
+  type NodeChange,
+  type NodeRecord,
+} from '../../../src/core/model/node.js'
 import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
 import { addNode, addSettledNode, Bed, NODES, patchNow, patient, portError } from '../../support/kubernetes/bed.js'
 import { nodeRecords, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../src/core/pods.js'
+import type { PodRecord } from '../../../src/core/model/pods.js'
 import { podRecord, readPod } from '../../../src/providers/kubernetes/pods/pod-record.js'
 import { type RealObject, realFiles, realObjects } from '../../support/kubernetes/real-objects.js'
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { KubeObject } from '../../../simulation/kube-api.js'
-import type { PodRecord } from '../../../src/core/pods.js'
+import type { PodRecord } from '../../../src/core/model/pods.js'
 import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
 import { addBudget, addNode, addPod, Bed, BUDGETS, PODS, patient, portError } from '../../support/kubernetes/bed.js'
 import { answer, loseAnswer, type Verdict } from '../../support/proxy.js'

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { EMPTY_RECORD } from '../../../src/core/record.js'
+import { EMPTY_RECORD } from '../../../src/core/model/record.js'
 import type { AuditRecord } from '../../support/kubernetes/audit.js'
 import { addNode, addPod, Bed, patchNow, patient, portError, rbacDocuments } from '../../support/kubernetes/bed.js'
 import { waitUntil } from '../../support/wait.js'

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
-import { nextSign } from '../../../src/core/lock.js'
-import { type ClusterRecord, EMPTY_RECORD } from '../../../src/core/record.js'
+import { nextSign } from '../../../src/core/cluster/lock.js'
+import { type ClusterRecord, EMPTY_RECORD } from '../../../src/core/model/record.js'
 import type { LeaseRecord, Records } from '../../../src/ports/records.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
 import { Bed, patient, portError } from '../../support/kubernetes/bed.js'

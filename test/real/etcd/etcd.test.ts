@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { whyNoQuorum } from '../../../src/core/cluster/quorum.js'
 import type { EtcdMember } from '../../../src/core/model/etcd.js'
-import { whyNoQuorum } from '../../../src/core/safety/quorum.js'
 import type { ControlPlane } from '../../../src/ports/etcd.js'
 import { openEtcd, openEtcdMetrics } from '../../../src/providers/etcd/control-planes.js'
 import { deadline } from '../../support/deadline.js'

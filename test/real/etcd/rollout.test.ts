@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { isLeading, makeLead, RealLearner, WritingClient } from '../../support/kubernetes/real-etcd.js'
 import { StackedControlPlane } from '../../support/kubernetes/stacked-control-plane.js'

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { PeerNetwork } from '../../support/kubernetes/peer-network.js'
 import { makeLead, writeEntries } from '../../support/kubernetes/real-etcd.js'

@@ -8,7 +8,7 @@ import packageJson from '../../../package.json' with { type: 'json' }
 import { run } from '../../../scripts/cache.mjs'
 import { ensureHelm, renderedWorker } from '../../../scripts/programs/helm.mjs'
 import { buildImage, type Image } from '../../../scripts/programs/image.mjs'
-import { EMPTY_RECORD } from '../../../src/core/record.js'
+import { EMPTY_RECORD } from '../../../src/core/model/record.js'
 import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
 import { patient } from '../../support/kubernetes/bed.js'

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { staticDetails, staticSummary } from '../../../src/client/static-texts.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { progressMarkdown } from '../../../src/core/monitoring/progress-markdown.js'
-import type { Progress } from '../../../src/core/progress.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import { realTemporal } from '../../support/run/parts.js'
 import { stubSpec } from '../../support/temporal/stub-worker.js'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/marks/additions.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
 import {
   eventsOn,
   expectAsFound,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { batchesOf } from '../../support/rollout/batch-history.js'
 import { expectAsFound, found, isCordoned, stopMachine, untilReadiness } from '../../support/rollout/batch-nodes.js'
 import { evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'

@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.js'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { nodeWrites } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { waitUntil } from '../../support/wait.js'

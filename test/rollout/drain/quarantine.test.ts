@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import type { ClusterStatus } from '../../../src/api/activities.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/marks/additions.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
 import { batchesOf } from '../../support/rollout/batch-history.js'
 import { found, isCordoned, markAsLeft, nodeWrites, patchNode, untilEvent } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, BUDGETS, evictions, runWorkload } from '../../support/rollout/batch-pods.js'

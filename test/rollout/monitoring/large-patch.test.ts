@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { NoderollClient } from '../../../src/client/index.js'
-import { LARGEST_BATCH } from '../../../src/core/choice/budget.js'
+import { LARGEST_BATCH } from '../../../src/core/pools/budget.js'
 import { inParallel } from '../../../src/ports/in-parallel.js'
 import { SshMachines } from '../../../src/providers/ssh/machines.js'
 import { SshClient } from '../../../src/providers/ssh/ssh-client.js'

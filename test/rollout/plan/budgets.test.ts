@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { batchesOf } from '../../support/rollout/batch-history.js'
 import { labelNodes } from '../../support/rollout/batch-nodes.js'
 import { addBudget, BUDGETS, evictions, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'

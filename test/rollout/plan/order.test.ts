@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { AvailabilityWatch, cordon, isCordoned, labelNodes, nodeWrites } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { CLUSTER, marksOf } from '../../support/rollout/rollout-bed.js'

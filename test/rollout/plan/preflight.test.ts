@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { SimulatedEtcdMember } from '../../../simulation/cloud/cloud-state.js'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { answer } from '../../support/proxy.js'
 import {
   AvailabilityWatch,

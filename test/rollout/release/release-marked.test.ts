@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/marks/additions.js'
 import { MARK_KEYS } from '../../../src/core/marks/marks.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
 import { patchNode, untilReadiness } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { DISRUPT, marksLeft, release, releaseAgain } from '../../support/rollout/releases.js'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { cancelSignal, pauseSignal, resumeSignal } from '../../../src/api/messages.js'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { eventsOn, isCordoned, patchNode, untilReadiness } from '../../support/rollout/batch-nodes.js'

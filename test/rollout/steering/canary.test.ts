@@ -1,6 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { hasOffering, makeChangeBad, offerings } from '../../support/open-change/bad-change.js'
 import { startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'

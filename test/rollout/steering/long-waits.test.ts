@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { Temporal } from 'temporal-polyfill'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { startReceiver } from '../../support/endpoints/receiver.js'
 import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'

@@ -1,6 +1,6 @@
 import type { Released } from '../../../src/api/activities.js'
-import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/marks/additions.js'
 import { actingAnnotation, attemptAnnotation, failureAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../src/core/model/node.js'
 import { untilEvent } from './batch-nodes.js'
 import type { Node, RolloutBed, RolloutEnd } from './rollout-bed.js'
 import { writesSince } from './story-world.js'

@@ -1,7 +1,7 @@
 import type { Client, WorkflowHandle } from '@temporalio/client'
 import { tsToMs } from '@temporalio/common/time'
-import type { Hold, HoldKind } from '../../../src/core/admission/hold.js'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Hold, HoldKind } from '../../../src/core/model/hold.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { runsFrom } from '../temporal/started-workflows.js'
 import { waitUntil } from '../wait.js'
 

@@ -1,4 +1,4 @@
-import { NO_STEERING, type SteeringPolicy } from '../../../src/core/steering/policy.js'
+import { NO_STEERING, type SteeringPolicy } from '../../../src/core/model/steering-policy.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import { sayProblems } from '../../../src/spec/say-problems.js'
 

@@ -1,7 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { tsToMs } from '@temporalio/common/time'
 import fc from 'fast-check'
-import type { Progress } from '../../../src/core/progress.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import type { Receiver } from '../endpoints/receiver.js'
 import { isCordoned } from '../rollout/batch-nodes.js'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { type Lock, nextSign } from '../../../src/core/lock.js'
+import { type Lock, nextSign } from '../../../src/core/cluster/lock.js'
 import { watchLock } from '../../../src/local/watch-lock.js'
 
 const OWNER = { user: 'ci', computer: 'runner-1', change: 'patch 6 nodes' }

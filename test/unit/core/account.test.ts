@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest'
 import { type AccountedJob, type AccountFacts, accountOf } from '../../../src/core/account/account-of.js'
 import { sayAccount, sayAccountReason } from '../../../src/core/account/say.js'
-import { type Change, newChange } from '../../../src/core/change/change.js'
-import { keyOf } from '../../../src/core/change/machine-key.js'
+import { type Change, newChange } from '../../../src/core/model/change.js'
 import type { Machine, MachineType } from '../../../src/core/model/machine.js'
+import { keyOf } from '../../../src/core/model/machine-key.js'
 import type { Member } from '../../../src/core/model/member.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
-import type { Job } from '../../../src/core/spec.js'
-import type { HostAnswer, Task } from '../../../src/core/tasks/task.js'
+import type { Job } from '../../../src/core/model/spec.js'
+import type { HostAnswer, Task } from '../../../src/core/model/task.js'
 import { ACTED, aMember, aNode, aWorker, FAILED, onHost, several } from '../../support/builders.js'
 
 const task: Task = { name: 'patch', path: null, reboot: 'ifRequired', timeoutSeconds: 60, kubernetesVersion: null }

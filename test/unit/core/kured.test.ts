@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { PodRecord } from '../../../src/core/pods.js'
+import type { PodRecord } from '../../../src/core/model/pods.js'
 import { kuredWarnings } from '../../../src/core/safety/kured.js'
 import { aPod } from '../../support/builders.js'
 

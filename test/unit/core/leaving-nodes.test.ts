@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { leavingNodes } from '../../../src/core/leaving-nodes.js'
+import { leavingNodes } from '../../../src/core/cluster/leaving-nodes.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
 import { aMachine, aNode, someMarks } from '../../support/builders.js'
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
+import { matchMachines, membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
+import { unclaimedNotes, unclaimedWarnings } from '../../../src/core/cluster/unclaimed-machines.js'
 import { sayFinding } from '../../../src/core/findings/finding.js'
-import { matchMachines, membership, type PoolSelection } from '../../../src/core/membership.js'
 import type { Machine } from '../../../src/core/model/machine.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
-import { unclaimedNotes, unclaimedWarnings } from '../../../src/core/unclaimed-machines.js'
 import { aMachine, aNode, inGroup } from '../../support/builders.js'
 
 const REST: PoolSelection = { name: 'worker', type: 'worker', select: { kind: 'rest' } }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { membership, type PoolSelection } from '../../../src/core/membership.js'
+import { membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
 import { nameOf } from '../../../src/core/model/member.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
 import { aMachine, aNode } from '../../support/builders.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Membership, matchMachines, membership, type PoolSelection } from '../../../src/core/membership.js'
+import { type Membership, matchMachines, membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
 import type { Machine } from '../../../src/core/model/machine.js'
 import { nameOf } from '../../../src/core/model/member.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { allVoters } from '../../../src/core/cluster/quorum.js'
 import type { EtcdMember, EtcdView } from '../../../src/core/model/etcd.js'
 import { whyUnhealthy } from '../../../src/core/safety/health.js'
-import { allVoters } from '../../../src/core/safety/quorum.js'
 import { whyNotBack } from '../../../src/core/safety/verify.js'
 import { aControl, aMachine, aNode, aVoter, etcdOf, LARGE, several } from '../../support/builders.js'
 

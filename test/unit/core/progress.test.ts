@@ -1,14 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { sayBatch } from '../../../src/core/model/batch.js'
+import { expectedEnd, type NodeProgress, type Progress } from '../../../src/core/model/progress.js'
 import { progressMarkdown } from '../../../src/core/monitoring/progress-markdown.js'
-import {
-  bounded,
-  expectedEnd,
-  MOST_NAMES,
-  type NodeProgress,
-  type Progress,
-  sayBatch,
-  sayNames,
-} from '../../../src/core/progress.js'
+import { bounded, MOST_NAMES, sayNames } from '../../../src/core/text/lists.js'
 import { aBatch, anEtcd, aWorker } from '../../support/builders.js'
 
 const QUIET: Progress = {

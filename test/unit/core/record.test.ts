@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type ClusterRecord, isLeftBehind } from '../../../src/core/record.js'
+import { type ClusterRecord, isLeftBehind } from '../../../src/core/model/record.js'
 import { endRecord } from '../../../src/core/safety/release.js'
 import { aRecord } from '../../support/builders.js'
 

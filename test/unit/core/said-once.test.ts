@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { membership, type PoolSelection } from '../../../src/core/cluster/membership.js'
 import { sayFinding } from '../../../src/core/findings/finding.js'
-import { membership, type PoolSelection } from '../../../src/core/membership.js'
-import { saidOnce } from '../../../src/core/said-once.js'
+import { saidOnce } from '../../../src/core/findings/said-once.js'
 import { aMachine, aNode } from '../../support/builders.js'
 
 const names = Array.from({ length: 7 }, (_, index) => `w-${index + 1}`)

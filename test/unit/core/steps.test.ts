@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { ACTIVITIES } from '../../../src/core/monitoring/steps.js'
 import { reportedStep } from '../../../src/core/report/node-stories.js'
-import { ACTIVITIES } from '../../../src/core/steps.js'
 
 const rows = Object.values(ACTIVITIES)
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
+import { holdCommands } from '../../../src/core/findings/reader.js'
+import { remedyLines } from '../../../src/core/findings/remedy.js'
 import { nextSteps } from '../../../src/core/remedies/again.js'
-import { holdCommands } from '../../../src/core/remedies/reader.js'
-import { remedyLines } from '../../../src/core/remedies/remedy.js'
 import { causesOf, sayCause } from '../../../src/core/remedies/stop.js'
 
 const temporal = { cluster: 'prod', namespace: 'ops', taskQueue: 'noderoll', workflowId: 'my id' }

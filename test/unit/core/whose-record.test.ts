@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { attemptAnnotation, MARK_KEYS } from '../../../src/core/marks/marks.js'
 import type { AttemptMark } from '../../../src/core/model/marks.js'
-import { type ClusterRecord, isAnothers } from '../../../src/core/record.js'
+import { type ClusterRecord, isAnothers } from '../../../src/core/model/record.js'
 import { parseMarks } from '../../../src/providers/kubernetes/nodes/mark-data.js'
 import { anAttempt, aRecord } from '../../support/builders.js'
 

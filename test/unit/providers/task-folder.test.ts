@@ -1,7 +1,7 @@
 import { symlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { Task } from '../../../src/core/tasks/task.js'
+import type { Task } from '../../../src/core/model/task.js'
 import { readTaskFolder } from '../../../src/providers/ssh/tasks/folder.js'
 import { taskNotAllowed } from '../../../src/worker/allowed.js'
 import { folderWith } from '../../support/ssh/folder-with.js'

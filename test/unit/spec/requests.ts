@@ -1,5 +1,5 @@
 import type { Problem } from '../../../src/core/model/problem.js'
-import type { RolloutSpec } from '../../../src/core/spec.js'
+import type { RolloutSpec } from '../../../src/core/model/spec.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import type { Parsed } from '../../../src/spec/read.js'
 import { sayProblems } from '../../../src/spec/say-problems.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withFields } from '../../../src/core/remedies/further-fields.js'
+import { withFields } from '../../../src/core/findings/further-fields.js'
 import { parseAcceptance } from '../../../src/spec/acceptance.js'
 import { parseTarget } from '../../../src/spec/parse.js'
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { admit } from '../../../src/core/admission/admit.js'
 import { whyNotApprovable, withApproval, withQuestion } from '../../../src/core/admission/approval.js'
 import { afterCheck } from '../../../src/core/admission/soak.js'
+import { type GateReading, type Soak, START_STATE, type SteeringState } from '../../../src/core/model/steering-state.js'
 import { withNodeDone, withStagesEnded } from '../../../src/core/steering/stages.js'
-import { type GateReading, type Soak, START_STATE, type SteeringState } from '../../../src/core/steering/state.js'
 import { policyOf } from '../../support/steering/policy.js'
 
 const policy = policyOf({

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { afterCheck, hasPassed, type SoakCheck } from '../../../src/core/admission/soak.js'
-import type { BatchNode } from '../../../src/core/choice/batch.js'
+import type { BatchNode } from '../../../src/core/model/batch.js'
+import { type Soak, START_STATE } from '../../../src/core/model/steering-state.js'
 import { withSoak } from '../../../src/core/steering/stages.js'
-import { type Soak, START_STATE } from '../../../src/core/steering/state.js'
 
 const FINE = { brokenNodes: [], harmed: [], hasPods: true }
 const CHECKS: Readonly<Record<string, Partial<SoakCheck>>> = {

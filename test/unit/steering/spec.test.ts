@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { NO_STEERING } from '../../../src/core/steering/policy.js'
+import { NO_STEERING } from '../../../src/core/model/steering-policy.js'
 import { policyOf } from '../../support/steering/policy.js'
 
 const GATE = { name: 'errors', endpoint: 'main', query: 'errors', max: 0 }

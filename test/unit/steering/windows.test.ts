@@ -2,10 +2,10 @@ import { expect, it } from 'vitest'
 import { calendarOf } from '../../../src/activities/steering/calendar.js'
 import type { Intent } from '../../../src/core/admission/rule.js'
 import { outsideWindows, usualSeconds } from '../../../src/core/admission/window.js'
-import { START_POSITION } from '../../../src/core/choice/batch.js'
+import { START_POSITION } from '../../../src/core/model/batch.js'
+import { START_STATE } from '../../../src/core/model/steering-state.js'
 import { estimateEndMs } from '../../../src/core/steering/estimate.js'
 import { expectedSteeredEnd } from '../../../src/core/steering/expected-end.js'
-import { START_STATE } from '../../../src/core/steering/state.js'
 import { policyOf } from '../../support/steering/policy.js'
 
 const NIGHT = { days: ['Sat'], start: '22:00', duration: '6h', timeZone: 'Europe/Berlin' }

@@ -1,4 +1,4 @@
-import { batchNodeName } from '../../../core/choice/batch.js'
+import { batchNodeName } from '../../../core/model/batch.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { TakeDown } from '../../machine/take-down.js'
 import { normal, warning } from '../../node/node-events.js'

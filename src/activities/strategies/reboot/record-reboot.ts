@@ -1,8 +1,8 @@
-import type { Change } from '../../../core/change/change.js'
 import { isOwn } from '../../../core/change/events.js'
-import { keyOf } from '../../../core/change/machine-key.js'
-import { REBOOTED } from '../../../core/change/reach.js'
-import { isAnothers } from '../../../core/record.js'
+import { REBOOTED } from '../../../core/cluster/reach.js'
+import type { Change } from '../../../core/model/change.js'
+import { keyOf } from '../../../core/model/machine-key.js'
+import { isAnothers } from '../../../core/model/record.js'
 import { updateRecord } from '../../cluster/update-record.js'
 import { defineStep, leaseLost } from '../../run/define-step.js'
 

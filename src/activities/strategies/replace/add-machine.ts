@@ -1,10 +1,9 @@
 import { failure } from '../../../api/failures.js'
-import type { RunningNode } from '../../../core/choice/batch.js'
+import type { RunningNode } from '../../../core/model/batch.js'
 import type { Machine } from '../../../core/model/machine.js'
 import { type Member, nameOf } from '../../../core/model/member.js'
 import type { NodeRecord } from '../../../core/model/node.js'
-import { sayNames, sayReasons } from '../../../core/progress.js'
-import { addedMachines } from '../../../core/record.js'
+import { addedMachines } from '../../../core/model/record.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
 import { needsNoSpare, openSpares } from '../../../core/strategies/replace/own-spare.js'
 import {
@@ -15,6 +14,7 @@ import {
   replacePoolNow,
   whyNotReplaced,
 } from '../../../core/strategies/replace/replace-pool.js'
+import { sayNames, sayReasons } from '../../../core/text/lists.js'
 import { PortError, portErrorKind } from '../../../ports/errors.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { type ClusterFacts, readFacts } from '../../cluster/facts.js'

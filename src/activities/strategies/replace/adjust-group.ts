@@ -1,5 +1,5 @@
 import type { Machine } from '../../../core/model/machine.js'
-import type { ClusterRecord, GroupRecord } from '../../../core/record.js'
+import type { ClusterRecord, GroupRecord } from '../../../core/model/record.js'
 import {
   type GroupState,
   withoutRemoval,

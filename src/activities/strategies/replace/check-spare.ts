@@ -1,6 +1,6 @@
 import { failure } from '../../../api/failures.js'
 import type { VerifyJob } from '../../../api/verify-activities.js'
-import { batchNodeName } from '../../../core/choice/batch.js'
+import { batchNodeName } from '../../../core/model/batch.js'
 import { isBeingDeleted } from '../../../core/model/machine.js'
 import type { Step } from '../../run/define-step.js'
 import { checkOffer } from '../../verify/check-offer.js'

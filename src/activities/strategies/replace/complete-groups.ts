@@ -1,4 +1,4 @@
-import { reachedBy } from '../../../core/change/reach.js'
+import { reachedBy } from '../../../core/cluster/reach.js'
 import type { Member } from '../../../core/model/member.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
 import { needsVerification, surplusMachines } from '../../../core/strategies/replace/spares-to-verify.js'

@@ -1,5 +1,5 @@
 import type { Machine } from '../../../core/model/machine.js'
-import { addedMachines } from '../../../core/record.js'
+import { addedMachines } from '../../../core/model/record.js'
 import { inParallel } from '../../../ports/in-parallel.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import type { ClusterFacts } from '../../cluster/facts.js'

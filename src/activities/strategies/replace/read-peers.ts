@@ -1,6 +1,6 @@
+import { addedMachines } from '../../../core/model/record.js'
 import { offerOfGroup } from '../../../core/offer/offer-of-group.js'
 import { offerOf } from '../../../core/offer/offer-of-node.js'
-import { addedMachines } from '../../../core/record.js'
 import { isInService } from '../../../core/strategies/replace/replace-pool.js'
 import { readFacts } from '../../cluster/facts.js'
 import { updateRecord } from '../../cluster/update-record.js'

@@ -1,4 +1,4 @@
-import { isOverdue, sayOverdue } from '../../../core/leaving-nodes.js'
+import { isOverdue, sayOverdue } from '../../../core/cluster/leaving-nodes.js'
 import { readFacts } from '../../cluster/facts.js'
 import type { LeaseStep } from '../../run/define-step.js'
 import { unmarkSpares } from './mark-spares.js'

@@ -1,6 +1,6 @@
 import { type Finding, refusalsFor } from '../../../core/findings/finding.js'
 import { isOutOfDate } from '../../../core/model/member.js'
-import { isRolled } from '../../../core/spec.js'
+import { isRolled } from '../../../core/model/spec.js'
 import { mayChangeZone, zonalProblems } from '../../../core/strategies/replace/zonal-volumes.js'
 import type { CheckInput } from '../../plan/check-input.js'
 

@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { failure } from '../../../api/failures.js'
-import { taskOf } from '../../../core/tasks/task.js'
+import { taskOf } from '../../../core/model/task.js'
 import { isRebootUnsure } from '../../../core/tasks/unsure-reboot.js'
 import { capabilityOf } from '../../../ports/machines.js'
 import { defineStep } from '../../run/define-step.js'

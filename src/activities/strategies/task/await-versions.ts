@@ -1,5 +1,5 @@
-import { serverName } from '../../../core/choice/batch.js'
-import { taskOf } from '../../../core/tasks/task.js'
+import { serverName } from '../../../core/model/batch.js'
+import { taskOf } from '../../../core/model/task.js'
 import { versionLike } from '../../../core/tasks/versions.js'
 import { defineStep } from '../../run/define-step.js'
 import { timeLimit, waitFor } from '../../run/wait.js'

@@ -1,8 +1,8 @@
 import { type Finding, refusal, warning } from '../../findings/finding.js'
 import { isOutOfDate, type Member } from '../../model/member.js'
 import type { PoolSpec } from '../../model/pool.js'
-import type { GroupRecord } from '../../record.js'
-import { isIncluded, type RolloutSpec } from '../../spec.js'
+import type { GroupRecord } from '../../model/record.js'
+import { isIncluded, type RolloutSpec } from '../../model/spec.js'
 import { surgeBounds } from './surge-bounds.js'
 
 /** An autoscaler at the provider. It deletes the machines above its maximum, without a drain. */

@@ -1,7 +1,7 @@
+import { matchMachines, type PoolSelection } from '../../cluster/membership.js'
 import type { GoalFacts } from '../../goals/goal.js'
 import { needOf } from '../../goals/need.js'
 import { knownBehind } from '../../groups/bootstrap.js'
-import { matchMachines, type PoolSelection } from '../../membership.js'
 import type { Machine } from '../../model/machine.js'
 import { type Member, nameOf } from '../../model/member.js'
 import type { NodeRecord } from '../../model/node.js'

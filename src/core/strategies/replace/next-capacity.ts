@@ -1,5 +1,5 @@
-import { sayNames } from '../../progress.js'
-import type { CapacityWrite, GroupRecord } from '../../record.js'
+import type { CapacityWrite, GroupRecord } from '../../model/record.js'
+import { sayNames } from '../../text/lists.js'
 import { type GroupState, newGroupRecord } from './group-record.js'
 import type { Replacing } from './replace-pool.js'
 

@@ -1,5 +1,5 @@
-import { LARGEST_BATCH } from '../../choice/budget.js'
 import type { Member } from '../../model/member.js'
+import { LARGEST_BATCH } from '../../pools/budget.js'
 import type { Chosen } from '../strategy.js'
 import { isInService, type ReplacePool, roomToDrain } from './replace-pool.js'
 

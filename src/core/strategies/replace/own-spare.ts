@@ -1,7 +1,7 @@
 import type { SpareTurn } from '../../groups/new-node.js'
 import { isBeingDeleted } from '../../model/machine.js'
 import type { Member } from '../../model/member.js'
-import type { GroupRecord } from '../../record.js'
+import type { GroupRecord } from '../../model/record.js'
 import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 
 /** Returns the ids of the new machines of a group that are in service, and that no old node has taken. */

@@ -1,12 +1,12 @@
-import type { Position, RunningNode } from '../../choice/batch.js'
-import type { Fleet, TooMany } from '../../choice/budget.js'
+import type { Position, RunningNode } from '../../model/batch.js'
 import { isBeingDeleted } from '../../model/machine.js'
 import { isMarked } from '../../model/marks.js'
 import { type Member, nameOf } from '../../model/member.js'
 import type { NodeRecord } from '../../model/node.js'
-import { sayNames } from '../../progress.js'
-import { addedMachines } from '../../record.js'
+import { addedMachines } from '../../model/record.js'
+import type { Fleet, TooMany } from '../../pools/budget.js'
 import { whyUnfitForPods } from '../../safety/fit-for-pods.js'
+import { sayNames } from '../../text/lists.js'
 import { type SurgeBounds, surgeBounds } from './surge-bounds.js'
 
 /** An old machine that noderoll is replacing. If `surge` is true, noderoll adds a machine before the drain. */

@@ -1,7 +1,7 @@
-import { compareNames } from '../../choice/order.js'
+import { compareNames } from '../../cluster/order.js'
 import { isBeingDeleted } from '../../model/machine.js'
 import type { Member } from '../../model/member.js'
-import type { ClusterRecord } from '../../record.js'
+import type { ClusterRecord } from '../../model/record.js'
 import { canBeSpare, isCordonedByNoderoll, isInService, isOld } from './replace-pool.js'
 import { surplusOf } from './surplus.js'
 

@@ -1,7 +1,7 @@
-import { compareNames } from '../../choice/order.js'
+import { compareNames } from '../../cluster/order.js'
 import { type Member, nameOf } from '../../model/member.js'
-import { sayNames } from '../../progress.js'
-import type { GroupRecord } from '../../record.js'
+import type { GroupRecord } from '../../model/record.js'
+import { sayNames } from '../../text/lists.js'
 import { isCordonedByNoderoll, isInService } from './replace-pool.js'
 
 export interface Surplus {

@@ -1,7 +1,7 @@
 import type { AttachmentRecord, VolumeRecord } from '../../drain/volumes.js'
 import { type Member, nameOf } from '../../model/member.js'
 import type { Problem } from '../../model/problem.js'
-import { sayNames } from '../../progress.js'
+import { sayNames } from '../../text/lists.js'
 import { rulesOf } from '../rules.js'
 
 const ZONE = 'topology.kubernetes.io/zone'

@@ -1,8 +1,8 @@
+import { cannotLoseANode } from '../../cluster/quorum.js'
 import { TYPE_ORDER } from '../../model/machine.js'
 import { type ClusterNodes, type Member, nameOf } from '../../model/member.js'
 import type { NodeRecord } from '../../model/node.js'
-import { cannotLoseANode } from '../../safety/quorum.js'
-import { isIncluded, type RolloutSpec } from '../../spec.js'
+import { isIncluded, type RolloutSpec } from '../../model/spec.js'
 import type { ServiceVersion } from './version-skew.js'
 
 /**

@@ -1,7 +1,7 @@
 import { hostEntryOf } from '../../../core/hosts/host-entry.js'
 import type { NodeRecord } from '../../../core/model/node.js'
 import { isOfControlPlane } from '../../../core/notices/notice-quorum.js'
-import { printableLine } from '../../../core/printable.js'
+import { printableLine } from '../../../core/text/printable.js'
 import type { Cluster } from '../../../ports/cluster.js'
 import type { Deadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'

@@ -1,4 +1,4 @@
-import { sayNames } from '../../../core/progress.js'
+import { sayNames } from '../../../core/text/lists.js'
 import { answerWithin, type Deadline, DeadlineError } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import type { Response, Server, Transport } from '../transport.js'

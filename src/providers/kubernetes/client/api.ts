@@ -1,7 +1,7 @@
 import { addAbortSignal, type Readable } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
 import { type Dispatcher, request } from 'undici'
-import type { KubernetesAccess } from '../../../core/spec.js'
+import type { KubernetesAccess } from '../../../core/model/spec.js'
 import { DeadlineError, unlessAborted, withDeadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import { Credentials, type Session } from '../kubeconfig/credentials.js'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { LabelSelector } from '../../../core/pods.js'
+import type { LabelSelector } from '../../../core/model/pods.js'
 
 export const EXPRESSIONS = z
   .array(z.object({ key: z.string(), operator: z.string(), values: z.array(z.string()).nullish() }))

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { type ObjectGate, type ObjectSelection, resourceOf } from '../../../core/steering/gate.js'
+import { type ObjectGate, type ObjectSelection, resourceOf } from '../../../core/model/gate.js'
 import type { TestedObject } from '../../../core/steering/object-reading.js'
 import { PortError } from '../../../ports/errors.js'
 import type { Objects } from '../../../ports/objects.js'

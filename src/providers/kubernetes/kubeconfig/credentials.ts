@@ -1,7 +1,7 @@
 import type https from 'node:https'
 import type { KubeConfig } from '@kubernetes/client-node'
 import { Agent, type Dispatcher } from 'undici'
-import type { KubernetesAccess } from '../../../core/spec.js'
+import type { KubernetesAccess } from '../../../core/model/spec.js'
 import { answerWithin, DeadlineError } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import { connector } from '../../http/connector.js'

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { NodeRecord } from '../../../core/model/node.js'
-import { printableLine } from '../../../core/printable.js'
+import { printableLine } from '../../../core/text/printable.js'
 import type { Call } from '../client/call.js'
 
 /** Nodes have no namespace. The API server accepts events about such objects only in the namespace `default`. */

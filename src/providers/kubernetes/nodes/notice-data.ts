@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { NodeRecord } from '../../../core/model/node.js'
-import { LEAD_SECONDS, MOST_NOTICES, NOTICE_CONDITION, NOTICE_MARK, NOTICE_WORD } from '../../../core/notices/notice.js'
+import { LEAD_SECONDS, MOST_NOTICES, NOTICE_CONDITION, NOTICE_MARK, NOTICE_WORD } from '../../../core/model/notice.js'
 import { sayAnnounced } from '../../../core/notices/notice-state.js'
 import { json } from '../records/record-data.js'
 import { RESOURCES } from './offer-data.js'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { BudgetRecord } from '../../../core/pods.js'
+import type { BudgetRecord } from '../../../core/model/pods.js'
 import { labelSelector, SELECTOR } from '../client/label-selector.js'
 import { METADATA, understood } from '../client/objects.js'
 

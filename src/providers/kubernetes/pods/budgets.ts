@@ -1,4 +1,4 @@
-import type { BudgetRecord } from '../../../core/pods.js'
+import type { BudgetRecord } from '../../../core/model/pods.js'
 import { portErrorKind } from '../../../ports/errors.js'
 import type { KubernetesApi } from '../client/api.js'
 import { list } from '../client/objects.js'

@@ -1,4 +1,4 @@
-import { type PodRecord, podName } from '../../../core/pods.js'
+import { type PodRecord, podName } from '../../../core/model/pods.js'
 import type { DeletionAnswer, EvictionAnswer } from '../../../ports/cluster.js'
 import type { KubernetesApi } from '../client/api.js'
 import { type Answer, objectPath } from '../client/call.js'

@@ -1,4 +1,4 @@
-import type { WorkloadId } from '../../../core/workloads/workload.js'
+import type { WorkloadId } from '../../../core/model/workload-state.js'
 import { unlessAborted } from '../../../ports/deadline.js'
 import type { Watching } from '../../../ports/watching.js'
 import type { ClusterPods } from '../../../ports/workloads.js'

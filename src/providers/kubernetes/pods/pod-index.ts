@@ -1,5 +1,6 @@
-import { MIRROR, type PodRecord } from '../../../core/pods.js'
-import { isFinished, isServing, type WorkloadId, workloadOf } from '../../../core/workloads/workload.js'
+import { MIRROR, type PodRecord } from '../../../core/model/pods.js'
+import type { WorkloadId } from '../../../core/model/workload-state.js'
+import { isFinished, isServing, workloadOf } from '../../../core/workloads/workload.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
 import { podRecord, readPod, type WirePod } from './pod-record.js'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { DeploymentRecord } from '../../../core/drain/start-first.js'
-import { podName } from '../../../core/pods.js'
+import { podName } from '../../../core/model/pods.js'
 import type { PodMoves } from '../../../ports/pod-moves.js'
 import type { KubernetesApi } from '../client/api.js'
 import { type Call, objectPath } from '../client/call.js'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { PodRecord } from '../../../core/pods.js'
+import type { PodRecord } from '../../../core/model/pods.js'
 import { EXPRESSIONS, labelSelector, SELECTOR } from '../client/label-selector.js'
 import { extendedResourcesIn, quantity } from '../nodes/node-record.js'
 

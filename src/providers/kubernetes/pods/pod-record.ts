@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { MIRROR, type PodRecord } from '../../../core/pods.js'
+import { MIRROR, type PodRecord } from '../../../core/model/pods.js'
 import { METADATA, understood } from '../client/objects.js'
 import { NEEDS, podNeeds } from './pod-needs.js'
 import { POD_STATUS, podStatus } from './pod-status.js'

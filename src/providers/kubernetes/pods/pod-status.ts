@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Crash, PodRecord } from '../../../core/pods.js'
+import type { Crash, PodRecord } from '../../../core/model/pods.js'
 import { oneLine } from '../client/errors.js'
 
 const TEXT = z.string().nullish()

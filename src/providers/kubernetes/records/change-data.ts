@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Change } from '../../../core/change/change.js'
+import type { Change } from '../../../core/model/change.js'
 import { OFFER } from '../nodes/offer-data.js'
 
 const TEXTS = z.array(z.string())

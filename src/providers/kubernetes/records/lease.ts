@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { SignOfLife } from '../../../core/lock.js'
-import { printableLine } from '../../../core/printable.js'
+import type { SignOfLife } from '../../../core/cluster/lock.js'
+import { printableLine } from '../../../core/text/printable.js'
 import type { LeaseRecord } from '../../../ports/records.js'
 import { type Kind, STORED_METADATA } from './stored-object.js'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { withClosedApart } from '../../../core/change/closed.js'
-import { type ClusterRecord, EMPTY_RECORD } from '../../../core/record.js'
+import { type ClusterRecord, EMPTY_RECORD } from '../../../core/model/record.js'
 import { PortError } from '../../../ports/errors.js'
 import { oneLine } from '../client/errors.js'
 import { OFFER } from '../nodes/offer-data.js'

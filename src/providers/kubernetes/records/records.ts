@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { ClusterRecord } from '../../../core/record.js'
+import type { ClusterRecord } from '../../../core/model/record.js'
 import type { Records } from '../../../ports/records.js'
 import type { KubernetesApi } from '../client/api.js'
 import { writeLastPatch } from './last-patch.js'

@@ -1,6 +1,6 @@
 import { readFile, stat, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { inShell } from '../../../core/shell-word.js'
+import { inShell } from '../../../core/text/shell-word.js'
 import type { SshFile } from '../environment.js'
 import { ask } from './program.js'
 

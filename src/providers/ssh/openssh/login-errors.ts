@@ -1,4 +1,4 @@
-import { printableLine } from '../../../core/printable.js'
+import { printableLine } from '../../../core/text/printable.js'
 import { PortError } from '../../../ports/errors.js'
 import type { Login } from './login.js'
 

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { printableLine } from '../../../core/printable.js'
+import { printableLine } from '../../../core/text/printable.js'
 import { PortError } from '../../../ports/errors.js'
 
 const LIMIT_MS = 30_000

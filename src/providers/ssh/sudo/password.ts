@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import { printableLine } from '../../../core/printable.js'
+import { printableLine } from '../../../core/text/printable.js'
 import { type Deadline, DeadlineError, unlessAborted, withDeadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import { type Executed, execute } from '../openssh/command.js'

@@ -1,5 +1,5 @@
-import { printableLine } from '../../../core/printable.js'
 import { type Effect, packagesBetween } from '../../../core/tasks/effect.js'
+import { printableLine } from '../../../core/text/printable.js'
 
 const MOST_LINES = 10_000
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile, realpath, stat } from 'node:fs/promises'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Task } from '../../../core/tasks/task.js'
+import type { Task } from '../../../core/model/task.js'
 import { PortError } from '../../../ports/errors.js'
 import type { TaskFolder } from '../../../ports/tasks.js'
 

@@ -6,7 +6,7 @@ import {
   type Reference,
   referencesIn,
 } from '../../../../src/core/access/access.js'
-import type { Target } from '../../../../src/core/spec.js'
+import type { Target } from '../../../../src/core/model/spec.js'
 
 const SUBSCRIPTION = '1b0a9c8e-0000-4000-8000-00000000000A'
 

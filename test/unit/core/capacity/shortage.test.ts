@@ -3,7 +3,7 @@ import type { CapacityFacts } from '../../../../src/core/capacity/packing.js'
 import { allocatableAfter, type NamedSize, type Resize } from '../../../../src/core/capacity/resize.js'
 import { blockingShortage, shortageFindings, undoShortageWarnings } from '../../../../src/core/capacity/shortage.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
 import { aNode, anAttempt, aPod, someMarks } from '../../../support/builders.js'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type Change, newChange } from '../../../../src/core/change/change.js'
+import { type Change, newChange } from '../../../../src/core/model/change.js'
 import type { PoolSettings } from '../../../../src/core/model/pool.js'
 import { aWorker, inGroup, someSettings } from '../../../support/builders.js'
 import { Attempts, FAILURE, HOLDER } from './attempts.js'

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
+import type { Member } from '../../../../src/core/model/member.js'
+import type { MaxUnavailable } from '../../../../src/core/model/pool.js'
 import {
   clampOf,
   isUnavailable,
@@ -7,9 +9,7 @@ import {
   takeWithinBudget,
   tooManyNow,
   unavailableClamp,
-} from '../../../../src/core/choice/budget.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { MaxUnavailable } from '../../../../src/core/model/pool.js'
+} from '../../../../src/core/pools/budget.js'
 import { aBatch, anEtcd, aPool, aWorker, CORDONED_BY_US, namesOf, several } from '../../../support/builders.js'
 
 describe('the limit of unavailable workers', () => {

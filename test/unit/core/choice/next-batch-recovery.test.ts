@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import {
   ACTING,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import type { PoolLimits } from '../../../../src/core/model/pool.js'
 import { aPool, aWorker, inGroup, OLD_IMAGE, someFacts } from '../../../support/builders.js'

@@ -1,6 +1,6 @@
-import { type Batch, batchNodeName, type Position, START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+import { type Batch, batchNodeName, type Position, START_POSITION } from '../../../../src/core/model/batch.js'
 import { ACTING, anAttempt, CORDONED_BY_US, someMarks } from '../../../support/builders.js'
 
 export const upToDate = { machine: { offering: 'large' } }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { countPools, nextBatch } from '../../../../src/core/choice/next-batch.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import type { MaxUnavailable } from '../../../../src/core/model/pool.js'
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import { type Member, nameOf } from '../../../../src/core/model/member.js'
 import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
 import { holdups } from '../../../../src/core/safety/preflight.js'

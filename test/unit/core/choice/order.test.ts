@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compareNames, inRollOrder } from '../../../../src/core/choice/order.js'
+import { compareNames, inRollOrder } from '../../../../src/core/cluster/order.js'
 import { aControl, anEtcd, aWorker, namesOf } from '../../../support/builders.js'
 
 describe('the natural sort order of names', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { USUAL_NODE_SECONDS } from '../../../../src/core/choice/node-times.js'
 import { expectedSeconds, type Plan, planRollout } from '../../../../src/core/choice/plan.js'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import { nameOf } from '../../../../src/core/model/member.js'
 import { aControl, anEtcd, aPool, aWorker, LARGE, several, someFacts } from '../../../support/builders.js'
 

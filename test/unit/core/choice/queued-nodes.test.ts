@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { batchNodeName, START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nodesToQueue } from '../../../../src/core/choice/queued-nodes.js'
 import { whoseTurn } from '../../../../src/core/drain/turns.js'
+import { batchNodeName, START_POSITION } from '../../../../src/core/model/batch.js'
 import type { PoolLimits } from '../../../../src/core/model/pool.js'
 import { aBatch, aBatchNode, aPod, aPool, aWorker, inGroup, OLD_IMAGE, someFacts } from '../../../support/builders.js'
 

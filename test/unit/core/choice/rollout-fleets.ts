@@ -1,13 +1,13 @@
 import fc from 'fast-check'
+import { type NextBatch, nextBatch } from '../../../../src/core/choice/next-batch.js'
+import type { RolloutFacts } from '../../../../src/core/choice/work.js'
 import {
   type Batch,
   type BatchNode,
   type Position,
   type RunningNode,
   START_POSITION,
-} from '../../../../src/core/choice/batch.js'
-import { type NextBatch, nextBatch } from '../../../../src/core/choice/next-batch.js'
-import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+} from '../../../../src/core/model/batch.js'
 import type { Marks } from '../../../../src/core/model/marks.js'
 import { NO_MARKS } from '../../../../src/core/model/marks.js'
 import type { Member } from '../../../../src/core/model/member.js'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { secondsUntilNextChoice } from '../../../../src/core/choice/free-slots.js'
 import { afterDrain, afterNode, ONE_SLOT, roundsOf } from '../../../../src/core/choice/slow-start.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { lacksRoom } from '../../../../src/core/workloads/new-pods.js'
 
 const EMPTY = { hasRunPods: false, withoutRoom: [] }

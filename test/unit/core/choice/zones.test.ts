@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { type RunningNode, START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
+import { type RunningNode, START_POSITION } from '../../../../src/core/model/batch.js'
 import { aPool, aWorker, inGroup, LARGE, OLD_IMAGE, OLD_KUBELET, onHost, someFacts } from '../../../support/builders.js'
 
 const inProgress = (...names: string[]): RunningNode[] =>

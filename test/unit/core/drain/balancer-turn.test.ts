@@ -3,7 +3,7 @@ import { type BalancerFacts, balancerTurn } from '../../../../src/core/drain/bal
 import { otherBalancedNodes, othersAmong, type Route } from '../../../../src/core/drain/routes.js'
 import { EXCLUDED } from '../../../../src/core/marks/exclusion.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { aNode, aPod, CORDONED_BY_US } from '../../../support/builders.js'
 
 const INGRESS = aPod({ uid: 'ingress' })

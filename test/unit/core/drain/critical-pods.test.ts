@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
+import { faultsOf } from '../../../../src/core/offer/faults.js'
 import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
 import { oldDamageOf } from '../../../../src/core/offer/offer-of-node.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
-import { faultsOf } from '../../../../src/core/safety/faults.js'
 import { aNode, aPod } from '../../../support/builders.js'
 
 const NOT_READY = { ready: false, controller: null }

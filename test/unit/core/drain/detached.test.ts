@@ -7,7 +7,7 @@ import {
   type PodChange,
   reattachChange,
 } from '../../../../src/core/drain/detached.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { aPod } from '../../../support/builders.js'
 
 const SYNC = 'argocd.argoproj.io/sync-options'

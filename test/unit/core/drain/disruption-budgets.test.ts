@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { batchNodeName } from '../../../../src/core/choice/batch.js'
 import {
   isHopeless,
   selectsPod,
@@ -9,7 +8,8 @@ import {
   withoutSharedBudgets,
 } from '../../../../src/core/drain/disruption-budgets.js'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
-import type { BudgetRecord, LabelSelector, PodRecord } from '../../../../src/core/pods.js'
+import { batchNodeName } from '../../../../src/core/model/batch.js'
+import type { BudgetRecord, LabelSelector, PodRecord } from '../../../../src/core/model/pods.js'
 import { aBatch, aPod, aWorker } from '../../../support/builders.js'
 
 const WEB: LabelSelector = { matchLabels: { app: 'web' }, matchExpressions: [] }

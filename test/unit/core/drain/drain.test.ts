@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type DrainFacts, daemonSetOf, type PodVerdict, podVerdict } from '../../../../src/core/drain/filters.js'
-import { type PodRecord, podName } from '../../../../src/core/pods.js'
-import type { DrainPolicy } from '../../../../src/core/spec.js'
+import { type PodRecord, podName } from '../../../../src/core/model/pods.js'
+import type { DrainPolicy } from '../../../../src/core/model/spec.js'
 import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
 
 const STRICT: DrainPolicy = { ...DRAIN_POLICY, emptyDir: 'refuse' }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { whoseTurn } from '../../../../src/core/drain/order.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
-import type { EvictionOrder, PodSelector } from '../../../../src/core/spec.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
+import type { EvictionOrder, PodSelector } from '../../../../src/core/model/spec.js'
 import { aPod } from '../../../support/builders.js'
 
 const NODE_CRITICAL = { priorityClass: 'system-node-critical', priority: 2_000_001_000 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { keyOf } from '../../../../src/core/change/machine-key.js'
 import { risen, sharedVolumes, turnOf } from '../../../../src/core/drain/pace.js'
+import { keyOf } from '../../../../src/core/model/machine-key.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
 import { aNode } from '../../../support/builders.js'
 import {

@@ -3,9 +3,9 @@ import { drainAdvice } from '../../../../src/core/drain/drain-advice.js'
 import { podVerdict, sortPods } from '../../../../src/core/drain/filters.js'
 import { phaseOf } from '../../../../src/core/drain/phase.js'
 import type { Standing } from '../../../../src/core/drain/standing.js'
-import type { BudgetRecord, PodRecord } from '../../../../src/core/pods.js'
-import { sayRemedies } from '../../../../src/core/remedies/remedy.js'
-import type { DrainPolicy } from '../../../../src/core/spec.js'
+import { sayRemedies } from '../../../../src/core/findings/remedy.js'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
+import type { DrainPolicy } from '../../../../src/core/model/spec.js'
 import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
 
 const FACTS = { daemonSets: new Set<string>(), silentSeconds: 0 }

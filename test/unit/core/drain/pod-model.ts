@@ -1,7 +1,7 @@
 import type { Step } from '../../../../src/activities/run/define-step.js'
 import { CLAIMS_MARK } from '../../../../src/core/drain/claims.js'
 import type { NodeChange, NodeRecord } from '../../../../src/core/model/node.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { PortError } from '../../../../src/ports/errors.js'
 import { aNode, aPod } from '../../../support/builders.js'
 import { WORKLOAD } from '../workloads/situations.js'

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { claimForce, podToForce } from '../../../../src/core/drain/force.js'
 import { type PodStanding, type Standing, sayWaits } from '../../../../src/core/drain/standing.js'
 import { attachmentsLeft, sayAttachment } from '../../../../src/core/drain/volumes.js'
-import type { Forced } from '../../../../src/core/record.js'
+import type { Forced } from '../../../../src/core/model/record.js'
 import { aPod } from '../../../support/builders.js'
 
 function standing(name: string, is: Standing, ageSeconds: number | null = 100): PodStanding {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { type DeploymentRecord, successorOf, whyNoSuccessor } from '../../../../src/core/drain/start-first.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { aPod } from '../../../support/builders.js'
 
 const WEB: DeploymentRecord = {

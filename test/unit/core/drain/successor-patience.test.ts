@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { patienceSeconds } from '../../../../src/core/drain/successor-patience.js'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { aPod } from '../../../support/builders.js'
 
 const ALL = { matchLabels: {}, matchExpressions: [] }

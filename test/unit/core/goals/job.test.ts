@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { toBatch } from '../../../../src/core/choice/next-batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
 import type { RolloutFacts, Work } from '../../../../src/core/choice/work.js'
@@ -7,12 +6,13 @@ import { sayFinding } from '../../../../src/core/findings/finding.js'
 import type { GoalFacts } from '../../../../src/core/goals/goal.js'
 import { assessJob, jobRefusals, jobWarnings } from '../../../../src/core/goals/job.js'
 import { withLimit } from '../../../../src/core/goals/selection.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import type { MachineType } from '../../../../src/core/model/machine.js'
 import { type Member, nameOf } from '../../../../src/core/model/member.js'
 import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
-import type { ClusterRecord, LastChange } from '../../../../src/core/record.js'
+import type { ClusterRecord, LastChange } from '../../../../src/core/model/record.js'
+import type { Job } from '../../../../src/core/model/spec.js'
 import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
-import type { Job } from '../../../../src/core/spec.js'
 import {
   aMachine,
   aNode,

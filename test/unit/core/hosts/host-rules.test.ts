@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest'
-import { type BatchNode, START_POSITION } from '../../../../src/core/choice/batch.js'
 import { countPools, nextBatch } from '../../../../src/core/choice/next-batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
+import { membership } from '../../../../src/core/cluster/membership.js'
 import { assessJob } from '../../../../src/core/goals/job.js'
 import { unknownHosts } from '../../../../src/core/hosts/host-problems.js'
-import { membership } from '../../../../src/core/membership.js'
+import { type BatchNode, START_POSITION } from '../../../../src/core/model/batch.js'
 import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
+import type { Job } from '../../../../src/core/model/spec.js'
 import { effectivePools, poolsInForce, withRolePools } from '../../../../src/core/pools/settings.js'
 import { whyUnhealthy } from '../../../../src/core/safety/health.js'
 import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
-import type { Job } from '../../../../src/core/spec.js'
 import {
   ACTED,
   aMachine,

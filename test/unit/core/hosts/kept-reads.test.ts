@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { type Change, newChange } from '../../../../src/core/change/change.js'
 import { type HostScope, keptReads, type SharedFacts } from '../../../../src/core/hosts/kept-reads.js'
+import { type Change, newChange } from '../../../../src/core/model/change.js'
 import type { HostFacts, Machine } from '../../../../src/core/model/machine.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import { ACTED, aMachine, aNode, FAILED, onHost } from '../../../support/builders.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { matchMachines } from '../../../../src/core/membership.js'
+import { matchMachines } from '../../../../src/core/cluster/membership.js'
 import { aMachine, aNode, onHost } from '../../../support/builders.js'
 
 /** Each Node and each host is `name` or `name=address`. */

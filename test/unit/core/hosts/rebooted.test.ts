@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { newChange } from '../../../../src/core/change/change.js'
-import { keyOf } from '../../../../src/core/change/machine-key.js'
-import { hasRebooted } from '../../../../src/core/change/reach.js'
+import { hasRebooted } from '../../../../src/core/cluster/reach.js'
+import { newChange } from '../../../../src/core/model/change.js'
+import { keyOf } from '../../../../src/core/model/machine-key.js'
 import { ACTED, aWorker, onHost } from '../../../support/builders.js'
 
 it.each([

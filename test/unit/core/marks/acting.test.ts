@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { How } from '../../../../src/core/choice/batch.js'
 import { removeActing, writeActing } from '../../../../src/core/marks/acting.js'
+import type { How } from '../../../../src/core/model/batch.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import {
   ACTED,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import type { How } from '../../../../src/core/choice/batch.js'
-import { ADDED_ANNOTATIONS, EXCLUDE_FROM_LOAD_BALANCERS } from '../../../../src/core/marks/additions.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
 import { cordon, cordonAgain } from '../../../../src/core/marks/cordon.js'
 import { undo } from '../../../../src/core/marks/undo.js'
+import type { How } from '../../../../src/core/model/batch.js'
 import type { Machine } from '../../../../src/core/model/machine.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../../../../src/core/model/node.js'
 import {
   aJob,
   aMachine,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Baseline } from '../../../../src/core/choice/batch.js'
 import { markFailed } from '../../../../src/core/marks/outcome.js'
+import type { Baseline } from '../../../../src/core/model/batch.js'
 import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import {

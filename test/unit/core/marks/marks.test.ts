@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS, EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../../src/core/marks/additions.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
 import {
   actingAnnotation,
   attemptAnnotation,
@@ -10,6 +10,7 @@ import {
 } from '../../../../src/core/marks/marks.js'
 import type { AttemptMark, Marks } from '../../../../src/core/model/marks.js'
 import { isMarked, NO_MARKS } from '../../../../src/core/model/marks.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../../src/core/model/node.js'
 import { parseMarks } from '../../../../src/providers/kubernetes/nodes/mark-data.js'
 import { aNode } from '../../../support/builders.js'
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { ADDED_ANNOTATIONS, EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE } from '../../../../src/core/marks/additions.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
 import { backToQuarantineChange, quarantine } from '../../../../src/core/marks/quarantine.js'
 import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS as EXCLUDE, type NodeRecord } from '../../../../src/core/model/node.js'
 import { ACTED, aNode, anAttempt, CORDONED_BY_OTHERS, CORDONED_BY_US, QUARANTINE } from '../../../support/builders.js'
 import { changed, changedBy } from './changed.js'
 

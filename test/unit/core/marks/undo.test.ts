@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Baseline, How } from '../../../../src/core/choice/batch.js'
 import { type Undo, undo, undoMachine } from '../../../../src/core/marks/undo.js'
+import type { Baseline, How } from '../../../../src/core/model/batch.js'
 import type { Machine } from '../../../../src/core/model/machine.js'
 import { type Marks, NO_MARKS } from '../../../../src/core/model/marks.js'
 import {

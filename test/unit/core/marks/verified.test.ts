@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { Baseline, How } from '../../../../src/core/choice/batch.js'
-import { ADDED_ANNOTATIONS, EXCLUDE_FROM_LOAD_BALANCERS } from '../../../../src/core/marks/additions.js'
+import { ADDED_ANNOTATIONS } from '../../../../src/core/marks/additions.js'
 import { keepCordoned, returnToService } from '../../../../src/core/marks/outcome.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
+import type { Baseline, How } from '../../../../src/core/model/batch.js'
+import { EXCLUDE_FROM_LOAD_BALANCERS, type NodeRecord } from '../../../../src/core/model/node.js'
 import {
   ACTED,
   aJob,

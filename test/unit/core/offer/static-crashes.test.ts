@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
+import type { Crash, PodRecord } from '../../../../src/core/model/pods.js'
 import { offerOf } from '../../../../src/core/offer/offer-of-node.js'
 import { crashingStaticPods } from '../../../../src/core/offer/static-crashes.js'
-import type { Crash, PodRecord } from '../../../../src/core/pods.js'
 import { timingOf } from '../../../../src/core/workloads/pod-health.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
 import { aMachine, aNode, aPod } from '../../../support/builders.js'

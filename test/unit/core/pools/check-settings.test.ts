@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
+import { cannotProve, checkSettings, type SettingsFacts } from '../../../../src/core/goals/check-settings.js'
 import type { Machine } from '../../../../src/core/model/machine.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import type { PoolSettings } from '../../../../src/core/model/pool.js'
-import { cannotProve, checkSettings, type SettingsFacts } from '../../../../src/core/pools/check-settings.js'
 import type { EffectivePool } from '../../../../src/core/pools/settings.js'
 import {
   aControl,

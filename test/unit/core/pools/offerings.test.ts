@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { offeringsToTry } from '../../../../src/core/choice/batch.js'
+import { offeringsToTry } from '../../../../src/core/model/batch.js'
 import { aBatchNode, aWorker, someSettings } from '../../../support/builders.js'
 
 describe('the offerings with which noderoll starts a machine', () => {

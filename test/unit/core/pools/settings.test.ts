@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { Machine } from '../../../../src/core/model/machine.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import { NO_SETTINGS, type PoolSettings, type PoolSpec } from '../../../../src/core/model/pool.js'
+import type { StoredPool } from '../../../../src/core/model/record.js'
 import { effectivePools, poolsInForce, poolsToStore, settingsOfToday } from '../../../../src/core/pools/settings.js'
-import type { StoredPool } from '../../../../src/core/record.js'
 import { aControl, aGroup, aMachine, aRecord, aWorker, someSettings } from '../../../support/builders.js'
 
 function asked(name: string, settings: Partial<PoolSettings> = {}, more: Partial<PoolSpec> = {}): PoolSpec {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { cannotLoseANode } from '../../../../src/core/cluster/quorum.js'
 import type { EtcdMember } from '../../../../src/core/model/etcd.js'
 import type { MachineType } from '../../../../src/core/model/machine.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import { stopsTheApi, withApiDowntime, wouldConsentHelp } from '../../../../src/core/safety/api-downtime.js'
 import { quorumHoldups } from '../../../../src/core/safety/preflight.js'
-import { cannotLoseANode } from '../../../../src/core/safety/quorum.js'
 import { aBatchNode, aControl, aNode, anEtcd, aVoter, etcdOf, several } from '../../../support/builders.js'
 
 const accepted = (members: readonly Member[]): readonly Member[] =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { whyNoQuorum } from '../../../../src/core/cluster/quorum.js'
 import { viewOf } from '../../../../src/core/safety/etcd-view.js'
-import { whyNoQuorum } from '../../../../src/core/safety/quorum.js'
 import { aVoter } from '../../../support/builders.js'
 
 describe('the etcd member list', () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import { firstHoldups } from '../../../../src/core/safety/first-preflight.js'
 import { aWorker, someFacts } from '../../../support/builders.js'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { BudgetRecord, PodRecord } from '../../../../src/core/pods.js'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
 import { type LockOutFacts, lockingPods, spareFor } from '../../../../src/core/safety/lock-out.js'
 import { namespaceBehind, type ServiceNames } from '../../../../src/core/safety/service-names.js'
 import { aNode, aPod } from '../../../support/builders.js'

@@ -1,4 +1,4 @@
-import type { Batch, RunningNode } from '../../../../src/core/choice/batch.js'
+import type { Batch, RunningNode } from '../../../../src/core/model/batch.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import { holdups, type PreflightFacts } from '../../../../src/core/safety/preflight.js'
 

@@ -1,8 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import type { EtcdMember, EtcdView } from '../../../../src/core/model/etcd.js'
-import type { Machine } from '../../../../src/core/model/machine.js'
-import type { Member } from '../../../../src/core/model/member.js'
-import type { NodeRecord } from '../../../../src/core/model/node.js'
 import {
   cannotLoseANode,
   expectedVoters,
@@ -10,7 +6,11 @@ import {
   unsettled,
   whyDown,
   whyNoQuorum,
-} from '../../../../src/core/safety/quorum.js'
+} from '../../../../src/core/cluster/quorum.js'
+import type { EtcdMember, EtcdView } from '../../../../src/core/model/etcd.js'
+import type { Machine } from '../../../../src/core/model/machine.js'
+import type { Member } from '../../../../src/core/model/member.js'
+import type { NodeRecord } from '../../../../src/core/model/node.js'
 import { aControl, aMachine, aNode, anEtcd, aVoter, aWorker, etcdOf, several } from '../../../support/builders.js'
 
 const DOWN: Record<string, Partial<EtcdMember>> = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ClusterRecord } from '../../../../src/core/record.js'
+import type { ClusterRecord } from '../../../../src/core/model/record.js'
 import {
   endRecord,
   isUnfinished,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import type { Size } from '../../../../src/core/model/machine.js'
 import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
+import { cpuWarnings, whyOldSize } from '../../../../src/core/offer/reported-size.js'
 import { whyUnfitForPods } from '../../../../src/core/safety/fit-for-pods.js'
-import { cpuWarnings, whyOldSize } from '../../../../src/core/safety/reported-size.js'
 import { aMachine, aNode } from '../../../support/builders.js'
 
 it.each([

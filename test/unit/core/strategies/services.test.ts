@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { START_POSITION } from '../../../../src/core/choice/batch.js'
 import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import { undoMachine } from '../../../../src/core/marks/undo.js'
+import { START_POSITION } from '../../../../src/core/model/batch.js'
 import type { HostFacts, Machine, MachineType } from '../../../../src/core/model/machine.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import { holdups } from '../../../../src/core/safety/preflight.js'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { newChange } from '../../../../src/core/change/change.js'
-import { keyOf } from '../../../../src/core/change/machine-key.js'
+import { newChange } from '../../../../src/core/model/change.js'
+import { keyOf } from '../../../../src/core/model/machine-key.js'
 import {
   afterAcceptance,
   afterLook,

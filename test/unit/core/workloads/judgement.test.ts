@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
-import { skipRemedies } from '../../../../src/core/remedies/for-workloads.js'
+import { skipRemedies } from '../../../../src/core/workloads/skip-remedies.js'
 import { unchangedNodes } from '../../../../src/core/workloads/surroundings.js'
 import { aNode } from '../../../support/builders.js'
 import {

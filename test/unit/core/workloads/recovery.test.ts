@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { PodRecord } from '../../../../src/core/pods.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { EMPTY_LEDGER, withChange, withDisturbed, withRecovered } from '../../../../src/core/workloads/ledger.js'
 import { provesNode } from '../../../../src/core/workloads/new-pods.js'
 import { workloadOf } from '../../../../src/core/workloads/workload.js'

@@ -1,4 +1,4 @@
-import type { BudgetRecord, PodRecord } from '../../../../src/core/pods.js'
+import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
 import { countOf } from '../../../../src/core/workloads/count.js'
 import { judge } from '../../../../src/core/workloads/judgement.js'
 import { type Past, WHOLE } from '../../../../src/core/workloads/past.js'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { RunningNode } from '../../../../../src/core/choice/batch.js'
 import type { RolloutFacts } from '../../../../../src/core/choice/work.js'
+import type { RunningNode } from '../../../../../src/core/model/batch.js'
 import type { Machine } from '../../../../../src/core/model/machine.js'
 import type { Member } from '../../../../../src/core/model/member.js'
 import { aPool, aWorker, CORDONED_BY_US, inGroup, OLD_IMAGE, several, someFacts } from '../../../../support/builders.js'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { GroupRecord } from '../../../../../src/core/record.js'
+import type { GroupRecord } from '../../../../../src/core/model/record.js'
 import {
   type GroupState,
   newGroupRecord,

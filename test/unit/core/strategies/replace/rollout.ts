@@ -1,4 +1,4 @@
-import type { GroupRecord } from '../../../../../src/core/record.js'
+import type { GroupRecord } from '../../../../../src/core/model/record.js'
 import { withoutWrite, withRemoval } from '../../../../../src/core/strategies/replace/group-record.js'
 import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.js'
 import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.js'

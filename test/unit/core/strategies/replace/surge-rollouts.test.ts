@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { Member } from '../../../../../src/core/model/member.js'
-import type { GroupRecord } from '../../../../../src/core/record.js'
+import type { GroupRecord } from '../../../../../src/core/model/record.js'
 import { withRemoval } from '../../../../../src/core/strategies/replace/group-record.js'
 import { nextCapacity } from '../../../../../src/core/strategies/replace/next-capacity.js'
 import { nextReplacements } from '../../../../../src/core/strategies/replace/next-replacements.js'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type Member, nameOf } from '../../../../../src/core/model/member.js'
-import type { GroupRecord } from '../../../../../src/core/record.js'
+import type { GroupRecord } from '../../../../../src/core/model/record.js'
 import { surplusOf } from '../../../../../src/core/strategies/replace/surplus.js'
 import { aWorker, several } from '../../../../support/builders.js'
 import { CORDONED, NOT_READY } from './replace-pools.js'

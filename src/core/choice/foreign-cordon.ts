@@ -1,0 +1,53 @@
+import { selectsPod } from '../drain/filters.js'
+import { toleratesCordon } from '../drain/returning.js'
+import { asReturned, tiedPods } from '../drain/ties.js'
+import { type Finding, warning, withRemedies } from '../findings/finding.js'
+import type { Remedy } from '../findings/remedy.js'
+import { isMarked } from '../model/marks.js'
+import { isOutOfDate, type Member, nameOf } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
+import { type PodRecord, podName } from '../model/pods.js'
+import { isIncluded, type RolloutSpec } from '../model/spec.js'
+import { isWatched } from '../offer/offer-of-node.js'
+import { isToDelete } from '../strategies/rules.js'
+import { isServing, workloadPolicy } from '../workloads/workload.js'
+
+/** True if the rollout would drain this node, and then leave it with the cordon of another client. */
+export function staysCordoned(member: Member, only: RolloutSpec['only']): boolean {
+  const { node, need } = member
+  if (node?.ready !== 'ready' || !node.unschedulable || isMarked(node.marks) || node.announcedBy) return false
+  return isIncluded(only, member) && isOutOfDate(member) && need.drains && !isToDelete({ ...need, how: 'roll' })
+}
+
+/** Returns why a node that stays cordoned must keep these pods, or null if they can all run elsewhere. */
+export function whyKeepsPods(
+  pods: readonly PodRecord[],
+  nodes: readonly NodeRecord[],
+  spec: Partial<Pick<RolloutSpec, 'drain' | 'workloads'>>,
+): string | null {
+  const staysDown = (pod: PodRecord): boolean =>
+    isServing(pod) &&
+    !toleratesCordon(pod) &&
+    isWatched(pod, workloadPolicy(spec)) &&
+    !spec.drain?.skip.some((selector) => selectsPod(selector, pod))
+  const pod = tiedPods(pods, nodes.map(asReturned)).find(staysDown)
+  return pod
+    ? `another client has cordoned it, and pod ${podName(pod)} can run on no other node, so the pod would stay down`
+    : null
+}
+
+/** Returns the way out for a node that `whyKeepsPods` keeps out of the rollout. Empty for all other nodes. */
+export function cordonRemedies({ keepsTiedPod, node }: Member): Remedy[] {
+  if (node === null || !keepsTiedPod) return []
+  return [
+    { kind: 'repair', text: 'uncordon the node before the next rollout', command: ['kubectl', 'uncordon', node.name] },
+  ]
+}
+
+export function* cordonWarnings(members: readonly Member[]): Iterable<Finding> {
+  for (const member of members) {
+    const [name, remedies] = [nameOf(member), cordonRemedies(member)]
+    if (remedies.length > 0)
+      yield withRemedies(warning('cordonedWithTiedPod', name, `noderoll skips ${name}: ${member.whySkipped}`), remedies)
+  }
+}

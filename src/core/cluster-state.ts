@@ -1,8 +1,0 @@
-import { sayNames } from './progress.js'
-import type { ClusterState } from './record.js'
-
-/** Completes "the cluster …". The stored word `Running` would suggest that a rollout runs. */
-export function sayState(state: ClusterState, names: readonly string[] = []): string {
-  if (state === 'Alert') return `needs attention${names.length === 0 ? '' : `: ${sayNames(names)}`}`
-  return state === 'Running' ? 'is healthy' : 'is being changed'
-}

@@ -1,0 +1,39 @@
+// Nodes and machines must match (CKS-00). But a dead one that the operator has given up must not block the others.
+
+import { type Inventory, inUnknownGroups } from '../hosts/inventory.js'
+import type { Machine } from '../model/machine.js'
+import { keyOf } from '../model/machine-key.js'
+import type { NodeRecord } from '../model/node.js'
+import type { ClusterRecord } from '../model/record.js'
+import type { Job } from '../model/spec.js'
+import type { Membership } from './membership.js'
+
+/** Returns the ids of the machines that are skipped, or accepted as dead. They need no Node. */
+export function givenUpMachines(
+  machines: readonly Machine[],
+  { deadMachines }: ClusterRecord,
+  { skipNodes }: Job = {},
+): string[] {
+  return machines.flatMap(({ id, name }) => (skipNodes?.includes(name) || deadMachines?.includes(keyOf(id)) ? id : []))
+}
+
+/** A skipped Node that is not Ready needs no machine, nor does one in an unknown group. They are then in no pool. */
+export function withoutGivenUpNodes(
+  found: Membership,
+  nodes: readonly NodeRecord[],
+  job: Job = {},
+  inventory?: Inventory,
+): Membership {
+  const refused = new Set(found.problems.flatMap(({ of }) => (of?.kind === 'node' ? of.name : [])))
+  const unmatched = nodes.filter((node) => refused.has(node.name) && !found.members.some((one) => one.node === node))
+  const unknown = inUnknownGroups(inventory, unmatched)
+  const givenUp = unmatched.filter(
+    (node) =>
+      unknown.includes(node) || (node.ready !== 'ready' && (node.isExcluded || job.skipNodes?.includes(node.name))),
+  )
+  return {
+    ...found,
+    outsiders: [...found.outsiders, ...givenUp],
+    problems: found.problems.filter(({ of }) => !(of?.kind === 'node' && givenUp.some(({ name }) => name === of.name))),
+  }
+}

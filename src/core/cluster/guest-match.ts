@@ -1,0 +1,27 @@
+import type { Machine } from '../model/machine.js'
+import type { NodeRecord } from '../model/node.js'
+
+/** k3s and RKE2 write such a providerID if the cluster has no cloud controller. It only repeats the name of the Node. */
+const NO_CLOUD = /^(k3s|rke2):\/\//
+
+/** Returns the providerID if it names a machine at a cloud provider. */
+export function cloudIdOf({ providerId }: Pick<NodeRecord, 'providerId'>): string | null {
+  return providerId === null || NO_CLOUD.test(providerId) ? null : providerId
+}
+
+/** Returns a function that finds the machines of a Node by `Machine.guest`. */
+export function matchGuests<M extends Pick<Machine, 'guest'>>(machines: readonly M[]): (node: NodeRecord) => M[] {
+  const [byHostName, byUuid] = [new Map<string, M[]>(), new Map<string, M[]>()]
+  for (const machine of machines) {
+    if (machine.guest === undefined) continue
+    const { hostName, systemUuids } = machine.guest
+    if (hostName !== undefined) byHostName.set(hostName, [...(byHostName.get(hostName) ?? []), machine])
+    for (const uuid of new Set(systemUuids)) byUuid.set(uuid, [...(byUuid.get(uuid) ?? []), machine])
+  }
+  return (node) => {
+    // A Node can have any name, and the machines of another cluster can have the same names.
+    const found =
+      (node.systemUuid === null ? byHostName.get(node.name) : byUuid.get(node.systemUuid.toLowerCase())) ?? []
+    return found.filter(({ guest }) => cloudIdOf(node) === null || guest?.hostName === undefined)
+  }
+}

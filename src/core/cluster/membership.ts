@@ -1,0 +1,240 @@
+import { matchHosts } from '../hosts/match-hosts.js'
+import { type Machine, type MachineType, sayPower, TYPE_ORDER } from '../model/machine.js'
+import type { ClusterNodes, PooledMachine } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
+import type { Selector } from '../model/pool.js'
+import type { CommonProblem, Problem } from '../model/problem.js'
+import { matchGuests } from './guest-match.js'
+import { byName } from './order.js'
+import { isDedicatedEtcd } from './quorum.js'
+
+/** The fields of a pool that decide which nodes belong to it. */
+export interface PoolSelection {
+  readonly name: string
+  readonly type: MachineType
+  readonly select: Selector
+}
+
+export interface Membership extends ClusterNodes<PooledMachine> {
+  /** Machines without a Node and without a pool. noderoll does not change them, but lists them in the plan. */
+  readonly unclaimed: readonly Machine[]
+  /** All reasons why noderoll must not change this cluster (CKS-00). */
+  readonly problems: readonly CommonProblem[]
+}
+
+/**
+ * Assigns machines and nodes to pools (CKS-00). `added`: ids of noderoll's new machines, which may lack a Node.
+ * `poolsOfGroups` names the pool of a group in which no machine has a Node. `touched` names the pool of each machine
+ * that an open change has reached. Such a machine stays in its pool, even if its Node is deleted.
+ */
+export function membership(
+  pools: readonly PoolSelection[],
+  nodes: readonly NodeRecord[],
+  machines: readonly Machine[],
+  added: ReadonlySet<string> = new Set(),
+  poolsOfGroups: ReadonlyMap<string, string> = new Map(),
+  touched: ReadonlyMap<string, string> = new Map(),
+): Membership {
+  const problems: CommonProblem[] = restBesideOthers(pools)
+  const members: PooledMachine[] = []
+  const outsiders: NodeRecord[] = []
+  const unclaimed: Machine[] = []
+  const withNode = machines.filter(({ host }) => host === undefined || host.role === 'worker')
+  const matches = matchMachines(nodes, withNode)
+  const nodesOn = nodesByMachine(matches)
+  const ofServers = nodesOfServers(nodes, machines, matches)
+  const onServers = new Set(ofServers.values())
+  const hasHosts = machines.some(({ host }) => host !== undefined)
+
+  for (const node of nodes.filter((one) => !onServers.has(one)).sort(byName)) {
+    const itsMachines = matches.get(node.name) ?? []
+    // After the deletion of its machine, the Node remains until the cloud controller deletes it.
+    if (itsMachines.length === 0 && node.marks.acting?.act === 'delete') continue
+    const owners = poolsOf(node, itsMachines, pools)
+    const [owner] = owners
+    const [machine] = itsMachines
+    const about = { where: `node ${node.name}`, of: { kind: 'node', name: node.name } } as const
+    if (owner === undefined) outsiders.push(node)
+    else if (owners.length > 1) {
+      const what = `is in ${owners.length} pools: ${owners.map(({ name }) => name).join(', ')}`
+      problems.push({ ...about, what, fix: 'change the selectors so that only one pool selects this node' })
+    } else {
+      problems.push(...faultsOf(node, owner, itsMachines, nodesOn, hasHosts).map((fault) => ({ ...about, ...fault })))
+      if (machine !== undefined && itsMachines.length === 1)
+        members.push({ pool: owner.name, type: owner.type, machine, node })
+    }
+  }
+
+  const rest = pools.find(({ select }) => select.kind === 'rest')
+  // While the provider deletes a machine, Kubernetes can delete its Node before the machine disappears.
+  const mayLackNode = ({ id, group, operation, host }: Machine) =>
+    added.has(id) || (group !== undefined && operation !== null) || (host !== undefined && host.role !== 'worker')
+  for (const machine of machines.filter(({ id }) => !nodesOn.has(id)).sort(byName)) {
+    const named =
+      pools.find(({ name }) => name === machine.host?.role) ??
+      pools.find(({ select }) => select.kind === 'machines' && select.names.includes(machine.name))
+    if (named === undefined && machine.externalEtcd?.includes(machine.name)) {
+      if (machine.power === 'stopped') unclaimed.push(machine)
+      continue
+    }
+    if (named === undefined && machine.mayBeForeign && !touched.has(machine.id)) {
+      unclaimed.push(machine)
+      continue
+    }
+    const sibling = members.find(
+      (member) => machine.group !== undefined && member.machine.group?.id === machine.group.id,
+    )
+    // If no machine of a group has a Node, the group may belong to another cluster. So this group is in no pool.
+    const ofGroup = sibling?.pool ?? poolsOfGroups.get(machine.group?.id ?? '')
+    const ofChange = pools.find(({ name }) => name === touched.get(machine.id))
+    const pool =
+      named ?? (machine.group === undefined ? (ofChange ?? rest) : pools.find(({ name }) => name === ofGroup))
+    // An etcd machine needs no Node, and Kubernetes can delete the Node of a stopped machine.
+    if (named?.type !== 'etcd' && machine.power !== 'stopped' && !mayLackNode(machine)) {
+      problems.push({
+        where: `machine ${machine.name}`,
+        of: { kind: 'machine', name: machine.name },
+        ...(ofGroup !== undefined && { mayBeJoining: true }),
+        what: `has no Node in the cluster, ${machine.power === 'unknown' ? 'and' : 'but'} ${sayPower('it', machine)}`,
+        fix:
+          machine.group !== undefined && ofGroup === undefined
+            ? `wait until the machine joins the cluster. If scale set ${machine.group.id} belongs to no pool, list the other scale sets in machines.scaleSets`
+            : 'wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool. If it is dead, save its data and remove it, or skip it with --skip-node (skipNodes)',
+      })
+    } else if (pool === undefined) unclaimed.push(machine)
+    else members.push({ pool: pool.name, type: pool.type, machine, node: ofServers.get(machine.id) ?? null })
+  }
+  problems.push(...missingEtcd(pools, machines))
+  return { members, outsiders, unclaimed, problems }
+}
+
+/** Finds the Nodes of hosts that lack the role `worker`, by machine id. The last role of a host gets its Node. */
+function nodesOfServers(
+  nodes: readonly NodeRecord[],
+  machines: readonly Machine[],
+  ofWorkers: ReadonlyMap<string, readonly Machine[]>,
+): Map<string, NodeRecord> {
+  const lastRoles = new Map<string, Machine>()
+  for (const role of TYPE_ORDER)
+    for (const machine of machines) if (machine.host?.role === role) lastRoles.set(machine.name, machine)
+  const free = nodes.filter(({ name }) => ofWorkers.get(name)?.length === 0)
+  const matches = matchHosts(
+    free,
+    [...lastRoles.values()].filter(({ host }) => host?.role !== 'worker'),
+  )
+  return new Map(free.flatMap((node) => (matches.get(node.name) ?? []).map(({ id }) => [id, node] as const)))
+}
+
+/** A worker pool without a selector contains all workers, so it must be the only worker pool (CKS-00). */
+function restBesideOthers(pools: readonly PoolSelection[]): Problem[] {
+  const workers = pools.filter((pool) => pool.type === 'worker')
+  if (workers.length === 1) return []
+  return workers
+    .filter(({ select }) => select.kind === 'rest')
+    .map((pool) => {
+      const others = workers.filter((other) => other !== pool).map(({ name }) => name)
+      const what = `is missing, but required because there are other worker pools: ${others.join(', ')}`
+      const fix =
+        'write select.labels with labels that only the nodes of this pool have, or list the other pools in removePools'
+      return { where: `pools.${pool.name}.select`, what, fix }
+    })
+}
+
+type Fault = Pick<CommonProblem, 'what' | 'common' | 'fix'>
+
+function faultsOf(
+  node: NodeRecord,
+  owner: PoolSelection,
+  machines: readonly Machine[],
+  nodesOn: ReadonlyMap<string, readonly string[]>,
+  hasHosts: boolean,
+): Fault[] {
+  const [machine] = machines
+  const ifDead = node.ready === 'ready' ? '' : '. If its machine no longer exists, remove it with kubectl delete node'
+  if (machine === undefined && hasHosts)
+    return [
+      { what: 'has no host in the spec or the inventory', fix: `add its host, with the name of the Node${ifDead}` },
+    ]
+  const faults = machine?.host === undefined ? wrongRole(node, owner) : []
+  const providerId = `(providerID ${node.providerId ?? 'missing'})`
+  if (machine === undefined || machines.length > 1) {
+    const count = machine === undefined ? 'no machine' : `${machines.length} machines`
+    const fix = `check the provider options of the spec and the providerID of the node${machine ? '' : ifDead}`
+    const common = `has ${count} at the provider`
+    return [...faults, { what: `${common} ${providerId}`, common, fix }]
+  }
+  // If two Nodes have the same machine, one is outdated. Refuse both, so that the machine is not stopped twice.
+  const twins = nodesOn.get(machine.id)?.filter((name) => name !== node.name) ?? []
+  if (twins.length === 0) return faults
+  const what = `has the same machine as ${twins.join(', ')} ${providerId}`
+  return [...faults, { what, fix: 'delete the outdated Node' }]
+}
+
+/** Refuses a node in a pool of the wrong type. Otherwise, noderoll would skip checks that the node's role needs. */
+function wrongRole(node: NodeRecord, { name, type }: PoolSelection): Fault[] {
+  if (type !== 'etcd' && isDedicatedEtcd(node)) {
+    const fix = `exclude the node from the selector of pool ${name}; to roll the node, add its machine to select.machines of an etcd pool`
+    return [{ what: `is a dedicated etcd node, but pool ${name} has the type ${type}`, fix }]
+  }
+  if (node.controlPlane === (type === 'control')) return []
+  const what = node.controlPlane
+    ? `is a control-plane node, but pool ${name} has the type ${type}`
+    : `has no control-plane role, but pool ${name} has the type control`
+  return [{ what, fix: `correct the type or the selector of pool ${name}` }]
+}
+
+function nodesByMachine(matches: ReadonlyMap<string, readonly Machine[]>): Map<string, string[]> {
+  const names = new Map<string, string[]>()
+  for (const [name, machines] of matches) for (const { id } of machines) names.set(id, [...(names.get(id) ?? []), name])
+  return names
+}
+
+function missingEtcd(pools: readonly PoolSelection[], machines: readonly Machine[]): Problem[] {
+  return pools.flatMap(({ name: pool, type, select }) => {
+    if (type !== 'etcd' || select.kind !== 'machines') return []
+    return select.names
+      .filter((name) => !machines.some((machine) => machine.name === name))
+      .map((name) => ({
+        where: `pools.${pool}.select.machines`,
+        what: `contains ${name}, but the provider does not list this machine`,
+        fix: 'correct the name',
+      }))
+  })
+}
+
+function poolsOf(node: NodeRecord, machines: readonly Machine[], pools: readonly PoolSelection[]): PoolSelection[] {
+  const selecting = pools.filter((pool) => selects(pool.select, node, machines))
+  if (selecting.length > 0) return selecting
+  // A pool without a selector contains only workers, never control-plane or etcd nodes.
+  const isWorker = machines[0]?.host?.role === 'worker' || (!node.controlPlane && !node.etcdRole)
+  return isWorker ? pools.filter((pool) => pool.select.kind === 'rest') : []
+}
+
+function selects(select: Selector, node: NodeRecord, machines: readonly Machine[]): boolean {
+  if (select.kind === 'controlPlaneRole') return node.controlPlane
+  if (select.kind === 'labels') return Object.entries(select.labels).every(([key, value]) => node.labels[key] === value)
+  return select.kind === 'machines' && machines.some(({ name }) => select.names.includes(name))
+}
+
+/** Finds the machines of each node by providerID, or by name if a providerID is missing (CKS-00, B22). */
+export function matchMachines(nodes: readonly NodeRecord[], machines: readonly Machine[]): Map<string, Machine[]> {
+  const byProviderId = new Map<string, Machine[]>()
+  const byMachineName = new Map<string, Machine[]>()
+  for (const machine of machines) {
+    const { name, providerId } = machine
+    // A VM with the name of a Node can be another VM. Its system UUID decides.
+    if (providerId === null && machine.guest !== undefined) continue
+    // Azure sometimes returns the same id with different upper-case and lower-case letters (B22).
+    const key = providerId?.toLowerCase() ?? name
+    const map = providerId === null ? byMachineName : byProviderId
+    map.set(key, [...(map.get(key) ?? []), machine])
+  }
+  const hosts = matchHosts(nodes, machines)
+  const guestsOf = matchGuests(machines)
+  const machinesOf = (node: NodeRecord) =>
+    (node.providerId === null ? undefined : byProviderId.get(node.providerId.toLowerCase())) ??
+    byMachineName.get(node.name) ??
+    hosts.get(node.name) ??
+    guestsOf(node)
+  return new Map(nodes.map((node) => [node.name, machinesOf(node)]))
+}

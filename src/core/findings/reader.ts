@@ -1,0 +1,100 @@
+import type { Hold } from '../model/hold.js'
+import { inShell } from '../text/shell-word.js'
+import { type Fields, mergedFields } from './further-fields.js'
+
+/** Stands in each advised command that needs the spec, until somebody who knows the file prints the command. */
+export const SPEC_OPTION = '--file SPEC'
+
+/** The tools of the person who reads some advice. A notification can have readers of both kinds. */
+export interface Reader {
+  readonly noderoll?: NoderollUser
+  readonly temporal?: TemporalUser
+}
+
+export interface NoderollUser {
+  /** The words that name the spec: none for the default file. Missing if the file is unknown. */
+  readonly file?: readonly string[] | undefined
+  /** The options that lead to Temporal. */
+  readonly connection?: readonly string[]
+  /** The options for the worker that a command brings. `start` takes none of them. */
+  readonly ownWorker?: readonly string[]
+}
+
+export interface TemporalUser {
+  readonly cluster: string
+  readonly namespace: string
+  readonly taskQueue: string
+  /** The workflow that gives the advice. */
+  readonly workflowId: string
+  /** Its second input, which each further workflow needs too. */
+  readonly fields?: Fields
+}
+
+export const ANY_NODEROLL_USER: Reader = { noderoll: {} }
+
+/** A workflow that takes the same spec, with these further fields. */
+export interface WorkflowCall {
+  readonly type: 'clusterRollout' | 'acceptFailure' | 'releaseCluster'
+  readonly fields?: Fields
+}
+
+export function sayCommand(command: readonly string[]): string {
+  return command.map(inShell).join(' ')
+}
+
+/** Adds the user's spec and options to a command of noderoll. */
+export function noderollCommand(command: readonly string[], user: NoderollUser): string {
+  const { file, connection = [], ownWorker = [] } = user
+  const words = [...command]
+  const at = words.indexOf('--file')
+  if (file !== undefined) words.splice(at === -1 ? words.length : at, 2, ...file)
+  return sayCommand([...words, ...connection, ...(words[1] === 'start' ? [] : ownWorker)])
+}
+
+/** Does the same for the commands in sentences, such as a stored error. */
+export function withSpec(text: string, { file, connection = [], ownWorker = [] }: NoderollUser): string {
+  if (file === undefined) return text
+  return text
+    .split(` ${SPEC_OPTION}`)
+    .join([...file, ...connection, ...ownWorker].map((word) => ` ${inShell(word)}`).join(''))
+}
+
+export function temporalCommand({ type, fields = {} }: WorkflowCall, user: TemporalUser): string {
+  const isRollout = type === 'clusterRollout'
+  const id = isRollout ? ['--workflow-id', `cluster-rollout/${user.cluster}`, '--fail-existing'] : []
+  const words = [
+    isRollout ? 'start' : 'execute',
+    '--type',
+    type,
+    ...namespaceOf(user),
+    '--task-queue',
+    user.taskQueue,
+    ...id,
+  ]
+  const second = JSON.stringify(mergedFields(user.fields ?? {}, fields))
+  const input =
+    second === '{}' ? '--input-file rollout.json' : `--input "$(cat rollout.json)" --input ${inShell(second)}`
+  return `temporal workflow ${sayCommand(words)} ${input}`
+}
+
+/** Returns the command that ends a hold, once for each tool of the reader. */
+export function holdCommands({ kind, command, stage }: Hold, { noderoll, temporal }: Reader): string[] {
+  if (command === null) return []
+  const message =
+    kind === 'approval'
+      ? ['update', 'execute', '--name', 'approve', '--input', JSON.stringify({ stage, by: 'NAME' })]
+      : ['signal', '--name', kind === 'pause' ? 'resume' : 'cancel']
+  const stock = temporal && [
+    'temporal',
+    'workflow',
+    ...message,
+    ...namespaceOf(temporal),
+    '--workflow-id',
+    temporal.workflowId,
+  ]
+  return [...(noderoll ? [command] : []), ...(stock ? [sayCommand(stock)] : [])]
+}
+
+function namespaceOf({ namespace }: TemporalUser): string[] {
+  return namespace === 'default' ? [] : ['--namespace', namespace]
+}

@@ -1,0 +1,19 @@
+import { type MarkAfterDrain, returningOf, withLastEvictions } from '../drain/returning.js'
+import type { NodeChange, NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../model/pods.js'
+import { attemptAnnotation, MARK_KEYS } from './marks.js'
+
+/** noderoll cannot read a much longer annotation. */
+const LONGEST_MARK = 7_000
+
+/** Records that these pods are the last ones of their controllers that the batch evicts from the node. */
+export function lastEvictionsChange(
+  { marks: { attempt } }: NodeRecord,
+  token: string,
+  pods: readonly PodRecord[],
+): NodeChange | null {
+  if (attempt?.token !== token) return null
+  const next: MarkAfterDrain = { ...attempt, returning: withLastEvictions(returningOf(attempt), pods) }
+  const mark = attemptAnnotation(next)
+  return mark.length > LONGEST_MARK ? null : { annotations: { [MARK_KEYS.attempt]: mark } }
+}

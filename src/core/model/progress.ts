@@ -1,0 +1,108 @@
+import type { FleetView, PoolCounts, Skip } from './batch.js'
+import type { ChangeDescription } from './description.js'
+import type { Hold } from './hold.js'
+
+export type NodeStep =
+  | 'waiting'
+  | 'addMachine'
+  | 'cordon'
+  | 'hook'
+  | 'drain'
+  | 'drained'
+  | 'stop'
+  | 'resize'
+  | 'start'
+  | 'restore'
+  | 'removeMachine'
+  | 'update'
+  | 'task'
+  | 'reboot'
+  | 'verify'
+  | 'uncordon'
+  | 'done'
+  | 'putBack'
+  | 'left'
+  | 'quarantined'
+  | 'failed'
+
+export interface NodeProgress {
+  readonly node: string
+  readonly pool: string
+  readonly step: NodeStep
+  /** Start of the step as ISO time (workflow clock). */
+  readonly since: string
+  /** What the current step waits for, as last reported by its activity. */
+  readonly waitsFor: readonly string[]
+}
+
+export interface LoggedStep {
+  /** Counts the steps of all nodes of a rollout, from 1. */
+  readonly number: number
+  readonly node: string
+  readonly step: NodeStep
+  readonly at: string
+}
+
+/** The steps that nodes have begun, in their order. Polling alone would miss the short ones. */
+export interface StepLog {
+  /** When the progress last changed, by the same clock as the steps. */
+  readonly at: string
+  readonly steps: readonly LoggedStep[]
+  /** The number of the last step, if a reset has taken the log back before `stepsAfter`. */
+  readonly resetTo?: number
+}
+
+export interface ProgressRequest {
+  /** Adds `log` to the progress, with the steps after this number. */
+  readonly stepsAfter?: number | undefined
+}
+
+export type Phase = 'starting' | 'waiting' | 'paused' | 'rolling' | 'releasing' | 'ended'
+
+/** The result of the query `progress`. Each list has at most 100 entries. */
+export interface Progress {
+  readonly cluster: string
+  /** What the rollout does. Missing until it has a plan, and for older noderoll versions. */
+  readonly change?: ChangeDescription
+  /** Only if the query has asked for it. Older noderoll versions do not set this field. */
+  readonly log?: StepLog
+  readonly phase: Phase
+  /** Set in the phase `ended`. Missing for older noderoll versions. */
+  readonly outcome?: 'done' | 'stored' | 'cancelled' | 'failed' | undefined
+  readonly paused: boolean
+  readonly cancelRequested: 'no' | 'betweenBatches' | 'now'
+  /** The most recently started batch. */
+  readonly batch: { readonly number: number; readonly pool: string; readonly recovery: boolean } | null
+  /** All nodes in progress, and the nodes that have finished since the last batch started. */
+  readonly nodes: readonly NodeProgress[]
+  readonly pools: readonly PoolCounts[]
+  readonly done: { readonly count: number; readonly names: readonly string[] }
+  /** How many nodes have not begun. Missing for older noderoll versions. */
+  readonly toGo?: number | undefined
+  readonly skipped: readonly Skip[]
+  /** Warnings of the plan, for example that noderoll reduced `maxUnavailable`. */
+  readonly notes: readonly string[]
+  /** What the whole rollout waits for, for example the preflight or the end of a pause. */
+  readonly waitsFor: readonly string[]
+  /** Missing or null if nothing holds the rollout. `waitsFor` contains the same as a sentence. */
+  readonly hold?: Hold | null
+  readonly startedAt: string
+  /** Estimated end as ISO time, from the average time per node. Null until the first node is done. */
+  readonly expectedEnd: string | null
+  readonly lastError: string | null
+}
+
+export function skippedIn({ skipped, skippedCount }: FleetView): number {
+  return skippedCount ?? skipped.length
+}
+
+export function isEnded(step: NodeStep): boolean {
+  return ['done', 'putBack', 'left', 'quarantined', 'failed'].includes(step)
+}
+
+/** Estimates the end of the rollout from the average time per node. Returns null until the first node is done. */
+export function expectedEnd(startedAtMs: number, nowMs: number, doneNodes: number, leftNodes: number): string | null {
+  if (doneNodes === 0) return null
+  const perNode = (nowMs - startedAtMs) / doneNodes
+  return new Date(nowMs + perNode * leftNodes).toISOString()
+}

@@ -1,0 +1,45 @@
+import { leftToRoll, type PoolCounts } from '../model/batch.js'
+import { isEnded, type NodeStep, type Progress } from '../model/progress.js'
+import { counted } from '../text/lists.js'
+
+/** Step names that operators see. A step without an entry appears with its identifier. */
+export const STEP_WORDS: Partial<Record<NodeStep, string>> = {
+  putBack: 'restored',
+  left: 'not changed',
+  addMachine: 'add machine',
+  removeMachine: 'delete machine',
+  update: 'update services',
+}
+
+/** Summarizes the progress, for example `rolling worker, 10 nodes in progress, 30 done, 260 to go`. */
+export function headline(progress: Progress, hasBars = false): string {
+  const { batch, cancelRequested, done, nodes, paused, phase, pools } = progress
+  const isEnding = phase === 'releasing' || phase === 'ended'
+  const running = isEnding ? 0 : nodes.filter(({ step }) => !isEnded(step)).length
+  const where = batch === null || phase !== 'rolling' ? '' : ` ${batch.pool}${batch.recovery ? ' (recovery)' : ''}`
+  return [
+    `${progress.outcome ?? phase}${where}`,
+    ...(running === 0 ? [] : [`${counted(running, 'node')} in progress`]),
+    // The bars also count the nodes of earlier attempts, so a second number would contradict them.
+    ...(hasBars ? [] : [`${done.count} done`]),
+    ...(pools.length === 0
+      ? []
+      : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress, running)]),
+    ...(paused && phase !== 'paused' && !isEnding ? ['pause requested'] : []),
+    ...(cancelRequested === 'no' || progress.outcome ? [] : ['cancel requested']),
+  ].join(', ')
+}
+
+function sayToGo({ pools, skipped, toGo }: Progress, running: number): string {
+  // The list of skipped nodes can be incomplete, and can contain nodes that are up to date.
+  if (skipped.length > 0) return sayOutOfDate(pools)
+  const others = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0) - leftToRoll(pools)
+  return `${toGo ?? Math.max(0, leftToRoll(pools) - running)} to go${others === 0 ? '' : `, ${others} left out`}`
+}
+
+/** Counts all out-of-date machines, and those that this rollout leaves as they are. */
+export function sayOutOfDate(pools: readonly PoolCounts[]): string {
+  const all = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0)
+  const others = all - leftToRoll(pools)
+  return `${all} out of date${others === 0 ? '' : ` (${others} not in this rollout)`}`
+}

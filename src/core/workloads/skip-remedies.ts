@@ -1,0 +1,29 @@
+import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
+import type { Remedy } from '../findings/remedy.js'
+import { sayNames } from '../text/lists.js'
+import type { Count } from './count.js'
+import { isOfOperator, partsOf } from './workload.js'
+
+const MOST_SKIPPED = 5
+
+/** If many workloads fail together, to skip them is no way out. */
+export function skipRemedies(harmed: readonly Count[]): Remedy[] {
+  if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
+  const skip = harmed.map(selectorOf)
+  const names = sayNames(harmed.map(({ id }) => id))
+  const text = `if the change is not the cause, stop checking and pacing ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  const remedy: Remedy = { kind: 'relax', text, spec: { workloads: { skip } } }
+  return [harmed.some(({ pods }) => pods.some(mayHoldData)) ? withDataWarning(remedy) : remedy]
+}
+
+function selectorOf({ id, workload, pods }: Count): object {
+  const { matchLabels, matchExpressions } = workload.selector
+  const shared = Object.entries(pods[0]?.labels ?? {}).filter(([key, value]) =>
+    pods.every((pod) => pod.labels[key] === value),
+  )
+  return {
+    namespace: partsOf(id).namespace,
+    matchLabels: isOfOperator(id) ? Object.fromEntries(shared) : matchLabels,
+    ...(matchExpressions.length > 0 && { matchExpressions }),
+  }
+}
