@@ -34,7 +34,21 @@ const FLOORS = {
   model: ['findings', 'model', 'program'],
   facts: ['cluster', 'groups', 'hosts', 'pools'],
   pods: ['capacity', 'drain', 'offer', 'workloads'],
-  rules: ['access', 'admission', 'change', 'choice', 'data', 'goals', 'marks', 'notices', 'remedies', 'safety', 'steering', 'strategies', 'tasks'],
+  rules: [
+    'access',
+    'admission',
+    'change',
+    'choice',
+    'data',
+    'goals',
+    'marks',
+    'notices',
+    'remedies',
+    'safety',
+    'steering',
+    'strategies',
+    'tasks',
+  ],
   views: ['account', 'description', 'monitoring', 'report'],
 }
 
@@ -90,7 +104,14 @@ const floorRules = Object.entries(FLOORS).map(([floor, folders], index) => ({
   comment: `The floor "${floor}" of src/core must not import a higher floor. Move the shared type or function down.`,
   severity: 'error',
   from: { path: inCore(folders) },
-  to: { path: '^src/core/', pathNot: inCore(Object.values(FLOORS).slice(0, index + 1).flat()) },
+  to: {
+    path: '^src/core/',
+    pathNot: inCore(
+      Object.values(FLOORS)
+        .slice(0, index + 1)
+        .flat(),
+    ),
+  },
 }))
 
 /** @type {import('dependency-cruiser').IConfiguration} */

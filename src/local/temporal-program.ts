@@ -21,6 +21,7 @@ const CHECKSUMS: Checksums = {
 const PLATFORM = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`
 const RELEASES = 'https://github.com/temporalio/cli/releases/download'
 const SILENCE_MS = 30_000
+/** @public The installer of the demo imports it by its path. */
 export const HOW_TO_INSTALL =
   'install it with "brew install temporal" or from https://temporal.io/setup, or set TEMPORAL_CLI to its path'
 
@@ -47,7 +48,10 @@ export async function temporalProgram(
   return join(own, 'temporal')
 }
 
-/** Puts Temporal's own build of the CLI into a folder. `answerMs` limits the waits for a connection and a response. */
+/**
+ * Puts Temporal's own build of the CLI into a folder. `answerMs` limits the waits for a connection and a response.
+ * @public The installer of the demo imports it by its path.
+ */
 export async function downloadTemporal(
   folder: string,
   env: Variables,
