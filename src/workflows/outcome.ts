@@ -146,8 +146,11 @@ export function rolloutFailure(
     .map((pool) => `${counted(pool.outOfDate, 'node')} in pool ${pool.pool}`)
   const skipped = result.skipped.map(({ name }) => name)
   const ofSteps = failures.flatMap((one) => (one.outcome === 'notUndone' ? UNDO : (one.remedies ?? [])))
-  const whole = { ...result, remedies: nextSteps({ ...result, remedies: waysOut(result, ofSteps) }, startingCommand()) }
-  const stop = stopOf(whole)
+  const remedies = waysOut(result, ofSteps)
+  const command = startingCommand()
+  // A program that has started the rollout repeats it by itself, and may run each command that it finds.
+  const whole = { ...result, remedies: command ? nextSteps({ ...result, remedies }, command) : remedies }
+  const stop = stopOf({ ...whole, remedies: nextSteps(whole) })
   const state = [
     ...stop.state,
     result.account ? sayAccount(result.account) : `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,

@@ -3,6 +3,7 @@ import { isCancellation } from '@temporalio/workflow'
 import { type FailureType, failedOf, failure, withoutStack } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
 import { remedyLines } from '../core/findings/remedy.js'
+import { nextSteps } from '../core/remedies/again.js'
 import { causeLines, type Stop, stopOf } from '../core/remedies/stop.js'
 import { starter } from './starter.js'
 
@@ -22,7 +23,7 @@ export function resultIn(end: RolloutResult | TemporalFailure): Partial<RolloutR
 export function stopIn(end: RolloutResult | TemporalFailure, cluster: string): Stop | null {
   if ('outcome' in end || isCancellation(end)) return null
   const result = resultIn(end)
-  if (result.failed?.length) return stopOf({ ...result, cluster })
+  if (result.failed?.length) return stopOf({ ...result, cluster, remedies: nextSteps(result as RolloutResult) })
   const { message, cause, remedies = [] } = failedOf(end, 'the rollout')
   return { causes: [{ reason: cause ?? message }], state: [], remedies: cause === undefined ? [] : remedies }
 }

@@ -121,7 +121,7 @@ export class Life {
 
   /** With `maxUnavailable: 0`, noderoll may drain no node for a canary that has lost its pods. So a person starts one. */
   async fillCanary(end: RolloutEnd): Promise<boolean> {
-    const [, node] = /failed under pods.*Start a pod on ([\w-]+)/.exec(sayEnd(end)) ?? []
+    const [, node] = /failed under pods.*start a pod on ([\w-]+)/is.exec(sayEnd(end)) ?? []
     if (node === undefined || this.#plan.way !== 'replace') return false
     await this.#ops.workload('Deployment', 'probe', 1, { on: node })
     return true
