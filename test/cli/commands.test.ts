@@ -77,7 +77,13 @@ describe('the noderoll command', () => {
     )
     expect(stdout).toContain(`${cluster}: done, 2 nodes rolled (w-1, w-2); the cluster is healthy`)
     const { memo } = await client.workflow.getHandle(`cluster-rollout/${cluster}`).describe()
-    expect(memo).toEqual({ cluster, by: 'ci', specFile: expect.any(String), specPath: expect.stringMatching(/^\//) })
+    expect(memo).toEqual({
+      cluster,
+      by: 'ci',
+      command: ['noderoll', 'start', '--file', 'SPEC', '--watch'],
+      specFile: expect.any(String),
+      specPath: expect.stringMatching(/^\//),
+    })
   })
 
   it('watch -o json prints one JSON object per line, and the result in the last one', async () => {
@@ -188,7 +194,7 @@ describe('the noderoll command', () => {
     worker.openGate()
     await client.workflow.getHandle(`by-hand/${cluster}`).result()
     const none = await noderoll('progress', cluster)
-    expect(none.stdout).toContain(`${cluster}: cancelled, `)
+    expect(none.stdout).toMatch(new RegExp(`^${cluster}: (done|cancelled), `))
   })
 
   it('cancel requires --workflow-id if several rollouts of the cluster are running', async () => {

@@ -38,6 +38,7 @@ const STILL_IN_SPEC = /^the spec still holds the undone change/
 const UNDO_OF_HOSTS = /undo: noderoll (stores no earlier release|cannot undo a change) of hosts.*?machines\.release/g
 /** The releases name no remedy for a preflight that the plan expects to fail. */
 const PREFLIGHT_REMEDY = /(?<=would fail now: .*)\. (Repair|Return another) .*/
+const NO_JOB = /^this spec names no job and no pool/
 
 export const KNOWN_DIFFERENCES: Partial<Record<Release, Differences>> = {
   d6cf829c: { questions: CHANGED_ON_PURPOSE, comparable, corrected: withoutPreventedOutage },
@@ -45,11 +46,12 @@ export const KNOWN_DIFFERENCES: Partial<Record<Release, Differences>> = {
   e556e665: { questions: [], comparable: withoutCareForData },
 }
 
-/** The releases advise only flags, and write "and 1 more" instead of a last name. */
+/** The releases advise only flags, and write "and 1 more" instead of a last name. They do not miss a job. */
 function inOldWords(value: unknown): unknown {
+  if (Array.isArray(value)) return value.filter((one) => !NO_JOB.test(String(one?.reason ?? one)))
   if (typeof value !== 'string') return value
   return value
-    .replaceAll(/(?<=--[a-z-]+) \((only|nodes|skipNodes)\)/g, '')
+    .replaceAll(/(?<=--[a-z-]+(?: \S+)?) \((only|nodes|skipNodes)\)/g, '')
     .replace(/(to return the node to service), (run noderoll release) --file .*/, '$2 $1')
     .replaceAll(/((?:[\w/-]+\d, ){4}[\w/-]+\d), [\w/-]+\d\b/g, '$1 and 1 more')
     .replace(/^(the spec changes (?:[^,]+, ){2}[^,]+), [^,]+$/, '$1 and 1 more')

@@ -247,7 +247,7 @@ export class Chain {
     if (acts.includes('approved')) this.#change.approval = isTerminated ? 'unsure' : 'given'
     this.story.push(`${[title, ...acts].join(', ')} -> ${sayEnd(end).slice(0, 400)}\n     ${this.#change.reach}`)
     if (acts.some((act) => act.endsWith('hangs'))) this.#violate('hangs', 'the rollout did not end')
-    if (/node (\S+) is not ready.*Start a pod on \1/.test(sayEnd(end)))
+    if (/node (\S+) is not ready.*start a pod on \1/is.test(sayEnd(end)))
       this.#violate('bad advice', 'no pod can start there')
     const remedy = await this.#life.overcome(end)
     return remedy === null ? { end, acts } : this.#run(`${title}, as advised (${remedy})`, spec, conduct)
