@@ -101,8 +101,8 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     expect(await task.roll()).toMatchObject(
       failed('MachineFailed', /exit code 3\. Its output is in \S+ on w-1.*state of its machine: running\n/s),
     )
-    expect(await task.roll({ nodes: ['w-2'] })).toMatchObject(failed('SettingsRefused', /Include w-1/))
-    expect(await task.roll({ task: undefined })).toMatchObject(failed('SettingsRefused', /Run that task again/))
+    expect(await task.roll({ nodes: ['w-2'] })).toMatchObject(failed('SettingsRefused', /include w-1/))
+    expect(await task.roll({ task: undefined })).toMatchObject(failed('SettingsRefused', /run that task again/))
     await task.write({ apply: 'rm -f /etc/wanted' })
     expect(await task.roll()).toMatchObject(failed('MachineFailed', /check then said "outdated.*back in service/s))
     expect([await task.applied(), await cordoned()]).toEqual([[2, 0], []])
