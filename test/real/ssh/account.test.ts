@@ -56,7 +56,7 @@ describeRollout('the account of hosts', {}, (bed) => {
 
     expect((await planOf(bed, spec)).refusals).toEqual([expect.stringMatching(/names no job; add --task patch/)])
     expect(await bed.roll(spec)).toMatchObject({ type: 'SettingsRefused', message: expect.stringContaining('no job') })
-    expect(await bed.record()).toBeFalsy()
+    expect(await bed.record()).toEqual({})
   })
 
   it('leaves out a worker in an unknown group beside a known one', async () => {
