@@ -16,9 +16,11 @@ import { storeSettings } from './cluster/store-settings.js'
 import { takeLease } from './cluster/take-lease.js'
 import { drainNode } from './drain/drain-node.js'
 import { reattachPods } from './drain/reattach-pods.js'
+import { findLeftApiServer } from './machine/find-left-api-server.js'
 import { prepareHosts } from './machine/prepare-hosts.js'
 import { resizeMachine } from './machine/resize-machine.js'
 import { restoreMachine } from './machine/restore-machine.js'
+import { startApiServer } from './machine/start-api-server.js'
 import { startLeftMachines } from './machine/start-left-machines.js'
 import { stopMachine } from './machine/stop-machine.js'
 import { cordonNodes } from './node/cordon-nodes.js'
@@ -67,6 +69,8 @@ export function createActivities(world: World): RolloutActivities {
     storeJob: storeSettings(world),
     prepareHosts: prepareHosts(world),
     noteReset,
+    findLeftApiServer,
+    startApiServer: startApiServer(world),
     startLeftMachines: startLeftMachines(world),
     letGo: letGo(world),
     chooseNodes: chooseNodes(world),

@@ -269,7 +269,7 @@ interface AtPosition {
 export type InFleet = Pick<WithSpec, 'spec'> & Required<AtPosition>
 
 /** The activity must begin to change the machine within `notAfterSeconds` (CKS-19). */
-type ChangeJob = NodeJob & {
+export type ChangeJob = NodeJob & {
   readonly spec: RolloutSpec
   readonly notAfterSeconds: number
   /** True if the workflow answers the query `admission`. Older noderoll versions do not set this field. */
@@ -307,6 +307,9 @@ export interface RolloutActivities
   prepareHosts(input: WithSpec): Promise<void>
   /** Returns the id of the run after a reset, so that the history has it. */
   noteReset(input: object): Promise<string>
+  /** Returns the stop of the only control node, if a reset has terminated the run that was to start it. */
+  findLeftApiServer(input: object): Promise<ChangeJob | null>
+  startApiServer(input: NodeJob): Promise<void>
   /** Starts the machines that a run has left off when a reset terminated it. That run can be of another rollout. */
   startLeftMachines(
     input: InCluster,

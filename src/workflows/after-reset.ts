@@ -1,11 +1,31 @@
 import { ActivityFailure, type ApplicationFailure } from '@temporalio/common'
 import { CancellationScope } from '@temporalio/workflow'
 import { failedOf, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.js'
+import { batchNodeName } from '../core/model/batch.js'
 import type { RolloutSpec } from '../core/model/spec.js'
 import { sayNames } from '../core/text/lists.js'
 import { thisRollout } from './phases/begin.js'
 import type { RolloutState } from './state/rollout-state.js'
 import { SLACK_SECONDS, step } from './steps.js'
+
+const FIND_SECONDS = 60
+
+/** All other steps after a reset need Kubernetes, which is down while the only control node is off. */
+export async function startLeftApiServer(display: RolloutState['display']): Promise<void> {
+  try {
+    const options = { summary: 'check whether the only control node is off', budgetSeconds: FIND_SECONDS }
+    const job = await step('findLeftApiServer', options, {})
+    if (job === null) return
+    const { machineSeconds, verifySeconds } = job.spec.limits
+    await step(
+      'startApiServer',
+      { summary: batchNodeName(job.node), budgetSeconds: machineSeconds + verifySeconds },
+      job,
+    )
+  } catch (error) {
+    warnOfLeftMachines(display, error)
+  }
+}
 
 /** The last resort before a hold or the end. It also works if the run after a reset is refused, or has no Lease. */
 export async function startLeftMachines(
@@ -22,9 +42,13 @@ export async function startLeftMachines(
     if (started.length > 0)
       display.warn([`noderoll has started the machines that were off at the reset: ${sayNames(started)}`])
   } catch (error) {
-    if (!(error instanceof ActivityFailure)) throw error
-    display.warn([`machines can be off since the reset: ${failedOf(error, 'starting the machines').message}`])
+    warnOfLeftMachines(display, error)
   }
+}
+
+function warnOfLeftMachines(display: RolloutState['display'], error: unknown): void {
+  if (!(error instanceof ActivityFailure)) throw error
+  display.warn([`machines can be off since the reset: ${failedOf(error, 'starting the machines').message}`])
 }
 
 /** The result of the old rollout would say nothing of the nodes that the newer one has left. */

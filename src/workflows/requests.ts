@@ -13,6 +13,7 @@ import {
 import type { PoolCounts } from '../core/model/batch.js'
 import type { MaxUnavailable } from '../core/model/pool.js'
 import { unavailableClamp } from '../core/pools/budget.js'
+import { startLeftApiServer } from './after-reset.js'
 import type { RolloutState } from './state/rollout-state.js'
 import { handleApprovals } from './steering/approve.js'
 
@@ -22,7 +23,7 @@ import { handleApprovals } from './steering/approve.js'
  */
 export function handleRequests(state: RolloutState): void {
   const { requests, fleet, display } = state
-  requests.resets.watch()
+  requests.resets.watch(() => startLeftApiServer(display))
   setHandler(
     cancelSignal,
     (request) => {

@@ -85,6 +85,8 @@ export const ACTIVITIES = {
   failNode: { name: 'mark as failed', colour: 'check', needsSlot: false },
   // At the end, and in other workflows.
   noteReset: { name: 'reset', colour: 'check', needsSlot: false },
+  findLeftApiServer: { name: 'reset', colour: 'check', needsSlot: false },
+  startApiServer: { name: 'reset', colour: 'check', needsSlot: false },
   startLeftMachines: { name: 'reset', colour: 'check', needsSlot: false },
   letGo: { name: 'release', colour: 'check', needsSlot: false },
   release: { name: 'release', colour: 'check', needsSlot: false },

@@ -31,7 +31,8 @@ export class Resets {
     this.hasEndedAnother = true
   }
 
-  watch(): void {
+  /** `first` runs after each reset, whatever else the rollout does, and before it catches up. */
+  watch(first: () => Promise<void>): void {
     void CancellationScope.nonCancellable(async () => {
       for (let known: string | null = workflowInfo().originalExecutionRunId; known !== null; this.recorded++) {
         await condition(() => this.countsAnother(known))
@@ -39,6 +40,7 @@ export class Resets {
           if (!(error instanceof ActivityFailure)) throw error
           return null
         })
+        await first()
       }
     })
   }

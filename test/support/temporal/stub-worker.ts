@@ -118,6 +118,8 @@ export class StubWorker {
       },
       takeLease: async () => ({ tookOver: false }),
       noteReset,
+      findLeftApiServer: async () => null,
+      startApiServer: async () => undefined,
       startLeftMachines: async () => ({ started: [], hasEndedAnother: false }),
       beginRollout: nothing,
       checkSettings: nothing,

@@ -1,0 +1,13 @@
+import { failure } from '../../api/failures.js'
+import { defineStep } from '../run/define-step.js'
+import { ensureStarted } from './start-machine.js'
+
+/** Starts the only control node after a reset. It counts only if Kubernetes answers: a guest may still be shutting down. */
+export const startApiServer = defineStep<'startApiServer'>(
+  { does: 'start', refusedAs: 'MachineFailed', logAs: 'start' },
+  async (job, step) => {
+    const started = await ensureStarted(step, job)
+    if (started.kind === 'noCapacity') throw failure('CapacityUnavailable', started.why)
+    await step.connections.records.lease(step.attempt.signal)
+  },
+)
