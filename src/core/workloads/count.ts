@@ -95,7 +95,8 @@ function oldestFirst(pods: readonly PodRecord[], uncreated: number, past: Past, 
   const secondsOf = (pod: PodRecord): number => {
     if (isDownSinceBaseline(pod, past, around)) return Number.MAX_SAFE_INTEGER
     if (inProgress.has(pod.nodeName ?? '') || (isUnschedulable(pod) && inProgress.size > 0)) return -1
-    return isLooping(pod, around) ? (pod.crash?.count ?? 0) * SECONDS_PER_CRASH : failingSeconds(pod)
+    if (!isLooping(pod, around)) return failingSeconds(pod)
+    return Math.min((pod.crash?.count ?? 0) * SECONDS_PER_CRASH, pod.ageSeconds ?? 0)
   }
   const sorted = [...pods].sort((a, b) => secondsOf(b) - secondsOf(a))
   return [

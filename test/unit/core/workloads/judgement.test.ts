@@ -90,6 +90,11 @@ const TABLE: Record<string, Row[]> = {
       Array(4).fill(fails('new-1')),
       { past: { before: { ready: 4, wanted: 8 } } },
     ],
+    [
+      'has moved its old damage, and a younger pod crashes quickly on a changed node',
+      [fails('old-1', { unreadySeconds: 100, ageSeconds: 100 }), on('new-1', { ...LOOPS, ageSeconds: 70 })],
+      { past: ONE_BROKEN },
+    ],
     ['lacks far more room than one lost node had', Array(9).fill(PENDING), { wanted: 10, around: { lostNodes: 1 } }],
     [
       'crashes every six minutes',
