@@ -9,7 +9,9 @@ import type { Replicas, WorkloadId } from '../model/workload-state.js'
 import { excusesOf } from './causes.js'
 import type { Count } from './count.js'
 import { gapsWith, type Judged } from './judgement.js'
-import { isCreatedSince, isStarting, mayCrashAgain, ROUNDING_SECONDS, type Timing } from './pod-health.js'
+import { wasStarting } from './past.js'
+import { isCreatedSince, isStarting, mayCrashAgain, ROUNDING_SECONDS } from './pod-health.js'
+import { isOnDeadNode, type Surroundings } from './surroundings.js'
 import { byWorkload } from './workload.js'
 
 type Level = Replicas & { readonly id: WorkloadId }
@@ -42,10 +44,9 @@ export function emptyBaseline(at: string, nodes: number): Baseline {
   return { at, nodes, broken: {}, starting: [], excuses: {} }
 }
 
-export function runningOf(pods: readonly PodRecord[], timing: Timing): Baseline['running'] {
-  const placed = pods.filter(
-    (pod) => pod.nodeName !== null && !pod.terminating && (pod.ready || isStarting(pod, timing)),
-  )
+export function runningOf(pods: readonly PodRecord[], around: Surroundings): Baseline['running'] {
+  const mayStart = (pod: PodRecord): boolean => isStarting(pod, around) && !isOnDeadNode(pod, around)
+  const placed = pods.filter((pod) => pod.nodeName !== null && !pod.terminating && (pod.ready || mayStart(pod)))
   const largestFirst = [...byWorkload(placed)].sort(([, a], [, b]) => b.length - a.length)
   return Object.fromEntries(largestFirst.slice(0, MOST_RUNNING).map(([id, own]) => [keyOf(id), own.length]))
 }
@@ -84,7 +85,7 @@ export function afterAcceptance(baseline: Baseline, counts: readonly Count[]): B
 
 /** Adds what a check has seen: damage that has healed, pods that never started, and witnesses. */
 export function afterLook(baseline: Baseline, all: readonly Judged[]): Baseline {
-  const judged = all.filter(({ past, wanted }) => past.hasBaseline && wanted > 0)
+  const judged = all.filter((one) => one.past.hasBaseline && one.wanted > 0 && !isPartlyDecided(one))
   const excuses = new Map(Object.entries(baseline.excuses))
   const levels = judged.map((one): Level => {
     const { id, wanted, available } = one
@@ -100,6 +101,12 @@ export function afterLook(baseline: Baseline, all: readonly Judged[]): Baseline 
     starting: baseline.starting.filter((key) => !decided.has(key)),
     excuses: Object.fromEntries([...excuses].slice(0, MOST_EXCUSED)),
   }
+}
+
+/** Only all its first pods together show whether a workload has ever run. */
+function isPartlyDecided({ ready, neverStarted, pods, past, around }: Count): boolean {
+  const isUndecided = (pod: PodRecord): boolean => wasStarting(pod, past) && !pod.terminating && isStarting(pod, around)
+  return ready === 0 && neverStarted.length > 0 && pods.some(isUndecided)
 }
 
 /** The successor of a pod in a crash loop has no restarts yet. So it needs longer to show that the damage has healed. */

@@ -42,7 +42,9 @@ export function countOf(subject: Subject, around: Surroundings): Count {
   const { before = { ready: wanted, wanted } } = subject.past
   const neverStarted = unavailable.filter((pod) => hasNeverStarted(pod, subject.past, around))
   const demanded = before === 'asItIs' ? Math.min(ready, wanted) : demandedPods(subject.id, before, wanted)
-  const expected = Math.max(0, demanded - neverStarted.length)
+  // Such a workload was broken from the start, so it owes no pod that it has got since.
+  const hasNeverRun = ready === 0 && neverStarted.length === subject.past.running
+  const expected = hasNeverRun ? 0 : Math.max(0, demanded - neverStarted.length)
 
   const lacks = oldestFirst(unavailable, Math.max(0, wanted - present.length), subject.past, around)
   const firstLost = lacks.length - Math.max(0, expected - ready)

@@ -23,6 +23,8 @@ export interface Past {
   readonly before?: Replicas | 'asItIs' | undefined
   readonly evicted?: Disturbed | undefined
   readonly starting: Baseline['starting']
+  /** How many pods were Ready or starting at the baseline. Missing if none, or if unknown. */
+  readonly running?: number | undefined
   readonly excuses: readonly string[]
   /** The most Ready pods that noderoll has seen. */
   readonly mostReady: number
@@ -65,6 +67,7 @@ export function pastOf(id: WorkloadId, memory: Memory, seen: Seen): Past {
     sinceMs,
     before: broken && { ready: broken[0], wanted: broken[1] },
     starting: baseline.starting,
+    running: baseline.running?.[key],
     excuses: baseline.excuses[key] ?? [],
     mostReady,
     isNew: (createdAtMs > sinceMs || hasNeverRun) && !known.hasFailed,

@@ -65,6 +65,16 @@ describe('the baseline', () => {
   })
 
   it.each([
+    ['waits for the last of the first pods', starts('old-2'), undefined],
+    ['stores that a grown workload has never run', fails('old-2', { unreadySeconds: 620 }), [0, 3]],
+  ])('%s', (_, second, level) => {
+    const baseline = { ...EMPTY, starting: ['uid-0', 'uid-1'].map(keyOf), running: { [KEY]: 2 } }
+    const pods = [fails('old-1', { unreadySeconds: 620 }), second, starts('new-1')]
+
+    expect(afterLook(baseline, [judged(pods, { wanted: 3, past: pastIn(baseline) })]).broken[KEY]).toEqual(level)
+  })
+
+  it.each([
     ['scaled from zero, if it has watched all the time', 0, 'whole'],
     ['down, if it began to watch later', 1, 'harmed'],
   ])('lets a worker take a workload with only a Pending pod for %s', (_, watchedSinceMs, verdict) => {

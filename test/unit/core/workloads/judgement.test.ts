@@ -43,6 +43,11 @@ const TABLE: Record<string, Row[]> = {
       [fails('old-1', { unreadySeconds: 620 })],
       { past: { starting: ['uid-0'] } },
     ],
+    [
+      'was starting at the baseline, has never run, and has got a further node',
+      [fails('old-1', { unreadySeconds: 620 }), fails('new-1')],
+      { id: AGENT, wanted: 2, past: { starting: ['uid-0'], running: 1 } },
+    ],
     ['has restarted once', [on('new-1', RESTARTED)], {}],
     ['crashes once a day', [on('new-1', { crash: { count: 30, ranSeconds: 86_400, upSeconds: 5 } })], {}],
     ['has left its crash loop', [on('new-1', { crash: { count: 3, ranSeconds: 10, upSeconds: 60 } })], {}],
@@ -94,6 +99,11 @@ const TABLE: Record<string, Row[]> = {
       'has moved its old damage, and a younger pod crashes quickly on a changed node',
       [fails('old-1', { unreadySeconds: 100, ageSeconds: 100 }), on('new-1', { ...LOOPS, ageSeconds: 70 })],
       { past: ONE_BROKEN },
+    ],
+    [
+      'has one pod that never started, and loses the one that ran',
+      [fails('old-1', { unreadySeconds: 620 }), fails('new-1')],
+      { id: AGENT, wanted: 2, past: { starting: ['uid-0'], running: 2 } },
     ],
     ['lacks far more room than one lost node had', Array(9).fill(PENDING), { wanted: 10, around: { lostNodes: 1 } }],
     [
