@@ -100,14 +100,17 @@ describeRollout('a request that noderoll cannot carry out', { proxy: true }, (be
 
       for (const end of ends) {
         expect(end).toMatchObject({ kind: 'failed', type: 'InvalidSpec' })
-        expect(end).toHaveProperty('message', expect.stringMatching(/^The (spec|request) has \d+ mistakes?/))
+        expect(end).toHaveProperty(
+          'message',
+          expect.stringMatching(spec === undefined ? /input: is missing/ : /^The (spec|request) has \d+ mistakes?/),
+        )
       }
       expect(await requestsSince(position)).toEqual([])
     })
 
     it('InvalidSpec releaseCluster and clusterStatus report every wrong field of their request', async () => {
       const position = await start()
-      const request = { ...bed.target(), cluster: 'PROD', page: -1, takeOver: '', pools: {} }
+      const request = { ...bed.target(), cluster: 'PROD', page: -1, takeOver: '', colour: {} }
 
       const ends = await Promise.all(
         ['clusterStatus', 'releaseCluster'].map(async (type) => bed.endOf(await bed.startType(type, request))),
@@ -115,7 +118,7 @@ describeRollout('a request that noderoll cannot carry out', { proxy: true }, (be
 
       for (const end of ends) {
         expect(end).toMatchObject({ kind: 'failed', type: 'InvalidSpec' })
-        for (const field of ['cluster: ', 'page: ', 'takeOver: ', 'pools: is not a known field'])
+        for (const field of ['cluster: ', 'page: ', 'takeOver: ', 'colour: is not a known field'])
           expect(end).toHaveProperty('message', expect.stringContaining(field))
       }
       expect(await requestsSince(position)).toEqual([])

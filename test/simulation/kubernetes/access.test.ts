@@ -96,7 +96,7 @@ onBoth('authentication and authorization', (cluster) => {
       ['GET', BUDGETS, 200],
       ['PATCH', `${BUDGETS}/guard`, 403],
       ['GET', '/apis/apps/v1/namespaces/default/daemonsets/agent', 404],
-      ['GET', '/apis/apps/v1/namespaces/default/daemonsets', 403],
+      ['GET', '/apis/apps/v1/namespaces/default/daemonsets', 200],
       ['GET', '/api/v1/namespaces/kube-system', 200],
       ['GET', '/api/v1/namespaces/default', 403],
       ['GET', `${MAPS}/noderoll`, 200],
