@@ -25,7 +25,8 @@ ${commandsFor(asked, example)
   .map((line) => `  ${line}`)
   .join('\n')}
 
-There, noderoll reaches only this demo. kubectl and temporal also work, if they are installed.
+That terminal then works in a temporary folder, which the demo deletes at its end.
+There, noderoll reaches only this demo. temporal works too, and kubectl if you have it.
 More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
 }

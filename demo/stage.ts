@@ -92,7 +92,7 @@ export async function startStage(asked: DemoArguments, cleanup: Cleanup, end: Ab
       },
     }
   })
-  const temporal = { address, uiUrl, namespace: NAMESPACE }
+  const temporal = { cli: server.cli, address, uiUrl, namespace: NAMESPACE }
   return { home, worlds, temporal, workflowBundle, client: new Client({ connection }), cleanup, ended: end.signal, say }
 }
 

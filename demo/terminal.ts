@@ -1,4 +1,4 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse, stringify } from 'yaml'
 import { HARMLESS, type Variables, variablesOf } from './variables.js'
@@ -9,7 +9,12 @@ export interface TerminalOptions {
   readonly home: string
   /** The first one gives the current context. */
   readonly worlds: readonly [DemoWorld, ...DemoWorld[]]
-  readonly temporal: { readonly address: string; readonly namespace: string; readonly uiUrl: string | undefined }
+  readonly temporal: {
+    readonly cli: string
+    readonly address: string
+    readonly namespace: string
+    readonly uiUrl: string | undefined
+  }
   /** The arguments of Node.js that start noderoll. */
   readonly program: readonly string[]
   readonly workflowBundle: string
@@ -46,6 +51,7 @@ export async function prepareTerminal(options: TerminalOptions): Promise<DemoTer
     DEMO_SERVERS: [temporal.address, ...worlds.flatMap(serversOf)].join(' '),
   }
   await writeFile(join(bin, 'noderoll'), commandScript(variables, options.program), { mode: 0o700 })
+  await symlink(temporal.cli, join(bin, 'temporal'))
   await writeFile(script, sourcedScript(forTools, bin, folder))
   return { script, folder, kubeconfigFile }
 }
