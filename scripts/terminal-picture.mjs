@@ -6,7 +6,7 @@ import { chromium } from 'playwright-core'
 import { ROOT } from './install.mjs'
 import { ensureChromium } from './programs/chromium.mjs'
 
-const DEMO = ['scripts/demo.mjs']
+const DEMO = ['scripts/demo.mjs', '--provider', 'azure-vm']
 const SIZE = { cols: 100, rows: 40 }
 const PICTURE = 'docs/images/terminal.png'
 /** The first four colours of a terminal: black, red, green and yellow. */

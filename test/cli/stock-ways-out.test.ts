@@ -19,11 +19,11 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
       `temporal workflow start --type clusterRollout --task-queue ${bed.taskQueue} --workflow-id cluster-rollout/prod --input-file rollout.json`,
     )
     const printed = await type(`${RESULT} || true`)
-    function follow(way: string) {
+    function follow(way: string, reason = 'w-1 goes to repair') {
       const [, command = 'false'] = new RegExp(`${way}.*:\\n +(.*)`).exec(printed) ?? []
-      return type(command.replace('NAME', 'ada').replace('TEXT', 'w-1 goes to repair'))
+      return type(command.replace('NAME', 'ada').replace('TEXT', reason))
     }
-    return { printed, repair, follow, type }
+    return { spec, printed, repair, follow, type }
   }
 
   it('CKS-27 reads the cause once, repairs it, and retries', async () => {
@@ -51,13 +51,18 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
   })
 
   it('CKS-27, CKS-31 accepts the failure, and changes the other nodes', async () => {
-    const { follow, type } = await meetFailure()
+    const { spec, follow, type } = await meetFailure()
+    await expect(follow('Or live with', 'TEXT')).rejects.toThrow()
 
     bed.breaksOnPurpose('w-1', 'its failure is accepted')
     expect(await follow('Or live with')).toMatch(/"nodes":\s*\["w-1"\]/)
     await follow('Next:')
 
     expect(await type(RESULT)).toMatch(/"reason":\s*"w-1 goes to repair".*"outcome":\s*"done"/)
+    expect(await type('temporal workflow metadata --workflow-id cluster-rollout/prod')).toContain('w-1 stays cordoned')
+    const account = { current: 2, outOfDate: 1, reasons: [{ names: ['w-1'] }] }
+    for (const workflow of ['planRollout', 'clusterRollout'])
+      expect(await bed.endOf(await bed.startType(workflow, spec))).toMatchObject({ result: { account } })
     expect(offerings(bed)).toEqual(['large', 'large', 'large'])
   })
 })

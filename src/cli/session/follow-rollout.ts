@@ -5,7 +5,6 @@ import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
 import { isComplete } from '../../core/account/account.js'
 import { sayMissed } from '../../core/account/say-missed.js'
-import { counted } from '../../core/text/lists.js'
 import type { EndOptions } from '../input/options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import { linesView } from '../output/lines-view.js'
@@ -118,7 +117,7 @@ function withNewWarnings(result: RolloutResult, output: Output): RolloutResult {
   if (output.live) return result
   const warnings = output.unsaid(result.warnings)
   const earlier = new Set(result.warnings).size - warnings.length
-  return { ...result, warnings: earlier === 0 ? warnings : [...warnings, `see ${counted(earlier, 'warning')} above`] }
+  return { ...result, warnings: earlier === 0 ? warnings : [...warnings, 'the notes above still apply'] }
 }
 
 async function pollProgress(rollout: RolloutHandle, view: WatchView, over: AbortSignal): Promise<void> {

@@ -139,8 +139,8 @@ function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: 
     const due = roles.filter(isDue)
     if (due.length > 0)
       return { group: 'outOfDate', why: skipped.get(name) ?? whyLeftOut(due, asked) ?? 'not changed yet' }
-    if (roles.some(({ machine }) => accepted.has(keyOf(machine.id))))
-      return { group: 'notChecked', why: 'its failure was accepted' }
+    if (roles.some(({ machine, isAccepted }) => (isPlan && isAccepted) || accepted.has(keyOf(machine.id))))
+      return { group: subject.node?.marks.failure ? 'outOfDate' : 'notChecked', why: 'its failure was accepted' }
     // No job can name the machines that it creates.
     if (kind === 'replace' && reached.length > 0) return { group: 'changed' }
     const unasked = asked === null || kind === 'settings' ? null : whyUnasked(subject, facts, asked)

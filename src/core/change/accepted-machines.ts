@@ -4,7 +4,7 @@ import { isDown, isOutOfService } from '../cluster/reach.js'
 import type { GoalFacts } from '../goals/goal.js'
 import { type Change, union } from '../model/change.js'
 import { keyOf, keysOf, type MachineKey } from '../model/machine-key.js'
-import { isNamedIn, isOutOfDate, type Member, type PooledMachine } from '../model/member.js'
+import { isNamedIn, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { JobSpec } from '../model/spec.js'
 import { isOwn } from './events.js'
@@ -49,7 +49,7 @@ export function withAccepted(facts: GoalFacts, { job }: JobSpec, same: AcceptedI
     if (!accepted.has(member) && !(deadHosts.has(member.machine.name) && isDown(member))) return member
     const why = isDown(member)
       ? 'it is down, and its failure was accepted; noderoll includes it again when it is Ready'
-      : 'its failure was accepted; name it with --node (nodes) to try again'
+      : `its failure was accepted; to try it again, add --node ${nameOf(member)}, or the field nodes`
     return { ...member, isAccepted: true, whySkipped: member.whySkipped ?? why }
   })
 }

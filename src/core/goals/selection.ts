@@ -129,7 +129,8 @@ export function* leftOutWarnings(
       sayNames(left),
       `this rollout leaves ${counted(left.length, 'node')} for a later rollout: ${sayNames(left)}`,
     )
-  if (expected !== null && !due.some((member) => isIncluded(only, member)))
+  const unfinished = members.filter(({ node }) => node !== null && isMarked(node.marks))
+  if (expected !== null && ![...due, ...unfinished].some((member) => isIncluded(only, member)))
     yield warning('nothingToDo', 'cluster', `no selected node needs a ${expected}`)
 }
 

@@ -1,7 +1,7 @@
 import { sayChange } from '../description/say.js'
 import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../findings/reader.js'
 import { adviceOf } from '../findings/remedy.js'
-import type { PoolCounts } from '../model/batch.js'
+import type { PoolCounts, Skip } from '../model/batch.js'
 import type { Progress } from '../model/progress.js'
 import { causeLines, type Stop } from '../remedies/stop.js'
 import { bounded, sayReasons } from '../text/lists.js'
@@ -14,11 +14,13 @@ export function progressMarkdown(
   progress: Progress,
   reader: Reader = ANY_NODEROLL_USER,
   stop: Stop | null = null,
+  leftCordoned: readonly Skip[] = [],
 ): string {
   const nodes = [...progress.nodes].sort((a, b) => Number(b.waitsFor.length > 0) - Number(a.waitsFor.length > 0))
   const lines = [`**${inWebUi(progress.cluster)}**: ${inWebUi(headline(progress))}`, '']
   if (stop !== null) lines.push(...stopLines(stop, reader))
   else if (progress.lastError !== null) lines.push(inWebUi(progress.lastError), '')
+  for (const { name, why } of leftCordoned) lines.push(inWebUi(`${name} stays cordoned: ${why}`), '')
   if (progress.change) lines.push(`change: ${inWebUi(sayChange(progress.change))}`, '')
   const waits = sayWaits(progress)
   for (const line of waits.lines) lines.push(`- ${inWebUi(line)}`)

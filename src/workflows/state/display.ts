@@ -53,6 +53,7 @@ export class Display {
   lastError: string | null = null
   private outcome: Progress['outcome']
   private stop: Stop | null = null
+  private leftCordoned: RolloutResult['leftCordoned'] = []
   private cluster: string
   private policy: SteeringPolicy | undefined
   private readonly sources: Sources
@@ -192,6 +193,7 @@ export class Display {
   end(how: RolloutResult | TemporalFailure): void {
     this.stop = stopIn(how, this.cluster)
     this.outcome = 'outcome' in how ? how.outcome : this.stop ? 'failed' : 'cancelled'
+    if ('outcome' in how) this.leftCordoned = how.leftCordoned
     this.enter('ended')
     this.monitor.ended(how, this.stop)
   }
@@ -199,7 +201,7 @@ export class Display {
   show(): void {
     this.shownAtMs = Date.now()
     const progress = this.progress()
-    setCurrentDetails(progressMarkdown(progress, starter(this.cluster), this.stop))
+    setCurrentDetails(progressMarkdown(progress, starter(this.cluster), this.stop, this.leftCordoned))
     this.monitor.see(progress)
   }
 

@@ -111,7 +111,7 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
 
     const end = await bed.roll({ ...IMPATIENT, drain: { timeout: '5s', onBlocked: 'quarantine' } })
 
-    expect(end).toMatchObject(failure(/could not drain w-2.*no pod has started on w-1 since its change/))
+    expect(end).toMatchObject(failure(/could not drain w-2.*no pod has started on w-1 since its change/s))
     expect(JSON.stringify(end)).not.toContain('Add a replica')
     expect([stopped(), await cordoned()]).toEqual([['stop w-1'], ['w-1']])
   })

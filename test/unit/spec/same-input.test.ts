@@ -32,3 +32,10 @@ it.each([
 ])('the spec %j with the second input %j is %j', (first, second, whole) => {
   expect(withFields(first, second)).toEqual(whole)
 })
+
+it('the printed acceptance refuses its placeholders, but the released form takes each text', () => {
+  const pasted = { ...decision, by: 'NAME', reason: 'TEXT' }
+
+  expect(parseAcceptance({ ...spec, ...pasted })).toMatchObject({ problems: [{ where: 'by' }, { where: 'reason' }] })
+  expect(parseAcceptance({ spec, ...pasted }).ok).toBe(true)
+})
