@@ -34,6 +34,7 @@ export async function startStage(asked: DemoArguments, cleanup: Cleanup, end: Ab
   const {
     address,
     uiUrl,
+    cli,
     process: server,
   } = await cleanup.start(
     () => startTemporal({ ui: true }),
@@ -92,7 +93,7 @@ export async function startStage(asked: DemoArguments, cleanup: Cleanup, end: Ab
       },
     }
   })
-  const temporal = { cli: server.cli, address, uiUrl, namespace: NAMESPACE }
+  const temporal = { cli, address, uiUrl, namespace: NAMESPACE }
   return { home, worlds, temporal, workflowBundle, client: new Client({ connection }), cleanup, ended: end.signal, say }
 }
 

@@ -65,7 +65,7 @@ describeRollout('a reboot after an unfinished one', { keepsWorker: true }, (bed)
 
     const end = await bed.roll(REBOOT)
 
-    expect(sayEnd(end)).toContain('Still out of date: 1 node in pool worker')
+    expect(sayEnd(end)).toContain('2 nodes: 1 changed, 1 out of date')
   })
 
   it('replaces no instance twice although a reboot ran in between', async () => {
