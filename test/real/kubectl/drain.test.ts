@@ -80,6 +80,14 @@ const ON_PURPOSE: readonly Difference[] = [
   },
 ]
 
+/** Only the real pods have this case. */
+const ENDS_BY_ITSELF: Difference = {
+  because: 'a pod without a controller that is not restarted, such as a build, may finish in time',
+  where: ({ pod }, { force }) => !force && !('ownerReferences' in pod.metadata) && pod.spec.restartPolicy !== 'Always',
+  theirs: ['refuse'],
+  ours: 'wait',
+}
+
 let bed: Bed
 
 beforeAll(async () => {
@@ -117,7 +125,9 @@ async function compare(
       const one = judged.get(full)
       const they = theirs.get(full)
       if (one === undefined || they === undefined) throw new Error(`unexpected pod ${full}`)
-      const difference = ON_PURPOSE.find((some) => some.where(one, flags) && some.theirs.includes(they))
+      const difference = [...ON_PURPOSE, ENDS_BY_ITSELF].find(
+        (some) => some.where(one, flags) && some.theirs.includes(they),
+      )
       said.add(they)
       if (difference !== undefined) differences.add(difference)
       const expected = difference?.ours ?? they

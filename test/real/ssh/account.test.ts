@@ -30,6 +30,8 @@ describeRollout('the account of hosts', {}, (bed) => {
     await bed.startWorker()
     const machines = await withInventory({ workers: ['w-1', 'w-2'] })
 
+    await bed.kube.api.call('DELETE', lastPatch)
+
     const one = await bed.roll({ ...spec, machines, nodes: ['w-1'] })
     expect([await repository.installedOn(first), await repository.installedOn(second)]).toEqual([
       'openssl=2',

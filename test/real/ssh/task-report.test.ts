@@ -42,7 +42,8 @@ describeRollout('the morning after a task', {}, (bed) => {
 
     expect(failed.code).toBe(1)
     expect(failed.stderr).toContain('| No space left: https://mirror.example/')
-    for (const text of [failed.stdout + failed.stderr, markdown]) expect(text).toMatch(/^ +noderoll run --task patch$/m)
+    for (const text of [failed.stdout + failed.stderr, markdown])
+      expect(text).toContain(` noderoll run --task patch ${REPORTS.join(' ')}\n`)
     for (const text of [failed.stdout + failed.stderr, status.stdout, markdown])
       expect(count(text, 'exit code 100')).toBe(1)
     const stored = (await allFilesOf(night)) + JSON.stringify([await bed.record(), await bed.nodes()])
@@ -53,8 +54,8 @@ describeRollout('the morning after a task', {}, (bed) => {
 
     await second.run('rm /etc/full')
     const [, advice = ''] = /^ +noderoll (run .*)$/m.exec(status.stdout) ?? []
-    expect(advice).toBe('run --file prod.yaml --task patch')
-    expect(await morning.run([...advice.split(' '), '--yes', ...REPORTS])).toMatchObject({ code: 0 })
+    expect(advice).toBe(`run --file prod.yaml --task patch ${REPORTS.join(' ')}`)
+    expect(await morning.run([...advice.split(' '), '--yes'])).toMatchObject({ code: 0 })
 
     const report = await reportIn(morning)
     const patched = {
@@ -105,7 +106,7 @@ describeRollout('the morning after a task', {}, (bed) => {
 
     const { stderr } = await commands.run(['run', '--yes', '--local', '--no-task-log'])
 
-    expect(stderr).toContain(`noderoll run --task ${task.path} --local --no-task-log`)
+    expect(stderr).toContain(`noderoll run --task ${task.path} --no-task-log --local`)
   })
 
   it('shows the log of a failed check, prepare and last check, unless it is told not to', async () => {
