@@ -1,4 +1,6 @@
+import type { IncomingMessage } from 'node:http'
 import { Agent, request } from 'node:https'
+import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { KubeadmCluster } from './kubeadm-cluster.js'
 
@@ -36,11 +38,14 @@ export async function watchingEtcd<T>(cluster: KubeadmCluster, action: () => Pro
   return [await running, taken]
 }
 
-function answersRead(address: string, agent: Agent): Promise<boolean> {
-  return new Promise((resolve) => {
-    const options = { agent, method: 'POST', signal: AbortSignal.timeout(LIMIT_MS) }
-    request(`https://${address}:2379/v3/kv/range`, options, (response) => resolve(response.resume().statusCode === 200))
-      .on('error', () => resolve(false))
+/** A hand-over of the leadership fails the reads in flight, although the quorum stays. etcd's clients repeat them. */
+async function answersRead(address: string, agent: Agent, signal = AbortSignal.timeout(LIMIT_MS)): Promise<boolean> {
+  const response = await new Promise<IncomingMessage | null>((resolve) => {
+    request(`https://${address}:2379/v3/kv/range`, { agent, method: 'POST', signal }, resolve)
+      .on('error', () => resolve(null))
       .end(JSON.stringify({ key: btoa('quorum') }))
   })
+  if (response === null) return false
+  const body = await text(response).catch(() => '')
+  return body.includes('etcdserver: leader changed') ? answersRead(address, agent, signal) : response.statusCode === 200
 }
