@@ -1,6 +1,6 @@
 import { Context } from '@temporalio/activity'
-import type { WorkflowHandle } from '@temporalio/client'
 
+type WorkflowHandle = ReturnType<Context['client']['workflow']['getHandle']>
 export type RunEvents = NonNullable<Awaited<ReturnType<WorkflowHandle['fetchHistory']>>['events']>
 
 /** Somebody may reset again before the first reset has had an effect. So the runs of these last resets count too. */
