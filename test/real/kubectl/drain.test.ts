@@ -83,7 +83,11 @@ const ON_PURPOSE: readonly Difference[] = [
 /** Only the real pods have this case. */
 const ENDS_BY_ITSELF: Difference = {
   because: 'a pod without a controller that is not restarted, such as a build, may finish in time',
-  where: ({ pod }, { force }) => !force && !('ownerReferences' in pod.metadata) && pod.spec.restartPolicy !== 'Always',
+  where: ({ pod }, { force, deleteEmptyDir }) =>
+    !force &&
+    !('ownerReferences' in pod.metadata) &&
+    pod.spec.restartPolicy !== 'Always' &&
+    (deleteEmptyDir || !pod.spec.volumes?.some((volume: object) => 'emptyDir' in volume)),
   theirs: ['refuse'],
   ours: 'wait',
 }
