@@ -1,12 +1,16 @@
-// `node scripts/terminal-picture.mjs` runs the demo in a terminal emulator, and renews docs/images/terminal.png.
+// `node scripts/terminal-picture.mjs` runs the README's spec in a terminal emulator, and renews docs/images/terminal.png.
+import { spawn as spawnProcess } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { spawn } from '@lydell/node-pty'
 import headless from '@xterm/headless'
 import { chromium } from 'playwright-core'
 import { ROOT } from './install.mjs'
 import { ensureChromium } from './programs/chromium.mjs'
 
-const DEMO = ['scripts/demo.mjs', '--provider', 'azure-vm']
+const DEMO = ['scripts/demo.mjs', '--keep', '--provider', 'azure-vm']
+const RUN = 'source "$1" && printf %s "$2" > rollout.yaml && noderoll run --yes'
 const SIZE = { cols: 100, rows: 40 }
 const PICTURE = 'docs/images/terminal.png'
 /** The first four colours of a terminal: black, red, green and yellow. */
@@ -14,7 +18,7 @@ const COLORS = ['#1c2128', '#f47067', '#57ab5a', '#daaa3f']
 const STYLE = `display: inline-block; margin: 0; padding: 18px; background: ${COLORS[0]}; color: #e6edf3; font: 15px/21px monospace`
 
 /** The picture shows the first screen that has the most of these. */
-const WANTED = [/ [234] of 6/, /expected end/, /2 nodes in progress/, / drain /]
+const WANTED = [/ [234] of 6/, /expected end/, / drain /, / drain .*pod/]
 
 /** @param {import('@xterm/headless').IBufferLine} line */
 function htmlOf(line) {
@@ -28,9 +32,24 @@ function htmlOf(line) {
 }
 
 async function screenOfDemo() {
+  const demo = spawnProcess(process.execPath, DEMO, { cwd: ROOT, stdio: ['ignore', 'pipe', 'inherit'] })
+  try {
+    for await (const line of createInterface(demo.stdout)) {
+      const script = /^ +source (.+)/.exec(line)?.[1]
+      if (script !== undefined) return await screenOfRun(script)
+    }
+    throw new Error(`The demo has not started. To see why, run: node ${DEMO.join(' ')}`)
+  } finally {
+    demo.kill()
+  }
+}
+
+/** @param {string} script connects a shell to the demo */
+async function screenOfRun(script) {
+  const spec = /```yaml\n(.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))?.[1] ?? ''
   const terminal = new headless.Terminal({ ...SIZE, allowProposedApi: true })
   const { CI: _, NO_COLOR: __, ...env } = process.env
-  const demo = spawn(process.execPath, DEMO, {
+  const run = spawn('bash', ['-c', RUN, 'bash', script, spec], {
     ...SIZE,
     name: 'xterm-256color',
     cwd: ROOT,
@@ -45,12 +64,10 @@ async function screenOfDemo() {
     const score = WANTED.filter((one) => shown.some((line) => one.test(line.translateToString()))).length
     if (score > best.score) best = { score, html: shown.map(htmlOf).join('\n') }
   }
-  demo.onData((text) => terminal.write(text, look))
-  const { exitCode } = await new Promise((resolve) => demo.onExit(resolve))
+  run.onData((text) => terminal.write(text, look))
+  const { exitCode } = await new Promise((resolve) => run.onExit(resolve))
   if (exitCode === 0 && best.score > 0) return best.html
-  throw new Error(
-    `The demo failed or showed no progress (exit code ${exitCode}). To see why, run: node ${DEMO.join(' ')}`,
-  )
+  throw new Error(`The resize failed or showed no progress (exit code ${exitCode}). To see why, follow the README.`)
 }
 
 const executablePath = await ensureChromium()

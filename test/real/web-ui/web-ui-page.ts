@@ -44,11 +44,16 @@ export class WebUiPage {
   async look(tab: Tab, wanted: readonly string[]): Promise<string> {
     await this.page.goto(`${this.url}/${tab}`)
     let text = ''
+    let loadedAt = Date.now()
     await waitUntil(
       async () => {
         text = await this.text()
-        // On a busy machine, the Web UI sometimes shows an error page that asks the user to reload it.
-        if (text.includes('Try a refresh')) await this.page.reload()
+        // On a busy machine, the Web UI sometimes stays blank, or asks the user to reload it.
+        const staysBlank = text.trim() === '' && Date.now() - loadedAt > LONGEST_WAIT_MS / 2
+        if (staysBlank || text.includes('Try a refresh')) {
+          await this.page.reload()
+          loadedAt = Date.now()
+        }
         return wanted.every((words) => text.includes(words))
       },
       { for: wanted.join(', '), timeoutMs: LONGEST_WAIT_MS, everyMs: 100 },

@@ -3,8 +3,11 @@ import { promisify } from 'node:util'
 import type { WorkflowHandle } from '@temporalio/client'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ensureChromium } from '../../../scripts/programs/chromium.mjs'
+import { simulatedSkus } from '../../../simulation/arm/arm-skus.js'
 import { NoderollClient } from '../../../src/client/noderoll-client.js'
 import type { Progress } from '../../../src/core/model/progress.js'
+import { AzureBed } from '../../support/azure/azure-bed.js'
+import { REGION } from '../../support/azure/stand-in.js'
 import { found } from '../../support/rollout/batch-nodes.js'
 import { addBudget, BUDGETS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { RolloutBed } from '../../support/rollout/rollout-bed.js'
@@ -19,13 +22,15 @@ const INSTALL_TIMEOUT_MS = 500_000
 
 /** w-1 is done. w-2 and w-3 are blocked: a budget protects a pod on w-2, and the machine of w-3 never starts. */
 describe("a rollout in Temporal's Web UI", () => {
-  const CLUSTER = 'prod-eu'
+  // The README shows a picture of this rollout, so it has the same names.
+  const CLUSTER = 'demo'
   const TASK_QUEUE = 'noderoll'
-  const WHY = '(offering small → large or huge, root disk 50 → 80 GiB)'
+  const WHY = '(offering Standard_D2s_v5 → Standard_D4s_v5)'
   const SINCE = expect.stringMatching(/^\d\d\s[A-Z][a-z]{2}\s\d\d:\d\d$/)
 
   let temporal: TemporalServer
   let bed: RolloutBed
+  let azure: AzureBed
   let handle: WorkflowHandle
   let ui: WebUiPage
   let protectedPod: string
@@ -35,10 +40,11 @@ describe("a rollout in Temporal's Web UI", () => {
     const searchAttributes = { NoderollCluster: 'Keyword', NoderollPhase: 'Keyword' } as const
     temporal = await startTemporal({ ui: true, searchAttributes })
     bed = await RolloutBed.open({ temporal })
-    const delays = { stopMs: 800, changeMs: 400, startMs: 400, bootMs: 800 }
-    await bed.startCluster({ cluster: CLUSTER, workers: 6, delays })
-    const effect = { kind: 'operationNeverEnds' } as const
-    bed.cluster.cloud.faults.add({ call: 'start', machine: 'w-3', effect, count: 1 })
+    azure = new AzureBed(bed)
+    const delays = { deallocateMs: 800, updateMs: 400, startMs: 400, bootMs: 800 }
+    const sizes = { skus: simulatedSkus(REGION), vm: { size: 'Standard_D2s_v5' } }
+    await azure.startCluster({ cluster: CLUSTER, workers: 6, delays, ...sizes })
+    azure.arm.faults.add({ call: 'start', vm: 'w-3', effect: { kind: 'neverEnds' }, count: 1 })
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: 'w-2' })
     await addBudget(bed.kube.api, 'web', 1)
     const [pod] = await podsOf(bed.kube.api, 'web')
@@ -59,9 +65,9 @@ describe("a rollout in Temporal's Web UI", () => {
 
   async function startBlockedRollout(): Promise<WorkflowHandle> {
     const client = new NoderollClient({ client: bed.client, taskQueue: TASK_QUEUE })
-    const worker = { offering: ['large', 'huge'], rootDiskGiB: 80, maxUnavailable: 2 }
+    const worker = { offering: 'Standard_D4s_v5', maxUnavailable: 2 }
     const limits = { drain: { timeout: '15m' }, machineTimeout: '15m', batchTimeout: '30m' }
-    const spec = { ...bed.spec({ pools: { worker }, ...limits }), cluster: CLUSTER }
+    const spec = { ...azure.spec({ pools: { worker }, ...limits }), cluster: CLUSTER }
     const { workflowId } = await client.startRollout(spec, { by: 'on-call' })
     const rollout = bed.client.workflow.getHandle(workflowId)
     const isBlocked = async () => {
@@ -75,11 +81,11 @@ describe("a rollout in Temporal's Web UI", () => {
 
   it('CKS-12 shows the requested changes, who started the rollout, its progress, and what each node waits for', async () => {
     const text = await ui.look('user-metadata', [
-      'roll prod-eu: worker',
-      'prod-eu on simulated, started by on-call',
-      'pool worker: offering large or huge, root disk 80 GiB; at most 2 of its nodes at a time',
-      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 3 to go',
-      'change: resize 6 nodes: offering small → large or huge, root disk 50 → 80 GiB',
+      'roll demo: worker',
+      'demo on azure-vm, started by on-call',
+      'pool worker: offering Standard_D4s_v5; at most 2 of its nodes at a time',
+      'demo: rolling worker, 2 nodes in progress, 1 done, 3 to go',
+      'change: resize 6 nodes: offering Standard_D2s_v5 → Standard_D4s_v5',
       'pool worker: 5 of 6 machines out of date',
       'RUNNING',
     ])
@@ -103,14 +109,14 @@ describe("a rollout in Temporal's Web UI", () => {
     await ui.look('timeline', [
       `drainNode • w-2 ${WHY}`,
       'stopMachine • w-1',
-      'resizeMachine • w-1 → large',
-      'startMachine • w-1 → large',
+      'resizeMachine • w-1 → Standard_D4s_v5',
+      'startMachine • w-1 → Standard_D4s_v5',
       'verifyHealth • w-1',
       'uncordonNode • w-1',
       'chooseNodes • choose the next nodes (1 done so far)',
       'cordonNodes • w-3',
       `drainNode • w-3 ${WHY}`,
-      'startMachine • w-3 → large',
+      'startMachine • w-3 → Standard_D4s_v5',
     ])
     await ui.picture('web-ui-timeline.png', ui.heading('Timeline'))
     await ui.look('history', [`Summary w-3 ${WHY}`])
@@ -121,7 +127,7 @@ describe("a rollout in Temporal's Web UI", () => {
   it('CKS-28 shows the cluster and the phase as search attributes', async () => {
     const text = await ui.look('search-attributes', ['NoderollPhase'])
 
-    expect(text).toContain('"NoderollCluster": "prod-eu"')
+    expect(text).toContain('"NoderollCluster": "demo"')
     expect(text).toContain('"NoderollPhase": "rolling"')
   })
 
@@ -130,15 +136,14 @@ describe("a rollout in Temporal's Web UI", () => {
 
     await run(temporal.cli, [...signal, '--address', temporal.address])
     await ui.look('user-metadata', [
-      'prod-eu: rolling worker, 2 nodes in progress, 1 done, 5 out of date, cancel requested',
+      'demo: rolling worker, 2 nodes in progress, 1 done, 5 out of date, cancel requested',
     ])
     await ui.look('history', ['Signal Name cancel'])
     const event = await ui.event('Workflow Execution Signaled', 'cancel')
-    const { cloud } = bed.cluster
-    cloud.finishOperation(cloud.machine('w-3').operation ?? 'missing')
+    azure.arm.finishOperations()
     await bed.kube.api.ok('DELETE', `${BUDGETS}/web`)
     const end = await bed.endOf(handle)
-    const details = await ui.look('user-metadata', ['prod-eu: cancelled, 3 done, 3 out of date'])
+    const details = await ui.look('user-metadata', ['demo: cancelled, 3 done, 3 out of date'])
     const table = await ui.table()
     const result = await ui.look('timeline', ['"outcome": "cancelled"', 'release • rollout cancelled', 'COMPLETED'])
     const attributes = await ui.look('search-attributes', ['NoderollPhase'])
@@ -152,23 +157,26 @@ describe("a rollout in Temporal's Web UI", () => {
     ])
     expect(result).toContain('COMPLETED')
     expect(attributes).toContain('"NoderollPhase": "ended"')
-    const changed = new Set(bed.acts().map((act) => act.split(' ').at(-1)))
+    const changed = new Set(azure.acts().map((act) => act.split(' ').at(-1)))
     expect([...changed].sort()).toEqual(['w-1', 'w-2', 'w-3'])
   })
 
   it('begins a failed rollout with its cause, and gives commands that can be pasted', async () => {
     bed.cluster.kubelets.script('w-4', { neverReady: true })
-    const spec = bed.spec({ pools: { worker: { offering: 'large' } }, verify: { timeout: '5s', settle: 0 } })
+    const spec = azure.spec({
+      pools: { worker: { offering: 'Standard_D4s_v5' } },
+      verify: { timeout: '5s', settle: 0 },
+    })
     const options = { taskQueue: TASK_QUEUE, workflowId: handle.workflowId, args: [{ ...spec, cluster: CLUSTER }] }
     const failed = await bed.client.workflow.start('clusterRollout', options)
     await bed.endOf(failed)
     await ui.close()
     ui = await WebUiPage.open(temporal.uiUrl ?? '', failed.workflowId, failed.firstExecutionRunId)
 
-    const text = await ui.look('user-metadata', ['prod-eu: failed', 'FAILED'])
+    const text = await ui.look('user-metadata', ['demo: failed', 'FAILED'])
     await ui.picture('web-ui-failed.png')
 
-    expect(text).toMatch(/prod-eu: failed.*could not verify w-4.*State: .*Next: .*pool worker/s)
+    expect(text).toMatch(/demo: failed.*could not verify w-4.*State: .*Next: .*pool worker/s)
     expect(text).toContain(`--input "$(cat rollout.json)" --input '{"id":`)
   })
 })
