@@ -129,7 +129,8 @@ export function* leftOutWarnings(
       sayNames(left),
       `this rollout leaves ${counted(left.length, 'node')} for a later rollout: ${sayNames(left)}`,
     )
-  const unfinished = members.filter(({ node }) => node !== null && isMarked(node.marks))
+  // To finish a node is a change, but it need not be a reboot or a replacement.
+  const unfinished = expected === 'change' ? members.filter(({ node }) => node !== null && isMarked(node.marks)) : []
   if (expected !== null && ![...due, ...unfinished].some((member) => isIncluded(only, member)))
     yield warning('nothingToDo', 'cluster', `no selected node needs a ${expected}`)
 }
