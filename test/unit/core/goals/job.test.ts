@@ -146,3 +146,14 @@ describe('the last change', () => {
     expect([...jobWarnings(facts, { job, pools: [] })].map(sayFinding)).toEqual([expect.stringContaining(says)])
   })
 })
+
+it.each<[Job, string[]]>([
+  [{ nodes: ['w-1'] }, ['no selected node needs a change']],
+  [{ nodes: ['w-4'] }, []],
+  [{ reboot: 'ifRequired' }, ['no selected node needs a reboot']],
+])('beside the unfinished node w-4, the job %j warns %j', (job, warnings) => {
+  const machine = { offering: 'large' }
+  const facts = seenBy(job, [aWorker('w-1', { machine }), aWorker('w-4', { machine, node: { marks: FAILED } })])
+
+  expect([...jobWarnings(facts, { job, pools: [] })].map(sayFinding)).toEqual(warnings)
+})
