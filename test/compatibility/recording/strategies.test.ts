@@ -55,6 +55,22 @@ describeRollout('the scenes of each strategy and job', {}, (bed) => {
     expect(cloud.machine('w-1')).toMatchObject({ offering: 'large', power: 'running' })
   })
 
+  it('a start that fails in the operation of a driver', async () => {
+    const { cloud } = await bed.startCluster({ workers: 2 })
+    const program = await installDriver(
+      bed,
+      `const machines = (await (await fetch(url + '/clusters/prod/machines')).json()).machines.filter((one) => one.id === id)
+      if (machines[0]?.offering === 'huge' && verb !== 'resize')
+        return { machines, operation: 'task-1', operationError: { kind: 'noCapacity', message: 'full' } }`,
+    )
+    await record.startWorker()
+
+    const [machines, pools] = [{ provider: 'program', program }, { worker: { offering: ['huge', 'large'] } }]
+    await record.rollout('program-operation', bed.spec({ ...RESIZE, machines, pools, limit: 1 }))
+
+    expect(cloud.machine('w-1')).toMatchObject({ offering: 'large', power: 'running' })
+  })
+
   it.each(['reimage', 'replace', 'replace without surge'] as const)('%s', async (way) => {
     const pool = await startOldPool(bed, way, 3)
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, replicas: 3 })

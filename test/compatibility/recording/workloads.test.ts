@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { Living } from '../../rollout/living/living.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { place, readyAfter } from '../../support/rollout/placed-pods.js'
-import { placeApplication, placeDatabase } from '../../support/rollout/tied-pods.js'
+import { addOperatorPod, controller, onlyOn, placeApplication, placeDatabase } from '../../support/rollout/tied-pods.js'
 import { setReady } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
 import { PATIENT, RESIZE } from '../upgrade-bed.js'
@@ -87,5 +87,36 @@ describeRollout('the scenes of workloads', {}, (bed) => {
 
     await record.objects('excuse', /baselines.*failedFirst/)
     expect([ops.stops(), await ops.ready('web')]).toEqual([['w-1'], 2])
+  })
+
+  it("a claim with the size of an operator's workload", async () => {
+    await bed.startCluster({ workers: 2 })
+    const owner = { apiVersion: 'example.com/v1', kind: 'Database', name: 'db' }
+    const addPods = (more: object) =>
+      Promise.all(['db-1', 'db-2'].map((name) => addOperatorPod(bed, { app: 'db', name, owner, ...more })))
+    await addPods({ spec: { nodeName: 'w-1' } })
+    await waitUntil(async () => (await ops.ready('db')) === 2, { for: 'the pods of db' })
+    controller(() => addPods({ isSlow: true }))
+    await record.startWorker()
+
+    const handle = await bed.start(bed.spec({ ...ONE_AT_A_TIME, nodes: ['w-1'], workloads: { timeout: '60s' } }))
+    await waitUntil(async () => (await ops.ready('db')) === 1, { for: 'the first eviction', timeoutMs: 180_000 })
+    await record.objects('claim-with-size', /noderoll.io\/evicting.*\/size/)
+    readyAfter(bed, 'db', 0)
+    await record.end('claim-with-size', handle)
+
+    expect([ops.stops(), await ops.ready('db')]).toEqual([['w-1'], 2])
+  })
+
+  it('a second change of a node that owes its first offer', async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-1'], spec: onlyOn('w-1') })
+    await record.startWorker()
+    const first = { ...ONE_AT_A_TIME, nodes: ['w-1'], workloads: { timeout: '10s' } }
+    expect((await bed.roll(first)).kind).toBe('failed')
+    readyAfter(bed, 'db', 0)
+
+    const corrected = { ...PATIENT, nodes: ['w-1'], pools: { worker: { offering: 'huge' } } }
+    expect(await recordRollout('owes', corrected)).toContain('"owes":')
   })
 })
