@@ -12,7 +12,7 @@ import { isSuccessor, onlyOthersRun } from './blame.js'
 import type { Count } from './count.js'
 import { hadOf } from './count.js'
 import { gapsWith, type Judged } from './judgement.js'
-import { failedBeforeReach } from './past.js'
+import { failedBeforeReach, nodesFailedFirst } from './past.js'
 import { hasLasted, isCreatedSince, mayCrashAgain, ROUNDING_SECONDS } from './pod-health.js'
 import type { Tally } from './scope.js'
 import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.js'
@@ -175,7 +175,7 @@ function failedFirstOf(judged: Judged): string[] {
     .filter(failsByItself)
     .slice(0, lost.length)
     .map(({ nodeName }) => keyOf(nodeName ?? ''))
-  const noted = verdict === 'harmed' ? failing.filter((node) => past.failedFirst.includes(node)) : failing
+  const noted = verdict === 'harmed' ? failing.filter((node) => nodesFailedFirst(past, around).includes(node)) : failing
   const unhealed = Math.max(0, expected - provenPods(pods, past.sinceMs, around))
   return [...noted, ...failedBeforeReach(past, around)].slice(0, Math.min(unhealed, MOST_PODS_FAILED_FIRST))
 }

@@ -24,6 +24,8 @@ export interface Past {
   readonly had: number | null
   /** The key of the node of each pod that has failed before the change reached it. */
   readonly failedFirst: readonly string[]
+  /** The same from version 0.6.0, mixed with the keys of the pods and their templates. */
+  readonly excuses?: readonly string[] | undefined
   readonly hasFailed: boolean
 }
 
@@ -47,7 +49,8 @@ export function pastsIn({ baseline, evicted, hasFailed }: Memory): (id: Workload
       sinceMs,
       before: broken && { ready: broken[0], wanted: broken[1] },
       had: baseline.running?.[key] ?? (mayBeLeftOut ? UNKNOWN : null),
-      failedFirst: baseline.failedFirst?.[key] ?? excusedNodes(baseline.excuses[key] ?? []),
+      failedFirst: baseline.failedFirst?.[key] ?? [],
+      excuses: baseline.excuses[key],
     }
   }
 }
@@ -56,13 +59,14 @@ export function hasRoomForMore({ running }: Baseline): boolean {
   return running !== undefined && Object.keys(running).length < MOST_RUNNING
 }
 
-/** Version 0.6.0 has stored the name of each such pod, and then its node. */
-function excusedNodes(excuses: readonly string[]): string[] {
-  return excuses.filter((_, at) => at % 2 === 1)
+export function nodesFailedFirst({ failedFirst, excuses }: Past, { existing }: Surroundings): readonly string[] {
+  if (excuses === undefined || failedFirst.length > 0) return failedFirst
+  return [...existing].map(keyOf).filter((node) => excuses.includes(node))
 }
 
 /** Returns the entries of `failedFirst` whose nodes the change has reached since. The other pods speak for themselves. */
-export function failedBeforeReach({ failedFirst }: Past, { unchanged, changed, inProgress }: Surroundings): string[] {
+export function failedBeforeReach(past: Past, around: Surroundings): string[] {
+  const [failedFirst, { unchanged, changed, inProgress }] = [nodesFailedFirst(past, around), around]
   if (failedFirst.length === 0) return []
   const unreached = new Set([...unchanged].filter((node) => !changed.has(node) && !inProgress.has(node)).map(keyOf))
   return failedFirst.filter((node) => !unreached.has(node))

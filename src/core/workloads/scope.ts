@@ -78,9 +78,9 @@ export function mayDiffer({ key, serving, isTroubled }: Tally, baseline: Baselin
 
 /** False if the pods alone show that nothing is new. So old damage costs no request. */
 export function needsJudgement(pods: readonly PodRecord[], past: Past, timing: Timing, scrutiny: Scrutiny): boolean {
-  const { before, failedFirst, had } = past
+  const { before, failedFirst, excuses, had } = past
   if (before === 'asItIs') return false
-  if (failedFirst.length > 0) return true
+  if (failedFirst.length > 0 || excuses !== undefined) return true
   const isFine = (pod: PodRecord): boolean =>
     isAvailable(pod, timing) ? !mayCrashAgain(pod, timing) : scrutiny === 'failures' && isStarting(pod, timing)
   const fine = pods.filter(isFine).length

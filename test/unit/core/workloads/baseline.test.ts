@@ -178,6 +178,15 @@ describe('the baseline', () => {
     expect(look({ ...EMPTY, broken: { [KEY]: [2, 3] } }, pods, { wanted: 3 }).failedFirst).toBeUndefined()
   })
 
+  it.each([
+    ['takes no pod for a node', ['web-0', 'old-1', 'web-1', 'web-2'], 'harmed'],
+    ['finds a node after a template', ['web-0', 'old-1', 'v2', 'web-1', 'new-1'], 'tolerated'],
+  ])('%s in the excuses of version 0.6.0', (_, keys, verdict) => {
+    const past = pastIn({ ...EMPTY, excuses: { [KEY]: keys } })
+
+    expect(judged([fails('old-1'), fails('new-1')], { wanted: 8, past }).verdict).toBe(verdict)
+  })
+
   it('excuses only one pod for each that version 0.6.0 has noted', () => {
     const past = pastIn({ ...EMPTY, excuses: { [KEY]: ['web-0', 'new-1'] } })
 
