@@ -24,7 +24,7 @@ interface Filling {
 }
 
 interface Bin extends Filling {
-  /** The node without pods, and without a limit of CPUs and memory. */
+  /** The node without pods, and without limits. */
   readonly rules: Room
 }
 
@@ -123,7 +123,7 @@ function binOf(room: Room): Bin {
   return {
     room,
     share: freeShare(room),
-    rules: { ...room, pods: () => [], free: { cpu: Infinity, memoryMiB: Infinity } },
+    rules: { ...room, pods: () => [], free: { cpu: Infinity, memoryMiB: Infinity, pods: Infinity } },
   }
 }
 

@@ -14,16 +14,20 @@ export function sureOfRoom(pods: readonly PodRecord[], rooms: readonly Room[]): 
   const bySize = { cpu: largestFirst('cpu'), memoryMiB: largestFirst('memoryMiB') }
   const roomsFor = candidatesAmong(rooms, ({ node }) => node)
   return (pod) => {
-    const rivals = less(all, pod.requests)
+    const own = requestsOf([pod])
+    const rivals = less(all, own)
     const contested = RESOURCES.filter((resource) => pod.requests[resource] > 0 && rivals[resource] > ROUNDING)
     let [neededPods, neededShares] = [0, 0]
+    let mayLackPlaces = false
     for (const room of roomsFor(pod)) {
       if (!mayFit(pod, room)) continue
-      const spare = less(room.free, pod.requests)
-      neededPods += Math.min(...contested.map((one) => fewestAbove(spare[one], one, bySize[one], pod)))
-      neededShares += Math.min(...contested.map((one) => spare[one] / rivals[one]))
+      const spare = less(room.free, own)
+      const shareOfPlaces = room.free.pods <= rivals.pods ? spare.pods / rivals.pods : Infinity
+      mayLackPlaces ||= shareOfPlaces < Infinity
+      neededPods += Math.min(room.free.pods, ...contested.map((one) => fewestAbove(spare[one], one, bySize[one], pod)))
+      neededShares += Math.min(shareOfPlaces, ...contested.map((one) => spare[one] / rivals[one]))
       // The rivals have one whole share of each resource.
-      if (neededPods >= pods.length || neededShares >= contested.length) return true
+      if (neededPods >= pods.length || neededShares >= contested.length + Number(mayLackPlaces)) return true
     }
     return false
   }

@@ -26,6 +26,6 @@ export function whyRepelled(pod: PodRecord, rooms: readonly Room[], hasSpare: bo
 }
 
 export function whyOverQuota(pod: PodRecord, quotas: readonly QuotaRoom[]): string | null {
-  const full = quotas.find((quota) => quota.pods < 1 || !isEnough(quota, pod))
+  const full = quotas.find((quota) => !isEnough(quota, pod))
   return full === undefined ? null : `ResourceQuota ${pod.namespace}/${full.name} allows no second pod`
 }

@@ -10,7 +10,7 @@ import type { DrainPolicy } from '../model/spec.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import type { Pausable } from '../time/pausable.js'
 import { ListedPods, type PodLookup, roomNow, takesRoom } from '../workloads/pod-lookup.js'
-import { less } from '../workloads/room.js'
+import { less, requestsOf } from '../workloads/room.js'
 import { byWorkload, isServing } from '../workloads/workload.js'
 import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
 import { admitPending, type TriedCluster, waitingForRoom } from './pending-pods.js'
@@ -107,7 +107,7 @@ function carryOut(
     const target = comeback?.kind === 'elsewhere' ? rooms.get(comeback.node ?? '') : undefined
     if (target === undefined) continue
     pods.move(pod, target.node.name)
-    rooms.set(target.node.name, { ...target, free: less(target.free, pod.requests) })
+    rooms.set(target.node.name, { ...target, free: less(target.free, requestsOf([pod])) })
   }
   const [node, [newSize]] = [rooms.get(name)?.node, newSizes.values()]
   if (node === undefined) return

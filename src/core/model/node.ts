@@ -37,6 +37,8 @@ export interface NodeRecord extends Size {
   readonly ephemeralStorageKiB: number | null
   /** The part of the capacity that pods can request. */
   readonly allocatable?: Size
+  /** The kubelet's limit. A resize does not change it. */
+  readonly maxPods?: number
   /** The allocatable extended resources, such as GPUs, and huge pages. Missing if the node has none. */
   readonly resources?: Readonly<Record<string, number>>
   readonly createdAtMs?: number

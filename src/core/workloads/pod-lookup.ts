@@ -1,8 +1,8 @@
 import type { NodeRecord } from '../model/node.js'
-import type { PodRecord, Resources } from '../model/pods.js'
+import type { PodRecord } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { isPlaceholder } from './pod-health.js'
-import { less, type Room, requestsOf, roomOn } from './room.js'
+import { type Amounts, less, type Room, requestsOf, roomOn } from './room.js'
 import { byWorkload, isFinished, isReplacedAtOnce, workloadOf } from './workload.js'
 
 /** The name under which a lookup has the pods without a node. */
@@ -14,7 +14,7 @@ export interface PodLookup {
   /** Leaves out finished pods. */
   on(node: string): PodRecord[]
   /** The sum for the pods that take room there. */
-  requestedOn(node: string): Resources
+  requestedOn(node: string): Amounts
   /** `matches` must not read the times of a pod. */
   where(matches: (pod: PodRecord) => boolean): PodRecord[]
 }
@@ -37,7 +37,7 @@ export class ListedPods implements PodLookup {
     return this.#byNode.get(node) ?? []
   }
 
-  requestedOn(node: string): Resources {
+  requestedOn(node: string): Amounts {
     return requestsOf(this.on(node).filter(takesRoom))
   }
 

@@ -6,34 +6,40 @@ import { isDaemonSet, workloadOf } from './workload.js'
 
 const NODE_NAME = 'metadata.name'
 
+/** What the scheduler counts on a node. Each pod needs one of `pods`. */
+export interface Amounts extends Resources {
+  readonly pods: number
+}
+
 /** A node, its pods, and the resources that more pods can request. An unknown amount is infinite. */
 export interface Room {
   readonly node: NodeRecord
   pods(): readonly PodRecord[]
-  readonly free: Resources
+  readonly free: Amounts
 }
 
 export function roomOn(node: NodeRecord, pods: readonly PodRecord[]): Room {
   const { cpu, memoryMiB } = node.allocatable ?? node
-  const free = less({ cpu: cpu ?? Infinity, memoryMiB: memoryMiB ?? Infinity }, requestsOf(pods))
+  const all = { cpu: cpu ?? Infinity, memoryMiB: memoryMiB ?? Infinity, pods: node.maxPods ?? Infinity }
+  const free = less(all, requestsOf(pods))
   return { node, pods: () => pods, free }
 }
 
 export function withPod(room: Room, pod: PodRecord): Room {
-  return { ...room, free: less(room.free, pod.requests), pods: () => [...room.pods(), pod] }
+  return { ...room, free: less(room.free, requestsOf([pod])), pods: () => [...room.pods(), pod] }
 }
 
-export function requestsOf(pods: readonly PodRecord[]): Resources {
+export function requestsOf(pods: readonly PodRecord[]): Amounts {
   const sum = (resource: keyof Resources): number => pods.reduce((all, pod) => all + pod.requests[resource], 0)
-  return { cpu: sum('cpu'), memoryMiB: sum('memoryMiB') }
+  return { cpu: sum('cpu'), memoryMiB: sum('memoryMiB'), pods: pods.length }
 }
 
-export function less(free: Resources, taken: Resources): Resources {
-  return { cpu: free.cpu - taken.cpu, memoryMiB: free.memoryMiB - taken.memoryMiB }
+export function less(free: Amounts, taken: Amounts): Amounts {
+  return { cpu: free.cpu - taken.cpu, memoryMiB: free.memoryMiB - taken.memoryMiB, pods: free.pods - taken.pods }
 }
 
 /** Returns the resources of the drained node after a resize. */
-export function freeAfterResize({ node, pods }: Room, from: Size, to: Size): Resources {
+export function freeAfterResize({ node, pods }: Room, from: Size, to: Size): Amounts {
   return roomOn({ ...node, allocatable: allocatableAfter(node, from, to) }, pods().filter(belongsToNode)).free
 }
 
@@ -44,8 +50,10 @@ export function belongsToNode(pod: PodRecord): boolean {
 /** Sums of decimal fractions, such as 0.1 CPUs, are not exact. */
 export const ROUNDING = 1e-6
 
-export function isEnough(free: Resources, { requests: { cpu, memoryMiB } }: PodRecord): boolean {
-  return cpu <= Math.max(0, free.cpu) + ROUNDING && memoryMiB <= Math.max(0, free.memoryMiB) + ROUNDING
+export function isEnough(free: Amounts, { requests: { cpu, memoryMiB } }: PodRecord): boolean {
+  return (
+    free.pods >= 1 && cpu <= Math.max(0, free.cpu) + ROUNDING && memoryMiB <= Math.max(0, free.memoryMiB) + ROUNDING
+  )
 }
 
 /** False only if the scheduler would certainly refuse this node. It has more rules, such as the topology spread. */

@@ -45,6 +45,18 @@ describeRollout('a full cluster', BED, (bed) => {
     expect(announcedOutages(plan)).toEqual(expect.arrayContaining(down()))
   })
 
+  it('can be full by its limit of pods, and the plan names each outage', async () => {
+    await bed.startCluster({ kubelets: { podsPerNode: 7 } })
+    const small = Object.entries(APPS).map(([name, { on }]) => [name, { on, memoryMiB: 16 }])
+    const down = await fillCluster(bed, Object.fromEntries(small))
+    const spec = { ...GROW, nodes: ['w-1'] }
+
+    const plan = await planOf(spec)
+
+    expect([await ops.run(spec), down().length], ops.said).toEqual(['done', 2])
+    expect(announcedOutages(plan)).toEqual(expect.arrayContaining(down()))
+  })
+
   it('keeps its single replicas while a budget blocks the drain, and grows after the printed remedy', async () => {
     await bed.startCluster({ workers: 2 })
     const down = await fillCluster(bed, {

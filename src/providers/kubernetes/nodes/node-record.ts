@@ -71,6 +71,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const osId = status?.nodeInfo?.machineID ?? ''
   const ready = READINESS[said?.status ?? ''] ?? 'unknown'
   const resources = extendedResourcesIn(status?.allocatable)
+  const maxPods = quantity(status?.allocatable?.pods)
   const maintenance = maintenanceIn(status?.conditions ?? [])
   const plain: NodeRecord = {
     name: metadata.name,
@@ -99,6 +100,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     etcdRole: 'node-role.kubernetes.io/etcd' in labels,
     ...sizeIn(status?.capacity),
     ...(status?.allocatable ? { allocatable: sizeIn(status.allocatable) } : {}),
+    ...(maxPods !== null && { maxPods }),
     ...(resources.length > 0 ? { resources: Object.fromEntries(resources) } : {}),
     ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
     ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),

@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { keyOf } from '../../../core/model/machine-key.js'
-import type { PodRecord, Resources } from '../../../core/model/pods.js'
+import type { PodRecord } from '../../../core/model/pods.js'
 import type { WorkloadId } from '../../../core/model/workload-state.js'
 import { NO_NODE, takesRoom } from '../../../core/workloads/pod-lookup.js'
-import { requestsOf } from '../../../core/workloads/room.js'
+import { type Amounts, requestsOf } from '../../../core/workloads/room.js'
 import type { Tally } from '../../../core/workloads/scope.js'
 import { isFinished, isServing } from '../../../core/workloads/workload.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
@@ -29,7 +29,7 @@ export class PodIndex {
   readonly #pods = new Map<string, IndexedPod>()
   /** A workload outlasts its pods until the next list. That saves a search for it. */
   readonly #byWorkload = new Map<WorkloadId, Group<Tally>>()
-  readonly #byNode = new Map<string, Group<Resources>>()
+  readonly #byNode = new Map<string, Group<Amounts>>()
 
   /** Reads a pod of a new list. An unchanged one needs no time, and no memory beside the old list. */
   read(item: unknown): IndexedPod {
@@ -98,7 +98,7 @@ function tallyOf(id: WorkloadId, group: Group<Tally>): Tally {
   return group.summary
 }
 
-function requestedIn(group: Group<Resources>): Resources {
+function requestedIn(group: Group<Amounts>): Amounts {
   group.summary ??= requestsOf(Array.from(group.pods, ({ record }) => record).filter(takesRoom))
   return group.summary
 }
