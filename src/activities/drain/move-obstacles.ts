@@ -20,7 +20,7 @@ export async function moveObstacles(step: Step, workloads: readonly Exposed[]): 
   return new Map(found.flat())
 
   async function obstacleOf(pod: PodRecord): Promise<string | null> {
-    const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod))
+    const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod), 'auto')
     if (why !== null) return why
     const quotas = byNamespace.get(pod.namespace) ?? checkNamespace(pod)
     byNamespace.set(pod.namespace, quotas)

@@ -8,6 +8,7 @@ import {
   startsFirst,
   successorOf,
   whyNoSuccessor,
+  whySecondWriter,
 } from '../../core/drain/start-first.js'
 import { patienceSeconds } from '../../core/drain/successor-patience.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
@@ -99,7 +100,7 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     const deployment = await deploymentOf(step, pod)
     if (!isDetached(pod)) {
       if (isAuto && (deployment === null || !(await isNeeded(pod, deployment)))) return evictAsUsual(pod)
-      const why = await whyEvictedFirst(step, pod, deployment)
+      const why = await whyEvictedFirst(step, pod, deployment, isAuto ? 'auto' : 'selector')
       if (why !== null) return giveUp(pod, why)
     }
     if (deployment === null) return evictAsUsual(pod)
@@ -166,12 +167,14 @@ export async function whyEvictedFirst(
   { connections: { cluster }, attempt }: Step,
   pod: PodRecord,
   deployment: DeploymentRecord | null,
+  chosenBy: 'auto' | 'selector',
 ): Promise<string | null> {
   const claims = pod.claims.map(async (name) => ({
     name,
     accessModes: await cluster.accessModesOf(pod.namespace, name, attempt.signal),
   }))
-  return whyNoSuccessor(pod, deployment, await Promise.all(claims))
+  const why = whyNoSuccessor(pod, deployment, await Promise.all(claims))
+  return why ?? (chosenBy === 'auto' ? whySecondWriter(pod, deployment?.replicas ?? 1) : null)
 }
 
 /** Adds the remedy to an error about a missing permission. Returns other errors unchanged. */

@@ -2,7 +2,7 @@ import { drainedNodes } from '../../core/choice/plan.js'
 import { replicaSetOf } from '../../core/drain/detached.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { ownerOf } from '../../core/drain/returning.js'
-import { sayEvictedFirst } from '../../core/drain/start-first.js'
+import { sayEvictedFirst, whySecondWriter } from '../../core/drain/start-first.js'
 import { type Finding, refusal, warning } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { podName } from '../../core/model/pods.js'
@@ -31,7 +31,7 @@ export async function startFirstRefusals({ step, spec: { rollout, drain } }: Che
   }
 }
 
-/** Names the selectors without pods, and the workloads on the drained nodes whose successors cannot start first. */
+/** Names the selectors without pods, and the workloads on the drained nodes whose successors cannot safely start first. */
 export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanInput): Promise<Finding[]> {
   const selected = await podsBySelector(step, drain)
   const unused = selected.flatMap((pods, index) =>
@@ -52,8 +52,17 @@ export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanIn
     .filter((pod) => nodes.has(pod.nodeName) && isServing(pod) && !pod.mirror && daemonSetOf(pod) === null)
   const samples = [...new Map(evicted.map((pod) => [ownerOf(pod) ?? pod.uid, pod])).values()]
   const check = async (pod: PodRecord) => {
-    const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod))
-    return why ? warning('evictedFirst', podName(pod), sayEvictedFirst(pod, why)) : null
+    const deployment = await deploymentOf(step, pod)
+    const why = await whyEvictedFirst(step, pod, deployment, 'selector')
+    if (why !== null) return warning('evictedFirst', podName(pod), sayEvictedFirst(pod, why))
+    const risk = whySecondWriter(pod, deployment?.replicas ?? 1)
+    if (risk === null) return null
+    return warning(
+      'sharedVolume',
+      podName(pod),
+      `drain.startFirst selects pod ${podName(pod)}, so ${risk}`,
+      'Select it only if its program allows that. A database does not, and can lose its data',
+    )
   }
   const warnings = await inParallel(samples, REQUESTS_AT_ONCE, check).catch((error) => [forbidden(warning, error)])
   return [...unused, ...warnings.flatMap((one) => one ?? [])]

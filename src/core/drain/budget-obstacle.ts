@@ -2,8 +2,11 @@ import type { Remedy } from '../findings/remedy.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import { counted, sayNames } from '../text/lists.js'
 import { isPrimary } from '../workloads/primaries.js'
+import { atItsSource } from './at-its-source.js'
 import { mayHoldData, withDataWarning } from './data-warning.js'
+import { replicaSetOf } from './detached.js'
 import { keepsUnhealthy } from './disruption-budgets.js'
+import { whySecondWriter } from './start-first.js'
 
 /** What the drain of one node needs from a disruption budget. */
 export interface BudgetDemand {
@@ -17,7 +20,7 @@ export interface BudgetDemand {
 }
 
 export interface BudgetObstacle {
-  readonly code: 'budgetNeverAllows' | 'budgetNeedsNode' | 'budgetUnhealthy'
+  readonly code: 'budgetNeverAllows' | 'budgetNeedsNode' | 'budgetUnhealthy' | 'primaryWithoutReplica'
   /** Continues a sentence that begins with the budget. */
   readonly why: string
   readonly remedies: readonly Remedy[]
@@ -26,8 +29,11 @@ export interface BudgetObstacle {
 /** Returns why no wait makes the budget allow this drain, or null if a wait can. An operator may still lift its budget. */
 export function budgetObstacle(demand: BudgetDemand): BudgetObstacle | null {
   const obstacle = obstacleOf(demand)
-  if (obstacle === null || !demand.pods.some(mayHoldData)) return obstacle
-  return { ...obstacle, remedies: sparingPrimary(obstacle.remedies, demand).map(withDataWarning) }
+  if (obstacle === null) return null
+  const remedies = demand.pods.some(mayHoldData)
+    ? sparingPrimary(obstacle.remedies, demand).map(withDataWarning)
+    : obstacle.remedies
+  return { ...obstacle, remedies: remedies.map(atItsSource) }
 }
 
 /** While a replica is down, the budget is all that protects the primary. `drain.skip` would get past any budget. */
@@ -47,7 +53,7 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
   const unready = pods.filter(({ ready }) => !ready)
   const evictsReady = pods.length > unready.length
   const loosen = loosened(budget, atOnce)
-  if (evictsReady && mayLose <= 0) return neverAllows(budget, tied)
+  if (evictsReady && mayLose <= 0) return neverAllows(budget, tied, pods)
   if (tied > 0 && tied + broken.filter(({ nodeName }) => nodeName === null).length > mayLose) {
     const mayMove = pods.every((pod) => pod.claims.length === 0 && !selectsItsHost(pod))
     const remedies = [...(mayMove ? [addNode(budget)] : []), ...skipped(budget), loosen]
@@ -66,10 +72,11 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
   return { code: 'budgetUnhealthy', why: `allows no eviction while its pods are not Ready ${counts}`, remedies }
 }
 
-export function neverAllows(budget: BudgetRecord, tied: number): BudgetObstacle {
+export function neverAllows(budget: BudgetRecord, tied: number, pods: readonly PodRecord[] = []): BudgetObstacle {
   const { expectedPods, currentHealthy, desiredHealthy, minAvailable } = budget
+  const wouldShareVolume = pods.some((pod) => replicaSetOf(pod) !== null && whySecondWriter(pod, expectedPods) !== null)
   // With a percentage or with maxUnavailable, the budget would need the new pod too.
-  const mayGrow = typeof minAvailable === 'number' && tied === 0 && currentHealthy >= expectedPods
+  const mayGrow = typeof minAvailable === 'number' && tied === 0 && currentHealthy >= expectedPods && !wouldShareVolume
   const replicas = counted(desiredHealthy - expectedPods + 1, 'replica')
   const grow: Remedy = { kind: 'repair', text: `add ${replicas} to the workload of budget ${podName(budget)}` }
   const remedies = [

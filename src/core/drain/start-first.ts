@@ -54,6 +54,14 @@ export function whyNoSuccessor(
   return exclusive === undefined ? null : `only one node can use its claim ${exclusive.name}`
 }
 
+/**
+ * Returns why only a selector may start a second pod, or null. An access mode describes the storage. Only several
+ * replicas show that the program can share it.
+ */
+export function whySecondWriter({ writesTo }: PodRecord, replicas: number): string | null {
+  return writesTo !== undefined && replicas <= 1 ? `two pods could write to its ${writesTo} at once` : null
+}
+
 /** How far the successor of a detached pod has come. `why` says what it lacks. */
 export type Successor =
   | { readonly kind: 'available' }

@@ -1,6 +1,6 @@
 import { replicaSetOf } from '../drain/detached.js'
 import { podVerdict } from '../drain/filters.js'
-import { sayEvictedFirst, startsFirst } from '../drain/start-first.js'
+import { sayEvictedFirst, startsFirst, whySecondWriter } from '../drain/start-first.js'
 import { repelsSuccessor } from '../drain/successor-patience.js'
 import { type Finding, impact } from '../findings/finding.js'
 import type { PodRecord } from '../model/pods.js'
@@ -81,6 +81,7 @@ function sayOutage({ id, serving }: Exposed, { node, isCertain }: Outage): strin
 function mayStartFirst(exposed: Exposed, facts: ImpactFacts, rooms: readonly Room[]): boolean {
   return (
     isToMove(exposed, { ...facts, policy: { ...facts.policy, startFirst: 'auto' } }) &&
+    whySecondWriter(exposed.pod, exposed.serving.length) === null &&
     (exposed.pod.volumes ?? []).every(({ servesManyNodes }) => servesManyNodes) &&
     whyNotMoved(exposed, facts, rooms) === null
   )

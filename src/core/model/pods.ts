@@ -37,6 +37,8 @@ export interface PodRecord {
   readonly claims: readonly string[]
   /** The volumes of these claims. Missing unless `withVolumes` has added them. */
   readonly volumes?: readonly PodVolume[]
+  /** A volume that outlives the pod, and to which it can write. Examples: `claim data`, `nfs volume media`. */
+  readonly writesTo?: string
   readonly priority: number
   readonly priorityClass: string | null
   /** Only `noderoll.io/…`, `RESTARTED_AT`, the options of Argo CD, and those that ask autoscalers not to evict the pod. */

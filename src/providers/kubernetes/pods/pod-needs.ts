@@ -2,6 +2,7 @@ import { z } from 'zod'
 import type { PodRecord } from '../../../core/model/pods.js'
 import { EXPRESSIONS, labelSelector, SELECTOR } from '../client/label-selector.js'
 import { extendedResourcesIn, quantity } from '../nodes/node-record.js'
+import { MOUNTS } from './written-volume.js'
 
 const TEXT = z.string().nullish()
 const AMOUNTS = z.record(z.string(), z.union([z.string(), z.number()])).nullish()
@@ -15,6 +16,7 @@ const CONTAINERS = z
       readinessProbe: z.object({}).nullish(),
       resources: RESOURCES,
       ports: PORTS,
+      volumeMounts: MOUNTS,
     }),
   )
   .nullish()

@@ -4,6 +4,7 @@ import { METADATA, understood } from '../client/objects.js'
 import { NEEDS, podNeeds } from './pod-needs.js'
 import { POD_STATUS, podStatus } from './pod-status.js'
 import { declaresReadiness, runsToEnd } from './runs-to-end.js'
+import { VOLUME, writtenVolume } from './written-volume.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
@@ -15,12 +16,6 @@ const OWNER = z.object({
   kind: z.string(),
   name: z.string(),
   controller: z.boolean().nullish(),
-})
-const VOLUME = z.object({
-  name: TEXT,
-  emptyDir: z.unknown().nullish(),
-  ephemeral: z.unknown().nullish(),
-  persistentVolumeClaim: z.object({ claimName: z.string() }).nullish(),
 })
 const POD = z.object({
   metadata: METADATA.extend({
@@ -57,6 +52,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
   const controller = metadata.ownerReferences?.find((owner) => owner.controller === true)
   const volumes = spec?.volumes ?? []
   const hasData = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
+  const writesTo = writtenVolume(spec ?? {})
   // `deletionTimestamp` is the time when the grace period ends, not the time of the delete request.
   const graceEndsMs = Date.parse(metadata.deletionTimestamp ?? '')
   const deletedAtMs = graceEndsMs - (metadata.deletionGracePeriodSeconds ?? 0) * 1000
@@ -92,6 +88,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
       // For a generic ephemeral volume, Kubernetes creates a claim with the name `<pod>-<volume>`.
       return ephemeral ? [`${metadata.name}-${name ?? ''}`] : []
     }),
+    ...(writesTo && { writesTo }),
     priority: spec?.priority ?? 0,
     priorityClass: spec?.priorityClassName || null,
   }

@@ -1,0 +1,41 @@
+import { z } from 'zod'
+
+/** Each other field is the source of the volume, such as `nfs`. */
+export const VOLUME = z.looseObject({
+  name: z.string().nullish(),
+  emptyDir: z.unknown().nullish(),
+  ephemeral: z.unknown().nullish(),
+  persistentVolumeClaim: z.object({ claimName: z.string(), readOnly: z.boolean().nullish() }).nullish(),
+})
+
+export const MOUNTS = z.array(z.object({ name: z.string().nullish(), readOnly: z.boolean().nullish() })).nullish()
+
+type Containers = readonly { readonly volumeMounts?: z.infer<typeof MOUNTS> }[] | null | undefined
+
+interface Storage {
+  readonly volumes?: readonly z.infer<typeof VOLUME>[] | null | undefined
+  readonly containers?: Containers
+  readonly initContainers?: Containers
+}
+
+/** Each pod gets its own copy of these. Any other source may be shared, even a `hostPath` on a mounted folder. */
+const ENDS_WITH_POD = ['emptyDir', 'ephemeral', 'configMap', 'secret', 'downwardAPI', 'projected', 'image', 'gitRepo']
+
+/** Names the first volume that outlives the pod, and to which it can write. */
+export function writtenVolume({ volumes, containers, initContainers }: Storage): string | undefined {
+  for (const { name, ...sources } of volumes ?? []) {
+    const [kind, source] = Object.entries(sources).find(([, value]) => value) ?? ['emptyDir']
+    if (ENDS_WITH_POD.includes(kind) || isReadOnly(source)) continue
+    const mounts = [...(containers ?? []), ...(initContainers ?? [])]
+      .flatMap(({ volumeMounts }) => volumeMounts ?? [])
+      .filter((mount) => mount.name === name)
+    // A raw block device has no mount.
+    if (mounts.length > 0 && mounts.every(isReadOnly)) continue
+    return sources.persistentVolumeClaim ? `claim ${sources.persistentVolumeClaim.claimName}` : `${kind} volume ${name}`
+  }
+  return undefined
+}
+
+function isReadOnly(part: unknown): boolean {
+  return typeof part === 'object' && part !== null && 'readOnly' in part && part.readOnly === true
+}
