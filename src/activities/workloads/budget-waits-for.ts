@@ -1,5 +1,6 @@
 import { selectsPod } from '../../core/drain/disruption-budgets.js'
 import type { WaitingBudget } from '../../core/drain/drain-advice.js'
+import { lonePrimaryObstacle } from '../../core/drain/lone-primary.js'
 import { byWorkload, isFinished } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 
@@ -18,7 +19,8 @@ export async function budgetsWaitFor(
     const pods = await cluster.allPods('recent', attempt.signal)
     const own = pods.where((pod) => selectsPod(budget, pod))
     const unready = own.filter((pod) => !pod.ready && !pod.terminating && !isFinished(pod))
-    found.push({ budget, unready, siblings: [...byWorkload(own).keys()].flatMap((id) => pods.of(id)) })
+    const siblings = [...byWorkload(own).keys()].flatMap((id) => pods.of(id))
+    found.push({ budget, unready, siblings, lonePrimary: lonePrimaryObstacle(budget, own, pods) })
   }
   return found
 }

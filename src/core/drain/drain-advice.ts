@@ -2,13 +2,13 @@ import { type Remedy, safestFirst } from '../findings/remedy.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { isPrimary } from '../workloads/primaries.js'
-import { sayUnready } from '../workloads/workload.js'
-import { budgetObstacle } from './budget-obstacle.js'
+import { sayUnready, workloadOf } from '../workloads/workload.js'
+import { type BudgetObstacle, budgetObstacle } from './budget-obstacle.js'
 import { mayHoldData, withDataWarning } from './data-warning.js'
 import { askOperator, operatorOf, podWithRole, sayOperatorDecides, switchOver } from './operator-budgets.js'
 import { isOrderStalled } from './order.js'
 import { forEndingPods } from './slow-pods.js'
-import type { PodStanding } from './standing.js'
+import type { PodStanding, Standing } from './standing.js'
 
 const FOR_SLOW_PODS: readonly Remedy[] = [
   { kind: 'repair', text: 'find out why the new pods are not available' },
@@ -30,6 +30,7 @@ export interface WaitingBudget {
   readonly unready: readonly PodRecord[]
   /** All pods of the workloads that it protects. */
   readonly siblings: readonly PodRecord[]
+  readonly lonePrimary?: BudgetObstacle | null
 }
 
 export interface StoppedDrain {
@@ -60,7 +61,8 @@ export function drainAdvice(drain: StoppedDrain, waiting: readonly WaitingBudget
   return { reasons, remedies }
 }
 
-function budgetAdvice(drain: StoppedDrain, { budget, unready, siblings }: WaitingBudget): Advice {
+function budgetAdvice(drain: StoppedDrain, { budget, unready, siblings, lonePrimary }: WaitingBudget): Advice {
+  if (lonePrimary) return { reasons: [`budget ${podName(budget)} ${lonePrimary.why}`], remedies: lonePrimary.remedies }
   const pods = heldBy(drain, budget)
   const reasons =
     unready.length === 0
@@ -86,7 +88,10 @@ function forPacedPods({ standings }: StoppedDrain): Remedy[] {
   )
   // No longer wait would end this drain.
   if (repairs.size > 0) return [...repairs.values()]
-  const paced = standings.filter(({ standing }) => standing.kind === 'paced').map(({ pod }) => pod)
+  const podsWith = (kind: Standing['kind']): PodRecord[] =>
+    standings.filter(({ standing }) => standing.kind === kind).map(({ pod }) => pod)
+  const waitingForBudget = new Set(podsWith('held').map(workloadOf))
+  const paced = podsWith('paced').filter((pod) => !waitingForBudget.has(workloadOf(pod)))
   if (paced.length === 0) return []
   if (paced.some(isPrimary)) return [...FOR_SLOW_PODS]
   return [...FOR_SLOW_PODS, paced.some(mayHoldData) ? withDataWarning(AT_ONCE) : AT_ONCE]

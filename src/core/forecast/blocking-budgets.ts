@@ -7,6 +7,7 @@ import {
   protectionsOf,
 } from '../drain/disruption-budgets.js'
 import { selectsPod } from '../drain/filters.js'
+import { lonePrimaryObstacle } from '../drain/lone-primary.js'
 import { operatorOf, operatorWarnings } from '../drain/operator-budgets.js'
 import { startsFirst } from '../drain/start-first.js'
 import { expectedFailure, type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
@@ -69,19 +70,22 @@ export function blockingBudgets(
       : [blocking(budget, `may be unable to drain ${nodes}`, worst.obstacle)]
   }
   const known: Protection[] = []
+  const lonePrimaries: Finding[] = []
   const operators = new Map<BudgetRecord, string>()
   const siblings = all ?? new ListedPods(pods.flatMap((one) => one.pods))
   const shared = budgetsByPod(protects)
   for (const one of protects) {
     const own = one.users.flatMap((user) => user.pods)
     const operator = operatorOf(one.budget, [...own, ...[...byWorkload(own).keys()].flatMap((id) => siblings.of(id))])
-    if (operator === null) known.push(one)
+    const lone = lonePrimaryObstacle(one.budget, own, siblings)
+    if (lone !== null) lonePrimaries.push(blocking(one.budget, `cannot drain ${one.users[0]?.node}`, lone))
+    else if (operator === null) known.push(one)
     else if (findingsOf(one).length > 0 || own.some((pod) => shared.get(pod)?.length !== 1))
       operators.set(one.budget, operator)
   }
   const findings = [
     ...known.flatMap(findingsOf),
-    ...overlaps(known).map((one) => failingAt('budget', one)),
+    ...[...lonePrimaries, ...overlaps(known)].map((one) => failingAt('budget', one)),
     ...operatorWarnings(operators),
   ]
   return policy.onBlocked === 'force' ? withoutPredictions(findings) : findings

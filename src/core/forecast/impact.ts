@@ -3,7 +3,8 @@ import { doNotDisruptKey } from '../drain/do-not-disrupt.js'
 import { isAwaitedJob, podVerdict } from '../drain/filters.js'
 import { operatorKind } from '../drain/operator-budgets.js'
 import { graceSecondsOf, timeForGrace } from '../drain/slow-pods.js'
-import { type Finding, failingAt, impact, withRemedies } from '../findings/finding.js'
+import { startsFirst } from '../drain/start-first.js'
+import { type Finding, failingAt, impact, note, withRemedies } from '../findings/finding.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import { MOST_NAMES, sayNames } from '../text/lists.js'
 import { freeAfterResize, isEnough, type Room, roomOn, sayResources } from '../workloads/room.js'
@@ -29,6 +30,10 @@ export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
   const rooms = roomsOf(facts)
   const down = [...downWorkloads(facts, rooms, trial)]
   const named = new Set(down.map(({ subject }) => subject))
+  // A single pod is either down, or its budget blocks the drain.
+  const singles = exposedWorkloads(facts).flatMap(({ id, serving, pod }) =>
+    serving.length === 1 && !startsFirst(pod, facts.policy) ? id : [],
+  )
   return [
     ...firstOf(refusedPods(facts), 'the drains will refuse more pods').map((one) => failingAt('drain', one)),
     ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
@@ -41,7 +46,10 @@ export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
     ...firstOf(longGracePeriods(facts), 'more pods may need longer than drain.timeout to stop'),
     ...firstOf(repellingPods(facts, rooms), 'drain.startFirst does not apply to more pods'),
     ...firstOf(protectedPods(facts), 'more pods ask not to be disrupted'),
-    ...firstOf(waitingWorkloads(trial, named), 'more workloads have pods that fit on no other node'),
+    ...firstOf(
+      waitingWorkloads(trial, new Set([...named, ...singles])),
+      'more workloads have pods that fit on no other node',
+    ),
   ]
 }
 
@@ -63,7 +71,13 @@ function firstOf(lines: Iterable<Finding>, more: string): Finding[] {
   const first: Finding[] = []
   for (const line of lines) {
     if (first.length === MOST_OF_A_KIND)
-      return [...first, impact(line.code, 'cluster', `${more}; the plan names only the first ${MOST_OF_A_KIND}`)]
+      return [
+        ...first,
+        {
+          ...impact(line.code, 'cluster', `${more}; the plan names only the first ${MOST_OF_A_KIND}`),
+          level: line.level,
+        },
+      ]
     first.push(line)
   }
   return first
@@ -139,7 +153,7 @@ function* longGracePeriods(facts: ImpactFacts): Iterable<Finding> {
       continue
     named.add(id)
     const why = `pod ${podName(pod)} on ${pod.nodeName} may need longer to stop than its drain may take`
-    yield withRemedies(impact('longGracePeriod', podName(pod), why), [timeForGrace(pod, policy)])
+    yield withRemedies(note('longGracePeriod', podName(pod), why), [timeForGrace(pod, policy)])
   }
 }
 

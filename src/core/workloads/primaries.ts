@@ -1,7 +1,7 @@
 import type { PodRecord } from '../model/pods.js'
 import { namespacesOf } from '../model/pods.js'
 import type { PodLookup } from './pod-lookup.js'
-import { isServing, workloadOf } from './workload.js'
+import { isOfOperator, isServing, workloadOf } from './workload.js'
 
 /** For example `role` (Patroni), `spilo-role` (Zalando) and `cnpg.io/instanceRole` (CloudNativePG). */
 const ROLE_LABEL = /role$/i
@@ -22,11 +22,15 @@ export function primariesIn(pods: PodLookup): PodRecord[] {
   const hasReplica = (pod: PodRecord): boolean => {
     const siblings = pods.of(workloadOf(pod) ?? '')
     // Crunchy's operator has one StatefulSet for each instance.
-    return siblings.length === 1 ? withReplicas.includes(pod.namespace) : !siblings.every(isPrimary)
+    const isOneInstance = siblings.length === 1 && !isOfOperator(workloadOf(pod) ?? '')
+    return isOneInstance ? withReplicas.includes(pod.namespace) : !siblings.every(isPrimary)
   }
   return withRole.filter((pod) => isPrimary(pod) && isServing(pod) && hasReplica(pod))
 }
 
 function hasRole({ claims, labels }: PodRecord, roles: readonly string[]): boolean {
-  return claims.length > 0 && Object.entries(labels).some(([key, value]) => isRoleLabel(key) && roles.includes(value))
+  return (
+    claims.length > 0 &&
+    Object.entries(labels).some(([key, value]) => isRoleLabel(key) && roles.includes(value.toLowerCase()))
+  )
 }

@@ -119,7 +119,7 @@ it.each<[string, Standing]>([
 
 it.each<[string, Pod[], string, number]>([
   ['with a replica', [PRIMARY, on('old-1')], 'budgetOfOperator', 0],
-  ['without one', [PRIMARY], 'budgetOfOperator', 0],
+  ['without one', [PRIMARY], 'primaryWithoutReplica', 1],
   ['without data', [WITHOUT_DATA], 'budgetNeverAllows', 1],
 ])('the plan for the budget of a primary %s', (_, some, code, failures) => {
   const pods = podsOf(some)

@@ -1,0 +1,49 @@
+import type { Remedy } from '../findings/remedy.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
+import { isPrimary, isRoleLabel } from '../workloads/primaries.js'
+import { isFinished, workloadOf } from '../workloads/workload.js'
+import { atItsSource } from './at-its-source.js'
+import type { BudgetObstacle } from './budget-obstacle.js'
+import { selectsPod } from './disruption-budgets.js'
+import { operatorKind } from './operator-budgets.js'
+
+/** Zalando's operator deletes such a pod itself after the cordon (`MigrateMasterPod`). */
+const MOVED_BY_OPERATOR = 'spilo-role'
+const CLOUD_NATIVE_PG = 'Cluster.postgresql.cnpg.io'
+
+/** The budget of a primary gives way only after a switchover. Returns null unless that primary lacks a replica. */
+export function lonePrimaryObstacle(
+  budget: BudgetRecord,
+  leaving: readonly PodRecord[],
+  pods: PodLookup,
+): BudgetObstacle | null {
+  const role = Object.keys(budget.selector?.matchLabels ?? {}).find(isRoleLabel)
+  const primary = leaving.find((pod) => isPrimary(pod) && selectsPod(budget, pod))
+  const keepsItsOnlyPod = budget.expectedPods === 1 && budget.desiredHealthy >= 1
+  if (role === undefined || role === MOVED_BY_OPERATOR || primary === undefined || !keepsItsOnlyPod) return null
+  // Some operators have one StatefulSet for each instance.
+  const differsOnlyByRole = (pod: PodRecord): boolean =>
+    role in pod.labels && selectsPod(budget, { ...pod, labels: { ...pod.labels, [role]: primary.labels[role] ?? '' } })
+  const isReplica = (pod: PodRecord): boolean => pod.uid !== primary.uid && !isFinished(pod)
+  const database = workloadOf(primary) ?? podName(primary)
+  if (pods.of(database).some(isReplica) || pods.where(differsOnlyByRole).some(isReplica)) return null
+  return {
+    code: 'primaryWithoutReplica',
+    why: `protects the primary ${podName(primary)}, which has no replica to take over`,
+    remedies: [{ kind: 'repair', text: `add an instance to ${database}, on another node` }, withoutBudget(primary)],
+  }
+}
+
+/** The operator would revert a patch of the budget itself. */
+function withoutBudget({ controller, namespace }: PodRecord): Remedy {
+  const outage = 'accept an outage of the database'
+  if (controller === null || operatorKind(controller) !== CLOUD_NATIVE_PG)
+    return { kind: 'relax', text: `${outage}, and turn that budget off in the resource or chart that creates it` }
+  const cluster = ['clusters.postgresql.cnpg.io', controller.name, '-n', namespace]
+  return atItsSource({
+    kind: 'relax',
+    text: `${outage}, and set enablePDB to false in its Cluster`,
+    command: ['kubectl', 'patch', ...cluster, '--type=merge', '-p', '{"spec":{"enablePDB":false}}'],
+  })
+}
