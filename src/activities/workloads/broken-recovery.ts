@@ -1,6 +1,7 @@
 import type { Occasion, Recovery } from '../../api/workloads.js'
 import type { Remedy } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
+import { type PodRecord, podName } from '../../core/model/pods.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
 import { sayNames, sayReasons } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
@@ -36,16 +37,22 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
   const kept = occasion?.kind === 'beforeDeletion' ? '. noderoll keeps the old machine, because they may need it' : ''
   const timeout = `${Math.ceil((2 * seconds) / 60)}m`
   const text = `increase workloads.timeout to ${timeout}, if the pods only start slowly`
-  const needsRoom = harmed.some(({ gaps }) => gaps.some(({ pod }) => pod && lacksRoom(pod)))
+  const withoutRoom = harmed.flatMap(({ gaps }) => gaps.flatMap(({ pod }) => (pod && lacksRoom(pod) ? pod : [])))
   const mayBeSlow = harmed.some(({ gaps }) => gaps.some(({ pod }) => !pod?.hasFailed && !pod?.crash))
   const remedies: Remedy[] = [
-    ...(needsRoom
-      ? [{ kind: 'repair' as const, text: 'add a node, or scale another workload down, because pods lack room' }]
-      : []),
+    ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),
     { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' },
     ...(mayBeSlow ? [{ kind: 'wait' as const, text, spec: { workloads: { timeout } } }] : []),
     ...skipRemedies(harmed),
   ]
   const why = `workloads ${what}: ${sayReasons(harmed.map((one) => one.why))}${kept}`
   return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [] }
+}
+
+function makeRoom(pods: readonly PodRecord[]): Remedy {
+  const choosy = pods.find(({ claims, nodeTerms }) => claims.length + nodeTerms.length > 0)
+  const text = choosy
+    ? `make room on a node that suits the volumes and the node affinity of pod ${podName(choosy)}: move other pods away, or scale them down`
+    : 'add a node, or scale another workload down, because pods lack room'
+  return { kind: 'repair', text }
 }

@@ -2,6 +2,7 @@ import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, podName, selectsLabels } from '../model/pods.js'
 import type { DrainPolicy, PodSelector } from '../model/spec.js'
 import { matchesPattern } from '../text/pattern.js'
+import { isFinished } from '../workloads/workload.js'
 import { isDetached } from './detached.js'
 import { doNotDisruptKey } from './do-not-disrupt.js'
 import { hasReturned, type Returning } from './returning.js'
@@ -35,6 +36,9 @@ export interface PodsLeft {
   readonly refused: readonly string[]
 }
 
+/** A working controller gets this time to clean up after a finished pod, for example to read its log. */
+const FINALIZER_SECONDS = 30
+
 export function sortPods(pods: readonly PodRecord[], policy: DrainPolicy, facts: DrainFacts): PodsLeft {
   const decided = pods.map((pod) => ({ pod, ...podVerdict(pod, policy, facts) }))
   const stay = decided.filter((one) => one.kind === 'skip')
@@ -50,16 +54,15 @@ export function sortPods(pods: readonly PodRecord[], policy: DrainPolicy, facts:
 
 /** Decides what the drain does with one pod. The first rule that applies decides. */
 export function podVerdict(pod: PodRecord, policy: DrainPolicy, facts: DrainFacts): PodVerdict {
-  const { controller, phase } = pod
+  const { controller } = pod
   // Do not evict mirror pods: the kubelet would create them again, because it still runs their static pods.
   if (pod.mirror || isSelected(pod, policy.skip)) return { kind: 'skip' }
-  const isFinished = phase === 'Succeeded' || phase === 'Failed'
-  const daemonSet = isFinished ? null : daemonSetOf(pod)
+  const daemonSet = isFinished(pod) ? null : daemonSetOf(pod)
   if (daemonSet !== null && facts.daemonSets.has(daemonSet)) return { kind: 'skip' }
   if (pod.terminating) return verdictWhileTerminating(pod, policy, facts)
   if (daemonSet !== null && policy.barePods === 'refuse')
     return { kind: 'refuse', why: `belongs to the deleted DaemonSet ${daemonSet}, and drain.barePods is "refuse"` }
-  if (isFinished) return { kind: 'evict' }
+  if (isFinished(pod)) return { kind: 'evict' }
   if (isSelected(pod, policy.waitCompleted)) return { kind: 'wait', why: 'is still running (drain.waitCompleted)' }
   const annotation = policy.doNotDisrupt === 'wait' ? doNotDisruptKey(pod) : null
   if (annotation !== null)
@@ -101,6 +104,9 @@ function verdictWhileTerminating(pod: PodRecord, policy: DrainPolicy, facts: Dra
     const why = 'terminating for longer than drain.unreachableWait, and the kubelet did not report during this time'
     return { kind: 'skip', givenUp: why }
   }
+  const finalizersHadTime = (pod.overdueSeconds ?? 0) > Math.min(FINALIZER_SECONDS, policy.timeoutSeconds / 3)
+  if (isFinished(pod) && pod.finalizers.length > 0 && finalizersHadTime)
+    return { kind: 'skip', givenUp: `it has finished, and only the finalizer ${pod.finalizers.join(', ')} keeps it` }
   const finalizers = pod.finalizers.length === 0 ? '' : `, blocked by finalizer ${pod.finalizers.join(', ')}`
   return { kind: 'wait', why: `is terminating${finalizers}` }
 }

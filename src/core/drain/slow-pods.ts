@@ -19,7 +19,7 @@ export function timeForGrace(pod: PodRecord, policy: DrainPolicy): Remedy {
   }
 }
 
-/** Returns the remedies for the pods that are not broken, but need more time to end. */
+/** Returns the remedies for the pods that have not ended in time. */
 export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): Remedy[] {
   const [slowest] = pods
     .filter((pod) => pod.overdueSeconds === 0 && graceSecondsOf(pod, policy) > 0)
@@ -33,5 +33,23 @@ export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): 
       spec: { drain: { barePods: 'evict' } },
     },
   ]
-  return [...(slowest ? [timeForGrace(slowest, policy)] : []), ...(jobs.length > 0 ? forJobs : [])]
+  return [
+    ...forOverduePods(pods, policy),
+    ...(slowest ? [timeForGrace(slowest, policy)] : []),
+    ...(jobs.length > 0 ? forJobs : []),
+  ]
+}
+
+function forOverduePods(pods: readonly PodRecord[], { timeoutSeconds }: DrainPolicy): Remedy[] {
+  const seconds = Math.ceil(timeoutSeconds / 3)
+  const overdue = pods.filter(({ overdueSeconds }) => (overdueSeconds ?? 0) > seconds).map(podName)
+  if (overdue.length === 0) return []
+  return [
+    { kind: 'repair', text: `check the kubelet and the finalizers of pod ${sayNames(overdue, 3)}` },
+    {
+      kind: 'relax',
+      text: `set drain.skipWaitForDelete to ${seconds}s, so that such pods stop with their machine`,
+      spec: { drain: { skipWaitForDelete: `${seconds}s` } },
+    },
+  ]
 }
