@@ -72,6 +72,8 @@ export interface Failed {
   readonly cause?: string
   /** Set if a drain was blocked because pods fail on changed nodes. */
   readonly harm?: string
+  /** The sentence of the message that names the workloads which a drain has left down. */
+  readonly outage?: string
 }
 
 /** Converts any error of an activity to a failure type and a message. Unknown errors become `OutcomeUnknown`. */
@@ -79,7 +81,7 @@ export function failedOf(error: unknown, step: string): Failed {
   const root = rootOf(error)
   const type = 'OutcomeUnknown'
   if (root instanceof ApplicationFailure) {
-    const { refused, remedies, cause, harm }: Partial<Failed> = Object.assign({}, ...(root.details ?? []))
+    const { refused, remedies, cause, harm, outage }: Partial<Failed> = Object.assign({}, ...(root.details ?? []))
     const known = FAILURE_TYPES.find((one) => one === root.type)
     return {
       type: known ?? type,
@@ -88,6 +90,7 @@ export function failedOf(error: unknown, step: string): Failed {
       ...(remedies && { remedies }),
       ...(cause && { cause }),
       ...(harm && { harm }),
+      ...(outage && { outage }),
     }
   }
   if (root instanceof TimeoutFailure) {

@@ -15,8 +15,8 @@ const LONGEST_PAUSE_MS = 200
 /** Lets one drain evict only pods that all other drains know of (core/drain/claims.ts). */
 export class ClaimedTurns {
   readonly #step: Step
-  /** The UIDs of the pods whose eviction may be on its way. They stay claimed, even if they must wait again. */
-  readonly #granted = new Set<string>()
+  /** By UID, since when the eviction of a pod may be on its way. It stays claimed, even if it must wait again. */
+  readonly #granted = new Map<string, number>()
 
   constructor(step: Step) {
     this.#step = step
@@ -37,7 +37,7 @@ export class ClaimedTurns {
 
     const counted = await decide(node === null ? nodes : await cluster.nodesSince(node.resourceVersion, signal))
     const agreed = new Set(podsOf(counted))
-    for (const pod of added) if (agreed.has(pod)) this.#granted.add(pod.uid)
+    for (const pod of added) if (agreed.has(pod)) this.#granted.set(pod.uid, performance.now())
     const isGranted = ({ uid }: PodRecord): boolean => this.#granted.has(uid)
     if (!added.every(isGranted)) {
       await this.#claim(name ?? '', node, due, new Map())
@@ -46,6 +46,15 @@ export class ClaimedTurns {
       return new Map([...counted].map(([id, turn]) => [id, { ...turn, next: [] }]))
     }
     return new Map([...counted].map(([id, turn]) => [id, { ...turn, next: turn.next.filter(isGranted) }]))
+  }
+
+  grantedSeconds({ uid }: PodRecord): number {
+    return (performance.now() - (this.#granted.get(uid) ?? performance.now())) / 1000
+  }
+
+  /** Lets the next `take` end the claim. No request for this pod may be on its way. */
+  giveUp({ uid }: PodRecord): void {
+    this.#granted.delete(uid)
   }
 
   async #claim(

@@ -11,6 +11,7 @@ import type { DrainOwner } from './drain-owner.js'
 import { Evictor } from './evictor.js'
 import { NodePods } from './node-pods.js'
 import { SUCCESSOR_CHECK_MS } from './successors.js'
+import { withOutages } from './with-outages.js'
 
 /** Minimum pause between two checks while many pods are left. A check after each event would need too much CPU time. */
 const LONGEST_REST_SECONDS = 0.05
@@ -52,9 +53,9 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
       limit: { seconds: input.limitSeconds, fail: (why) => new OutOfTime(why.join('; ')) },
     })
   } catch (error) {
-    if (!(error instanceof OutOfTime)) throw error
+    if (!(error instanceof OutOfTime)) throw await withOutages(context, evictor.disturbed, error)
     if (evictor.hasAdvanced() && !owner.unavoidable) return { ...(await resultOf(parts, [])), isUnfinished: true }
-    throw await evictor.blockedFailure(error.message)
+    throw await withOutages(context, evictor.disturbed, await evictor.blockedFailure(error.message))
   } finally {
     await evictor.close()
   }

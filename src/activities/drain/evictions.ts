@@ -22,6 +22,8 @@ interface Answered {
   readonly pauseMs: number
 }
 
+export type Evictions = ReturnType<typeof evictions>
+
 /**
  * Evicts the pods of one node in the background, at most `drain.parallelEvictions` at the same time. Calls `onAnswer`
  * after every eviction request, even if it failed.
@@ -55,7 +57,16 @@ export function evictions(
       allowedUntilMs = untilMs
       pump()
     },
-    standingOf: ({ uid }: PodRecord): Standing => answers.get(uid)?.standing ?? { kind: 'due' },
+    /** Stops the retries for this pod until the next `want`. Returns false if a request is on its way. */
+    withdraw: ({ uid }: PodRecord): boolean => {
+      if (running.has(uid)) return false
+      wanted = wanted.filter((pod) => pod.uid !== uid)
+      // Its next turn begins with a request.
+      const last = answers.get(uid)
+      if (last !== undefined) answers.set(uid, { ...last, againAtMs: 0 })
+      return true
+    },
+    standingOf: ({ uid }: Pick<PodRecord, 'uid'>): Standing => answers.get(uid)?.standing ?? { kind: 'due' },
     /** Starts no more evictions, and waits until the running requests have ended. Returns the number of evicted pods. */
     end: async (): Promise<number> => {
       wanted = []

@@ -2,11 +2,14 @@ import type { Drained } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
 import type { EvictionTurn } from '../../core/drain/balancer-turn.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
+import { servedWorkload } from '../../core/drain/left-down.js'
 import { type Guard, type Holds, type NextEvictions, nextEvictions } from '../../core/drain/next-evictions.js'
 import { isOrderStalled, isRefused, ONE_GROUP, orderPatienceSeconds, stallSeconds } from '../../core/drain/order.js'
 import { hasItsTurn, isStuck, type PodStanding, type Standing, sayWaits } from '../../core/drain/standing.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { EvictionOrder } from '../../core/model/spec.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
+import { isServing } from '../../core/workloads/workload.js'
 import type { Balancers } from './balancers.js'
 import { blockedFailure } from './blocked-drain.js'
 import type { DrainContext } from './drain-context.js'
@@ -26,6 +29,8 @@ interface DrainGuards {
 
 /** Evicts the pods of one drain when their turn has come, and knows why each other pod waits. */
 export class Evictor {
+  /** The workloads that this drain has asked for a Ready pod. */
+  readonly disturbed = new Set<WorkloadId>()
   readonly #context: DrainContext
   readonly #pods: NodePods
   readonly #guards: DrainGuards
@@ -44,7 +49,7 @@ export class Evictor {
     this.#forced = forcedDeletion(step, input.policy)
     this.#guards = {
       starting: successors(step, input, () => node.mustBeMine()),
-      pacing: pacer(step, input, owner, wake),
+      pacing: pacer(step, input, owner, this.#requests, wake),
       last: pods.last,
       balancers,
     }
@@ -64,6 +69,7 @@ export class Evictor {
     const { node } = this.#context
     const { now, waiting } = await this.#decide(left)
     this.#requests.want(now, node.certainUntilMs)
+    for (const id of now.filter(isServing).flatMap((pod) => servedWorkload(pod) ?? [])) this.disturbed.add(id)
     const standingOf = (pod: PodRecord): Standing => waiting.get(pod.uid) ?? this.#requests.standingOf(pod)
     this.#standings = [
       ...left.evict.map(({ pod }) => ({ pod, standing: standingOf(pod) })),

@@ -15,6 +15,7 @@ export interface Pacing {
   readonly step: Step
   readonly pace: Pace
   readonly limitSeconds: number
+  readonly gaveWayAtMs: ReadonlyMap<string, number>
 }
 
 /** Reads what decides when the pods of one workload may leave a node. */
@@ -36,7 +37,7 @@ export class PacedWorkload {
 
   /** Returns null if the limit does not apply to these pods. */
   async turn(due: readonly PodRecord[], nodes: readonly NodeRecord[], reader: WorkloadReader): Promise<Turn | null> {
-    const [id, { step, pace, limitSeconds }] = [this.#id, this.#pacing]
+    const [id, { step, pace, limitSeconds, gaveWayAtMs }] = [this.#id, this.#pacing]
     const budgets = await reader.budgetsFor(due)
     const all = await step.connections.cluster.allPods('recent', step.attempt.signal)
     const limit = limitOf([...due, ...all.of(id)], { budgets, workloads: pace.policy })
@@ -53,7 +54,19 @@ export class PacedWorkload {
     const before = this.#before ?? whole
     this.#followUpdate(pods, due)
     const waitedSeconds = (gap: Gap): number => this.#waitedSeconds(gap, pods)
-    return turnOf({ policy, limit, limitSeconds, before, workload, pods, nodes, due, waitedSeconds, nowMs: Date.now() })
+    return turnOf({
+      policy,
+      limit,
+      limitSeconds,
+      before,
+      workload,
+      pods,
+      nodes,
+      due,
+      gaveWayAtMs,
+      waitedSeconds,
+      nowMs: Date.now(),
+    })
   }
 
   /** Each deleted pod begins a new wait for its successor. The drain waits for each other cause only once. */

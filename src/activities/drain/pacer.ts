@@ -1,5 +1,6 @@
 import { isDetached } from '../../core/drain/detached.js'
 import { selectsPod } from '../../core/drain/filters.js'
+import { isPausing, placeSeconds } from '../../core/drain/giving-way.js'
 import type { Pace, Turn } from '../../core/drain/pace.js'
 import type { Standing } from '../../core/drain/standing.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -13,6 +14,7 @@ import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import { ClaimedTurns, type Turns } from './claimed-turns.js'
 import type { DrainOwner } from './drain-owner.js'
+import type { Evictions } from './evictions.js'
 import { PacedWorkload } from './paced-workload.js'
 
 /** No event reports the end of `minReadySeconds`, or of a wait for the scheduler. These checks send no request. */
@@ -30,7 +32,7 @@ type Paced = Extract<Standing, { kind: 'paced' | 'kept' }>
 
 export interface Pacer {
   readonly warnings: ReadonlySet<string>
-  /** True once a pod was released after it had to wait. */
+  /** True once a pod was released after it had to wait, unless its eviction is refused. */
   hasAdvanced(): boolean
   /** Returns, by UID, why a pod must not be evicted yet. The caller must evict the other pods. */
   hold(due: readonly PodRecord[]): Promise<ReadonlyMap<string, Standing>>
@@ -38,13 +40,21 @@ export interface Pacer {
 }
 
 /** Holds back the evictions that would take more from a workload than `workloads.maxUnavailable` allows. */
-export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange: () => void): Pacer {
+export function pacer(
+  step: Step,
+  drain: PacedDrain,
+  owner: DrainOwner,
+  requests: Evictions,
+  onChange: () => void,
+): Pacer {
   const { policy, limitSeconds } = drain
   const warnings = new Set<string>()
   const workloads = new Map<WorkloadId, PacedWorkload>()
   const forbidden = new Set<WorkloadId>()
   const claimed = new ClaimedTurns(step)
   const [waited, released] = [new Set<string>(), new Set<string>()]
+  const gaveWayAtMs = new Map<string, number>()
+  let turns: Turns = new Map()
   const awaited = new Set<WorkloadId>()
   const watch = step.connections.cluster.watchAllPods((id) => awaited.has(id) && onChange())
   let reader = new WorkloadReader(step)
@@ -52,7 +62,8 @@ export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange
   return {
     warnings,
     hasAdvanced: () =>
-      [...waited].some((uid) => released.has(uid)) || [...awaited].some((id) => workloads.get(id)?.hasAdvanced),
+      [...waited].some((uid) => released.has(uid) && !isRefused(uid)) ||
+      [...awaited].some((id) => workloads.get(id)?.hasAdvanced),
     hold: async (due) => (drain.pace === undefined ? new Map() : hold(drain.pace, due)),
     close: () => {
       clearTimeout(timer)
@@ -60,12 +71,13 @@ export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange
     },
   }
 
-  async function hold(pace: Pace, pods: readonly PodRecord[]): Promise<ReadonlyMap<string, Paced>> {
+  async function hold(pace: Pace, pods: readonly PodRecord[]): Promise<ReadonlyMap<string, Standing>> {
     const isPaced = (pod: PodRecord): boolean =>
       !isDetached(pod) && owner.mayWait?.(pod) !== false && !pace.policy.skip.some((one) => selectsPod(one, pod))
     const due = byWorkload(pods.filter(isPaced))
-    const turns: Turns = due.size === 0 ? new Map() : await claimed.take(due, (nodes) => turnsOf(pace, due, nodes))
-    const waiting = new Map<string, Paced>()
+    giveWay()
+    turns = due.size === 0 ? new Map() : await claimed.take(due, (nodes) => turnsOf(pace, due, nodes))
+    const waiting = new Map<string, Standing>()
     awaited.clear()
     for (const [id, { next, why, kept }] of turns) {
       for (const { uid } of next) released.add(uid)
@@ -74,7 +86,8 @@ export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange
         const standing: Paced = lasting ? { kind: 'kept', ...lasting } : { kind: 'paced', why }
         if (isForced()) warnOfForce(pod, standing.why)
         else {
-          waiting.set(pod.uid, standing)
+          const showsRefusal = isPausing(gaveWayAtMs.get(pod.uid), Date.now())
+          waiting.set(pod.uid, showsRefusal ? requests.standingOf(pod) : standing)
           awaited.add(id)
           if (!released.has(pod.uid)) waited.add(pod.uid)
         }
@@ -83,6 +96,21 @@ export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange
     clearTimeout(timer)
     if (waiting.size > 0) timer = setTimeout(onChange, CHECK_AGAIN_MS)
     return waiting
+  }
+
+  /** Takes the place from each pod that has been refused for some time, if another pod waits for it. */
+  function giveWay(): void {
+    if (isForced()) return
+    for (const pod of [...turns.values()].flatMap(({ next, hasQueue }) => (hasQueue ? next : []))) {
+      const hadItsTime = claimed.grantedSeconds(pod) > placeSeconds(requests.standingOf(pod), limitSeconds)
+      if (!hadItsTime || !requests.withdraw(pod)) continue
+      claimed.giveUp(pod)
+      gaveWayAtMs.set(pod.uid, Date.now())
+    }
+  }
+
+  function isRefused(uid: string): boolean {
+    return !['due', 'asked'].includes(requests.standingOf({ uid }).kind)
   }
 
   function isForced(): boolean {
@@ -102,17 +130,17 @@ export function pacer(step: Step, drain: PacedDrain, owner: DrainOwner, onChange
     nodes: readonly NodeRecord[],
   ): Promise<Turns> {
     if (Date.now() - reader.nowMs > READ_AGAIN_MS) reader = new WorkloadReader(step)
-    const turns = new Map<WorkloadId, Turn>()
+    const found = new Map<WorkloadId, Turn>()
     await inParallel([...due], READS_AT_ONCE, async ([id, pods]) => {
-      const workload = workloads.get(id) ?? new PacedWorkload(id, { step, pace, limitSeconds })
+      const workload = workloads.get(id) ?? new PacedWorkload(id, { step, pace, limitSeconds, gaveWayAtMs })
       workloads.set(id, workload)
       const turn = forbidden.has(id)
         ? null
         : await workload.turn(pods, nodes, reader).catch((error) => unpaced(id, error))
-      if (turn !== null) turns.set(id, turn)
+      if (turn !== null) found.set(id, turn)
     })
     for (const warning of reader.warnings) warnings.add(warning)
-    return turns
+    return found
   }
 
   function unpaced(id: WorkloadId, error: unknown): null {

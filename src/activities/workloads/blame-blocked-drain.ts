@@ -15,11 +15,12 @@ export async function withBlame(
   { pace, limitSeconds }: { readonly pace?: Pace | undefined; readonly limitSeconds: number },
   error: unknown,
 ): Promise<unknown> {
-  const { type, message, remedies } = failedOf(error, 'drain')
+  const { type, message, remedies, outage } = failedOf(error, 'drain')
   if (type !== 'DrainBlocked' || pace === undefined) return error
   // This read only explains the blocked drain, so its failure must not hide it.
   const why = await harmOf(step, pace, limitSeconds).catch(() => [])
-  return why.length === 0 ? error : failure(type, message, { remedies, harm: sayReasons(why) })
+  if (why.length === 0) return error
+  return failure(type, message, { remedies, harm: [sayReasons(why), outage].filter(Boolean).join('. ') })
 }
 
 async function harmOf(step: Step, { policy, baselines }: Pace, limitSeconds: number): Promise<string[]> {

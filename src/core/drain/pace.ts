@@ -10,9 +10,11 @@ import { sayGaps } from '../workloads/judgement.js'
 import type { Limit } from '../workloads/limit.js'
 import { WHOLE } from '../workloads/past.js'
 import { isAvailable, isCreatedSince, OPERATOR_SECONDS, timingOf } from '../workloads/pod-health.js'
+import { isPrimary } from '../workloads/primaries.js'
 import { surroundingsOf } from '../workloads/surroundings.js'
 import { expectedPods, isFinished, isOfOperator, partsOf, templateOf, type Workload } from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
+import { isPausing } from './giving-way.js'
 import { type NoComeback, whyNoComeback } from './no-comeback.js'
 import { highestFirst } from './urgency.js'
 
@@ -38,6 +40,8 @@ export interface PaceFacts {
   readonly nodes: readonly NodeRecord[]
   /** Its pods that this drain must still evict. */
   readonly due: readonly PodRecord[]
+  /** By UID, when a pod whose eviction was refused last gave its place to the next. */
+  readonly gaveWayAtMs?: ReadonlyMap<string, number>
   /** How long this gap has held the drain back. */
   waitedSeconds(gap: Gap): number
   readonly nowMs: number
@@ -50,6 +54,8 @@ export interface Turn {
   readonly wanted: number
   /** By UID, the pods that must stay, whatever the limit allows. */
   readonly kept: ReadonlyMap<string, NoComeback>
+  /** True if further pods of the workload wait on cordoned nodes for the place of those in `next`. */
+  readonly hasQueue?: boolean
 }
 
 /** The scheduler needs a moment to notice a node that has just returned to service. */
@@ -83,20 +89,31 @@ export function turnOf(facts: PaceFacts): Turn {
     return { next: free, why: 'another drain is evicting one of its pods', kept, wanted: count.wanted }
 
   const { room, gaps } = roomInLimit(count, claims, facts)
-  const inOrder = (a: PodRecord, b: PodRecord): number =>
-    Number(isClaimed(b, claims)) - Number(isClaimed(a, claims)) || highestFirst(a, b)
-  const up = free.filter(isUp).sort(inOrder).slice(0, Math.max(0, room))
+  const up = queueOf(free.filter(isUp), claims, facts).slice(0, Math.max(0, room))
   // A pod that is not available costs nothing, unless another drain has just seen it Ready.
   const isContested = facts.pods.some(
     (pod) => pod.nodeName !== due[0]?.nodeName && !pod.terminating && isClaimed(pod, claims),
   )
   const down = room < 0 && isContested ? [] : due.filter((pod) => !isUp(pod))
 
-  const available = count.ready - up.length - gaps.filter(({ pod }) => pod && isUp(pod)).length
+  const available = count.ready - gaps.filter(({ pod }) => pod && isUp(pod)).length
   const source = limit.budget ? `budget ${podName(limit.budget)}` : 'workloads.maxUnavailable'
-  const reason = isContested ? 'another drain is evicting one of its pods' : sayGaps(count, gaps)
+  const ownReason = gaps.length > 0 ? sayGaps(count, gaps) : 'another of its pods goes first'
+  const reason = isContested ? 'another drain is evicting one of its pods' : ownReason
   const why = `${before.id} has ${available} of ${count.wanted} pods available (${source}): ${reason}`
-  return { next: [...down, ...up], why, kept, wanted: count.wanted }
+  const cordoned = new Set(facts.nodes.flatMap(({ name, unschedulable }) => (unschedulable ? name : [])))
+  const hasQueue = count.available.filter(({ nodeName }) => cordoned.has(nodeName ?? '')).length > up.length
+  return { next: [...down, ...up], why, kept, wanted: count.wanted, hasQueue }
+}
+
+/** A claimed pod keeps its place, because its eviction may be on its way. A primary goes last, to save a failover. */
+function queueOf(pods: readonly PodRecord[], claims: ClaimsByNode, { gaveWayAtMs, nowMs }: PaceFacts): PodRecord[] {
+  const inOrder = (a: PodRecord, b: PodRecord): number =>
+    Number(isClaimed(b, claims)) - Number(isClaimed(a, claims)) ||
+    (gaveWayAtMs?.get(a.uid) ?? 0) - (gaveWayAtMs?.get(b.uid) ?? 0) ||
+    Number(isPrimary(a)) - Number(isPrimary(b)) ||
+    highestFirst(a, b)
+  return pods.filter(({ uid }) => !isPausing(gaveWayAtMs?.get(uid), nowMs)).sort(inOrder)
 }
 
 /** Returns how many more pods may go, and the gaps that use up the limit. */

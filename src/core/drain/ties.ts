@@ -3,8 +3,9 @@ import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import { belongsToNode, mayFit, roomOn } from '../workloads/room.js'
-import { APPS_KINDS, isFinished, partsOf, workloadOf } from '../workloads/workload.js'
+import { isFinished, workloadOf } from '../workloads/workload.js'
 import { isDetached } from './detached.js'
+import { operatorKind } from './operator-budgets.js'
 import { isCritical } from './order.js'
 import type { VolumeRecord } from './volumes.js'
 
@@ -55,8 +56,7 @@ export function asWorking(node: NodeRecord): NodeRecord {
  */
 export function mayStoreFor(server: PodRecord, pod: PodRecord): boolean {
   if (server.claims.length > 0 || !server.ready) return false
-  const id = workloadOf(server)
-  const isOfOperator = id !== null && !APPS_KINDS.includes(partsOf(id).kind)
+  const isOfOperator = operatorKind(server.controller) !== null
   const isPinned = server.nodeTerms.some(({ matchLabels }) => 'kubernetes.io/hostname' in matchLabels)
   const onNodePaths = pod.volumes?.filter(({ isNodePath }) => isNodePath) ?? []
   return (

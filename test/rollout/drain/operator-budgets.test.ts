@@ -1,45 +1,78 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
+import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { remediesOf } from '../../support/open-change/remedies.js'
-import { addBudget, BUDGETS } from '../../support/rollout/batch-pods.js'
+import { CloudNativePg } from '../../support/operators/cloud-native-pg.js'
+import { Longhorn } from '../../support/operators/longhorn.js'
+import { networkVolume } from '../../support/operators/operator.js'
+import { withOperator } from '../../support/operators/run-operator.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { addOperatorPod, controller, REBOOT } from '../../support/rollout/tied-pods.js'
+import { fewestAvailable } from '../../support/rollout/placed-pods.js'
+import { onlyOn, placeDatabase, REBOOT } from '../../support/rollout/tied-pods.js'
 
-describeRollout('the budget of a storage operator', {}, (bed) => {
-  it('is named in the plan, predicts no failure, and leaves no warning after the operator has lifted it', async () => {
-    await startWithInstanceManager()
-    controller(
-      async () => (await bed.node('w-1')).spec.unschedulable && bed.kube.api.call('DELETE', `${BUDGETS}/manager`),
-    )
+const SPEC = { ...REBOOT, nodes: ['w-1'], drain: { timeout: '45s' } }
+const IMPATIENT = { ...SPEC, drain: { timeout: '3s' } }
 
-    const plan: PlanReport = await (await bed.startType('planRollout', bed.spec(REBOOT))).result()
+describeRollout('the budgets of operators', {}, (bed) => {
+  const plan = async (): Promise<PlanReport> => (await bed.startType('planRollout', bed.spec(SPEC))).result()
 
-    expect(plan).toMatchObject({ predictedFailures: [], warnings: [expect.stringContaining('default/manager')] })
-    expect(JSON.stringify(plan.findings)).not.toMatch(/kubectl|replica|waitCompleted/)
-    expect(await bed.roll(REBOOT)).toMatchObject({ kind: 'completed', result: { warnings: [] } })
+  async function start(workers: number): Promise<void> {
+    await bed.startCluster({ workers })
+    await bed.startWorker()
+  }
+
+  it('Longhorn: the plan names its budget and predicts no failure, and the user of a volume leaves first', async () => {
+    await start(2)
+    await placeDatabase(bed, 'w-1', { ...onlyOn('w-1'), volumes: await networkVolume(bed.kube.api, 'data') })
+
+    await withOperator(bed, new Longhorn(), 2, async () => {
+      const planned = await plan()
+      expect(planned).toMatchObject({ predictedFailures: [], warnings: [expect.stringContaining('manager-w-1')] })
+      expect(JSON.stringify(planned.findings)).not.toMatch(/kubectl|replica|waitCompleted/)
+      expect(await bed.roll(SPEC)).toMatchObject({ kind: 'completed', result: { warnings: [] } })
+    })
   })
 
-  it('gets no remedy that removes it while it protects the last copy of a volume', async () => {
-    await startWithInstanceManager()
+  it('Longhorn: no remedy removes the budget that protects the last copy of a volume', async () => {
+    await start(2)
 
-    const end = await bed.roll({ ...REBOOT, drain: { timeout: '3s' } })
+    const end = await withOperator(bed, Object.assign(new Longhorn(), { lastCopyOn: 'w-1' }), 2, () =>
+      bed.roll(IMPATIENT),
+    )
 
     const message = expect.stringMatching(/operator of InstanceManager.longhorn.io decides .* may be protecting data/)
     expect(end).toMatchObject({ type: 'DrainBlocked', message })
     expect(JSON.stringify(remediesOf(end))).not.toMatch(/kubectl|force|drain.skip|replica/)
   })
 
-  /** Longhorn's budgets have no owner. It deletes one after the cordon, once the data is safe. */
-  async function startWithInstanceManager(): Promise<void> {
-    await bed.startCluster({ workers: 2 })
-    const owner = { apiVersion: 'longhorn.io/v1beta2', kind: 'InstanceManager', name: 'manager' }
-    await addOperatorPod(bed, {
-      app: 'manager',
-      name: 'manager',
-      owner,
-      spec: { nodeName: 'w-1', restartPolicy: 'Never' },
+  it.each([
+    ['CloudNativePG', undefined],
+    ['an unknown operator', 'example.com/duty'],
+  ])('%s: a primary leaves after the replica on its node, one at a time', async (_, roleLabel) => {
+    await start(3)
+    const database = new CloudNativePg({ name: 'pg', on: ['w-1', 'w-1', 'w-2'], primary: 2, roleLabel })
+
+    await withOperator(bed, database, 3, async () => {
+      const fewest = await fewestAvailable(bed, 'pg')
+      expect(await plan()).toMatchObject({ predictedFailures: [], impact: [] })
+      const end = await bed.roll(SPEC)
+      expect([outcomeOf(end), database.switchovers, fewest()], sayEnd(end)).toEqual(['done', 1, 2])
     })
-    await addBudget(bed.kube.api, 'manager', 1)
-    await bed.startWorker()
-  }
+  })
+
+  it('CloudNativePG: the plan predicts that a single instance blocks its drain, and its remedy works', async () => {
+    await start(2)
+    const database = new CloudNativePg({ name: 'pg', on: ['w-1'], primary: 1 })
+
+    await withOperator(bed, database, 1, async () => {
+      const predicted = (await plan()).findings?.filter(({ fails }) => fails)
+      const end = await bed.roll(IMPATIENT)
+      expect(predicted).toMatchObject([{ code: 'primaryWithoutReplica' }])
+      expect(remediesOf(end)).toEqual(expect.arrayContaining([...(predicted?.[0]?.remedies ?? [])]))
+      expect(JSON.stringify(remediesOf(end))).not.toMatch(/switchover|drain.timeout|"pdb"/)
+
+      database.enablePDB = false
+      expect(outcomeOf(await bed.roll(SPEC))).toBe('done')
+    })
+  })
 })

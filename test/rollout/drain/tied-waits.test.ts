@@ -1,18 +1,10 @@
 import { expect, it } from 'vitest'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
-import { addBudget, BUDGETS, podsOf } from '../../support/rollout/batch-pods.js'
+import { podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { stopped } from '../../support/rollout/jobs.js'
 import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.js'
-import {
-  addOperatorPod,
-  controller,
-  onlyOn,
-  placeApplication,
-  placeDatabase,
-  REBOOT,
-  withVolume,
-} from '../../support/rollout/tied-pods.js'
+import { onlyOn, placeApplication, placeDatabase, REBOOT, withVolume } from '../../support/rollout/tied-pods.js'
 import { serving } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -62,26 +54,6 @@ describeRollout('the waits of a node with a tied pod', {}, (bed) => {
     const hasMoved = async () => (await serving(bed.kube.api, 'web'))[0]?.spec.nodeName === 'w-1'
     await waitUntil(async () => (await hasMoved()) && !(await bed.node('w-2')).spec.unschedulable, { for: 'the donor' })
     expect([stopped(bed), fewest()]).toEqual([['w-1'], 1])
-  })
-
-  it('end if a storage operator protects its own pod until the tied pod has left', async () => {
-    await bed.startCluster({ workers: 1 })
-    const { api } = bed.kube
-    const csi = { driver: 'storage.example.com', volumeHandle: 'data' }
-    await placeDatabase(bed, 'w-1', await withVolume(api, 'data', { csi }))
-    const owner = { apiVersion: 'longhorn.io/v1beta2', kind: 'InstanceManager', name: 'storage' }
-    await addOperatorPod(bed, { app: 'storage', name: 'storage', owner, spec: { nodeName: 'w-1' } })
-    await addBudget(api, 'storage', 1)
-    const stop = controller(async () => {
-      if ((await serving(api, 'db')).length === 0) await api.call('DELETE', `${BUDGETS}/storage`)
-      else await addOperatorPod(bed, { app: 'storage', name: 'storage', owner })
-    })
-    await bed.startWorker()
-
-    const end = await bed.roll({ ...REBOOT, drain: { timeout: '30s' } })
-
-    await stop()
-    expect([outcomeOf(end), stopped(bed)], sayEnd(end)).toEqual(['done', ['w-1']])
   })
 
   it('include the disk of an evicted pod, but not the volume of a DaemonSet', async () => {

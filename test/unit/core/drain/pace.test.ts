@@ -242,10 +242,10 @@ describe('the pace of evictions', () => {
   })
 
   it.each<[string, Pod[], Drain, RegExp]>([
-    ['the pod that goes now', [DUE, DUE], {}, /has 1 of 2 pods available/],
+    ['the pod that goes now', [DUE, DUE], {}, /has 2 of 2 pods available.*another of its pods goes first/],
     ['a replica that must catch up', [DUE, UNPROBED], {}, /has 1 of 2 pods available.*time to catch up/],
     ['the claim of another drain', [DUE, on('busy')], OTHERS, /has 1 of 2 pods available.*another drain/],
-  ])('does not report %s as available', (_, pods, drain, why) => {
+  ])('names %s as the reason to wait', (_, pods, drain, why) => {
     expect(turn(pods, drain).why).toMatch(why)
   })
 

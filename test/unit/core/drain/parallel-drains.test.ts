@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { DrainOwner } from '../../../../src/activities/drain/drain-owner.js'
+import type { Evictions } from '../../../../src/activities/drain/evictions.js'
 import { pacer } from '../../../../src/activities/drain/pacer.js'
 import type { Disturbed } from '../../../../src/core/model/workload-state.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
@@ -32,6 +33,7 @@ async function drain(
   node: string,
   plan: { beginsMs: number; lagMs: number; lives: number[] },
   baselines: Disturbed[],
+  isRefused: (uid: string) => boolean,
 ) {
   await sleep(1_000 + plan.beginsMs)
   model.changeNode(node, { unschedulable: true })
@@ -39,12 +41,25 @@ async function drain(
   for (const lifeMs of [...plan.lives, 600_000]) {
     const diesAtMs = Date.now() + lifeMs
     const job = { policy: DRAIN_POLICY, limitSeconds: 900, pace }
-    const pacing = pacer(model.workerStep(plan.lagMs, diesAtMs), job, {} as DrainOwner, () => undefined)
+    const [refused, running] = [new Set<string>(), new Set<string>()]
+    const requests = {
+      standingOf: ({ uid }) => (refused.has(uid) ? { kind: 'held', budget: 'primary', why: '' } : { kind: 'due' }),
+      withdraw: ({ uid }) => !running.has(uid),
+    } as Evictions
+    const evict = async (uid: string) => {
+      running.add(uid)
+      await sleep(model.delay())
+      running.delete(uid)
+      if (isRefused(uid)) return void refused.add(uid)
+      refused.delete(uid)
+      void model.evict(uid)
+    }
+    const pacing = pacer(model.workerStep(plan.lagMs, diesAtMs), job, {} as DrainOwner, requests, () => undefined)
     try {
       while (Date.now() < diesAtMs && model.pods.some(({ nodeName }) => nodeName === node)) {
         const due = model.podsSeen(plan.lagMs).filter(({ nodeName }) => nodeName === node)
         const waiting = await pacing.hold(due)
-        for (const { uid } of due) if (!waiting.has(uid)) setTimeout(() => model.evict(uid), model.delay())
+        for (const { uid } of due) if (!waiting.has(uid) && !running.has(uid)) void evict(uid)
         await sleep(250)
       }
     } catch (error) {
@@ -55,7 +70,7 @@ async function drain(
   }
 }
 
-it('keeps a workload within its limit in each order of three drains, lost workers and a deploy', async () => {
+it('keeps a workload within its limit in each order of three drains, lost workers, refusals and a deploy', async () => {
   vi.useFakeTimers()
   const property = fc.asyncProperty(STORY, async ({ id, places, drains, isDeployed, dice }) => {
     const roll = (): number => dice.next().value
@@ -66,9 +81,14 @@ it('keeps a workload within its limit in each order of three drains, lost worker
     const size = { ready: places.length, wanted: places.length }
     const baselines = isDeployed ? [{ id, ...size, revision: 'a', atMs: Date.now() }] : []
 
+    // An operator refuses this pod until all others have moved.
+    const last = isDeployed ? undefined : model.pods[roll() % 12]?.uid
+    const isRefused = (uid: string) =>
+      uid === last && model.pods.some((pod) => pod.uid !== last && pod.nodeName !== 'w-4')
+
     const all = Promise.all([
       isDeployed && model.deploy(),
-      ...drains.map((plan, at) => drain(model, `w-${at + 1}`, plan, baselines)),
+      ...drains.map((plan, at) => drain(model, `w-${at + 1}`, plan, baselines, isRefused)),
     ])
     while (vi.getTimerCount() > 0) await vi.advanceTimersByTimeAsync(60_000)
     await all

@@ -1,0 +1,20 @@
+// An operator may refuse one pod until another has left. So a refused pod must not keep its place (docs/adr/0029).
+
+import { stallSeconds } from './order.js'
+import type { Standing } from './standing.js'
+
+const BUDGET_SECONDS = 5
+/** A pod that has given way asks for no place during this time, so that the drain of another node can take it. */
+const PAUSE_MS = 1_000
+
+/** Returns how long a pod keeps its place after this answer. Without a clear refusal, its eviction may still happen. */
+export function placeSeconds(answer: Standing, limitSeconds: number): number {
+  if (answer.kind === 'held') return Math.min(BUDGET_SECONDS, stallSeconds(limitSeconds))
+  // A webhook often refuses because its operator now moves the pod itself. That needs the place.
+  const isDenied = answer.kind === 'later' && /admission webhook .* denied/.test(answer.why)
+  return isDenied ? stallSeconds(limitSeconds) : Number.POSITIVE_INFINITY
+}
+
+export function isPausing(gaveWayAtMs: number | undefined, nowMs: number): boolean {
+  return gaveWayAtMs !== undefined && nowMs - gaveWayAtMs < PAUSE_MS
+}

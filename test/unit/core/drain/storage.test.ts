@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest'
+import { budgetObstacle } from '../../../../src/core/drain/budget-obstacle.js'
+import { placeSeconds } from '../../../../src/core/drain/giving-way.js'
+import { lonePrimaryObstacle } from '../../../../src/core/drain/lone-primary.js'
+import type { Standing } from '../../../../src/core/drain/standing.js'
+import { whySecondWriter } from '../../../../src/core/drain/start-first.js'
+import type { PodRecord } from '../../../../src/core/model/pods.js'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
+import { primariesIn } from '../../../../src/core/workloads/primaries.js'
+import { aPod } from '../../../support/builders.js'
+import { budgetOf } from './full-nodes.js'
+
+const ROLE = 'cnpg.io/instanceRole'
+const cluster = (name: string) => ({ apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name })
+const statefulSet = (name: string) => ({ apiVersion: 'apps/v1', kind: 'StatefulSet', name })
+
+function instance(name: string, labels: Record<string, string>, controller = cluster('db')): PodRecord {
+  return aPod({ namespace: 'shop', name, uid: name, controller, claims: [name], labels: { cluster: 'db', ...labels } })
+}
+
+const PRIMARY = instance('db-1', { [ROLE]: 'primary' })
+const OF_OTHER = instance('other-2', { [ROLE]: 'replica', cluster: 'other' }, cluster('other'))
+
+it.each<[string, PodRecord, PodRecord[], string | null]>([
+  ['no other pod', PRIMARY, [], 'enablePDB'],
+  ['the replica of another database', PRIMARY, [OF_OTHER], 'enablePDB'],
+  ['a pooler', PRIMARY, [instance('pooler', {}, statefulSet('pooler'))], 'enablePDB'],
+  ['a replica that has no role yet', PRIMARY, [instance('db-2', {})], null],
+  ['a replica in another StatefulSet', PRIMARY, [instance('db-2', { [ROLE]: 'replica' }, statefulSet('b'))], null],
+  ['no operator', instance('db-0', { role: 'master' }, statefulSet('db')), [], 'turn that budget off'],
+  ["Zalando's operator", instance('db-0', { 'spilo-role': 'master' }, statefulSet('db')), [], null],
+])('the way past the budget of a primary with %s', (_, primary, others, way) => {
+  const budget = { ...budgetOf('db', 1, 0), selector: { matchLabels: primary.labels, matchExpressions: [] } }
+
+  const obstacle = lonePrimaryObstacle(budget, [primary], new ListedPods([primary, ...others]))
+
+  expect(obstacle?.remedies.at(-1)?.text ?? null).toEqual(way && expect.stringContaining(way))
+})
+
+it.each<[string, PodRecord[], string[]]>([
+  [
+    "Oracle's MySQL",
+    ['PRIMARY', 'SECONDARY'].map((role) => instance(role, { 'mysql.oracle.com/cluster-role': role })),
+    ['PRIMARY'],
+  ],
+  ['a single instance beside the replica of another database', [PRIMARY, OF_OTHER], []],
+])('the primaries that can fail over: %s', (_, pods, names) => {
+  expect(primariesIn(new ListedPods(pods)).map(({ name }) => name)).toEqual(names)
+})
+
+it.each<[string, Standing, number]>([
+  ['the refusal of a budget', { kind: 'held', budget: 'shop/db', why: '' }, 5],
+  ['the refusal of a webhook', { kind: 'later', why: 'admission webhook "drain.example" denied the request' }, 60],
+  ['a request without an answer', { kind: 'later', why: 'no answer within 30 s' }, Infinity],
+  ['an accepted eviction', { kind: 'asked' }, Infinity],
+])('how long a pod keeps its place after %s', (_, answer, seconds) => {
+  expect(placeSeconds(answer, 900)).toBe(seconds)
+})
+
+it.each<[string, Partial<PodRecord>, number, boolean]>([
+  ['a single replica without data', {}, 1, true],
+  ['a single replica that writes', { writesTo: 'claim files' }, 1, false],
+  ['two replicas that write', { writesTo: 'claim files' }, 2, true],
+])('whether a move or a remedy adds a pod to %s', (_, more, replicas, mayAdd) => {
+  const controller = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'db-a' }
+  const pod = aPod({ controller, labels: { 'pod-template-hash': 'a' }, ...more })
+  const budget = { ...budgetOf('db', replicas, 0), minAvailable: replicas }
+
+  const remedies = budgetObstacle({ budget, pods: [pod], tied: 0, broken: [] })?.remedies ?? []
+
+  expect([whySecondWriter(pod, replicas) === null, remedies.some(({ kind }) => kind === 'repair')]).toEqual([
+    mayAdd,
+    mayAdd,
+  ])
+  expect(remedies.find(({ command }) => command)?.text).toContain(
+    'If Helm or a GitOps tool manages it, change it there',
+  )
+})
