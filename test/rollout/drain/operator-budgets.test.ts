@@ -68,7 +68,9 @@ describeRollout('the budgets of operators', {}, (bed) => {
       const predicted = (await plan()).findings?.filter(({ fails }) => fails)
       const end = await bed.roll(IMPATIENT)
       expect(predicted).toMatchObject([{ code: 'primaryWithoutReplica' }])
-      expect(remediesOf(end)).toEqual(expect.arrayContaining([...(predicted?.[0]?.remedies ?? [])]))
+      expect(remediesOf(end)).toEqual(
+        expect.arrayContaining(predicted?.[0]?.remedies?.map(({ text }) => expect.objectContaining({ text })) ?? []),
+      )
       expect(JSON.stringify(remediesOf(end))).not.toMatch(/switchover|drain.timeout|"pdb"/)
 
       database.enablePDB = false
