@@ -162,7 +162,7 @@ export class Evictor {
     if (this.#stalledAtMs === null) return
     const seconds = (nowMs - this.#stalledAtMs) / 1000
     if (seconds >= stallSeconds(input.limitSeconds))
-      this.#guards.last.endStall(standings.filter(hasItsTurn).map(({ pod }) => pod))
+      await this.#guards.last.endStall(standings.filter(hasItsTurn).map(({ pod }) => pod))
     if (!isOrderStalled(standings) || seconds < orderPatienceSeconds(this.#order, input.limitSeconds)) return
     this.#order = ONE_GROUP
     const message =

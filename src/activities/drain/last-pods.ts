@@ -6,7 +6,7 @@ import type { Urgency } from '../../core/drain/urgency.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/model/pods.js'
-import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
+import { DEFAULT_POLICY, workloadOf } from '../../core/workloads/workload.js'
 import { type VolumeReader, volumeReader } from '../cluster/read-volumes.js'
 import { readComebacks } from '../workloads/read-comebacks.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -77,11 +77,22 @@ export class LastPods {
     return pods.filter(({ uid }) => this.#refused?.uids.has(uid))
   }
 
-  /** Lets the pods go for which all `blocking` pods may be waiting: those that can move, and the users of their volumes. */
-  endStall(blocking: readonly PodRecord[]): void {
+  /**
+   * Lets the pods go for which the `blocking` pods may be waiting: those that can move, the users of their volumes, and
+   * a replica that can have the room of its primary.
+   */
+  async endStall(blocking: readonly PodRecord[]): Promise<void> {
     this.#isStalled = true
-    for (const pod of this.#pods.filter(this.isTied))
-      if (blocking.every((server) => mayStoreFor(server, pod))) this.#freed.add(pod.uid)
+    const tied = this.#pods.filter((pod) => this.isTied(pod) && !pod.terminating)
+    const users = tied.filter((pod) => blocking.every((server) => mayStoreFor(server, pod)))
+    // If a budget never lets one of them go, the others would be down in vain.
+    const guarded = users.length === 0 ? [] : await this.refused(tied)
+    const mayTakeRoom = (pod: PodRecord): boolean => {
+      const comeback = this.#found.byUid.get(pod.uid)
+      const lacksRoom = comeback?.kind === 'onlyHere' && comeback.lacks === 'room'
+      return lacksRoom && blocking.some((other) => !this.isTied(other) && workloadOf(other) === workloadOf(pod))
+    }
+    for (const { uid } of [...(guarded.length > 0 ? guarded : users), ...tied.filter(mayTakeRoom)]) this.#freed.add(uid)
   }
 
   #mustReadAgain(pods: readonly PodRecord[]): boolean {

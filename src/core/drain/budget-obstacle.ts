@@ -4,9 +4,8 @@ import { counted, sayNames } from '../text/lists.js'
 import { isPrimary } from '../workloads/primaries.js'
 import { atItsSource } from './at-its-source.js'
 import { mayHoldData, withDataWarning } from './data-warning.js'
-import { replicaSetOf } from './detached.js'
 import { keepsUnhealthy } from './disruption-budgets.js'
-import { whySecondWriter } from './start-first.js'
+import { mayGetReplica } from './start-first.js'
 
 /** What the drain of one node needs from a disruption budget. */
 export interface BudgetDemand {
@@ -56,7 +55,7 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
   if (evictsReady && mayLose <= 0) return neverAllows(budget, tied, pods)
   if (tied > 0 && tied + broken.filter(({ nodeName }) => nodeName === null).length > mayLose) {
     const mayMove = pods.every((pod) => pod.claims.length === 0 && !selectsItsHost(pod))
-    const remedies = [...(mayMove ? [addNode(budget)] : []), ...skipped(budget), loosen]
+    const remedies = [...(mayMove ? [addNode(budget)] : []), ...skipped(budget, pods), loosen]
     return { code: 'budgetNeedsNode', why: `needs pods that can run on no other node ${counts}`, remedies }
   }
   const keepsUnready = unready.length > 0 && keepsUnhealthy(budget)
@@ -74,7 +73,7 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
 
 export function neverAllows(budget: BudgetRecord, tied: number, pods: readonly PodRecord[] = []): BudgetObstacle {
   const { expectedPods, currentHealthy, desiredHealthy, minAvailable } = budget
-  const wouldShareVolume = pods.some((pod) => replicaSetOf(pod) !== null && whySecondWriter(pod, expectedPods) !== null)
+  const wouldShareVolume = !pods.every((pod) => mayGetReplica(pod, expectedPods))
   // With a percentage or with maxUnavailable, the budget would need the new pod too.
   const mayGrow = typeof minAvailable === 'number' && tied === 0 && currentHealthy >= expectedPods && !wouldShareVolume
   const replicas = counted(desiredHealthy - expectedPods + 1, 'replica')
@@ -82,7 +81,7 @@ export function neverAllows(budget: BudgetRecord, tied: number, pods: readonly P
   const remedies = [
     ...(mayGrow ? [grow] : []),
     loosened(budget, Math.max(1, tied)),
-    ...(tied > 0 ? skipped(budget) : []),
+    ...(tied > 0 ? skipped(budget, pods) : []),
   ]
   return { code: 'budgetNeverAllows', why: `never allows an eviction ${sayCounts(budget)}`, remedies }
 }
@@ -128,7 +127,7 @@ function loosened(budget: BudgetRecord, atOnce: number): Remedy {
   }
 }
 
-function skipped({ namespace, selector }: BudgetRecord): Remedy[] {
+function skipped({ namespace, selector }: BudgetRecord, own: readonly PodRecord[]): Remedy[] {
   if (selector === null) return []
   const { matchLabels, matchExpressions } = selector
   const pods = {
@@ -136,7 +135,9 @@ function skipped({ namespace, selector }: BudgetRecord): Remedy[] {
     ...(Object.keys(matchLabels).length > 0 && { matchLabels }),
     ...(matchExpressions.length > 0 && { matchExpressions }),
   }
-  const text = `add ${JSON.stringify(pods)} to drain.skip, so that these pods stop and start with their node`
+  // Longhorn keeps its own pod on the node for as long as a volume is in use there.
+  const unless = own.some(({ claims }) => claims.length > 0) ? 'unless they use Longhorn, ' : ''
+  const text = `${unless}add ${JSON.stringify(pods)} to drain.skip, so that these pods stop and start with their node`
   return [{ kind: 'relax', text, spec: { drain: { skip: [pods] } } }]
 }
 

@@ -14,7 +14,7 @@ import { isFinished } from '../workloads/workload.js'
 import { isDetached, replicaSetOf } from './detached.js'
 import { podVerdict } from './filters.js'
 import { mayBeTied, tiedPods } from './ties.js'
-import { highestFirst, URGENCIES, type Urgency, urgentPods } from './urgency.js'
+import { inLeavingOrder, URGENCIES, type Urgency, urgentPods } from './urgency.js'
 
 export type Comeback =
   /** `node` is an estimate. `isSure`: no pod that leaves with it or before it can take its room. */
@@ -76,7 +76,7 @@ function packedInto(
   const urgencyOf = (pod: PodRecord): Urgency => urgent?.get(pod) ?? 'none'
   const rankOf = (pod: PodRecord): number => (begun(pod) ? 0 : URGENCIES.indexOf(urgencyOf(pod)))
   // Small pods go first, so that the room keeps as many workloads up as it can.
-  const queue = [...rivals].sort((a, b) => rankOf(a) - rankOf(b) || weightOf(a) - weightOf(b) || highestFirst(a, b))
+  const queue = [...rivals].sort((a, b) => rankOf(a) - rankOf(b) || weightOf(a) - weightOf(b) || inLeavingOrder(a, b))
   const placed = pack(queue, rooms)
   const isSureAt = URGENCIES.map((_, rank) =>
     sureOfRoom(

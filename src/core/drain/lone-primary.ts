@@ -7,6 +7,7 @@ import { atItsSource } from './at-its-source.js'
 import type { BudgetObstacle } from './budget-obstacle.js'
 import { selectsPod } from './disruption-budgets.js'
 import { operatorKind } from './operator-budgets.js'
+import { mayGetReplica } from './start-first.js'
 
 /** Zalando's operator deletes such a pod itself after the cordon (`MigrateMasterPod`). */
 const MOVED_BY_OPERATOR = 'spilo-role'
@@ -28,10 +29,11 @@ export function lonePrimaryObstacle(
   const isReplica = (pod: PodRecord): boolean => pod.uid !== primary.uid && !isFinished(pod)
   const database = workloadOf(primary) ?? podName(primary)
   if (pods.of(database).some(isReplica) || pods.where(differsOnlyByRole).some(isReplica)) return null
+  const grow: Remedy = { kind: 'repair', text: `add an instance to ${database}, on another node` }
   return {
     code: 'primaryWithoutReplica',
     why: `protects the primary ${podName(primary)}, which has no replica to take over`,
-    remedies: [{ kind: 'repair', text: `add an instance to ${database}, on another node` }, withoutBudget(primary)],
+    remedies: [...(mayGetReplica(primary, 1) ? [grow] : []), withoutBudget(primary)],
   }
 }
 

@@ -10,13 +10,12 @@ import { sayGaps } from '../workloads/judgement.js'
 import type { Limit } from '../workloads/limit.js'
 import { WHOLE } from '../workloads/past.js'
 import { isAvailable, isCreatedSince, OPERATOR_SECONDS, timingOf } from '../workloads/pod-health.js'
-import { isPrimary } from '../workloads/primaries.js'
 import { surroundingsOf } from '../workloads/surroundings.js'
 import { expectedPods, isFinished, isOfOperator, partsOf, templateOf, type Workload } from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 import { isPausing } from './giving-way.js'
 import { type NoComeback, whyNoComeback } from './no-comeback.js'
-import { highestFirst } from './urgency.js'
+import { inLeavingOrder } from './urgency.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
 export interface Pace {
@@ -106,13 +105,12 @@ export function turnOf(facts: PaceFacts): Turn {
   return { next: [...down, ...up], why, kept, wanted: count.wanted, hasQueue }
 }
 
-/** A claimed pod keeps its place, because its eviction may be on its way. A primary goes last, to save a failover. */
+/** A claimed pod keeps its place, because its eviction may be on its way. */
 function queueOf(pods: readonly PodRecord[], claims: ClaimsByNode, { gaveWayAtMs, nowMs }: PaceFacts): PodRecord[] {
   const inOrder = (a: PodRecord, b: PodRecord): number =>
     Number(isClaimed(b, claims)) - Number(isClaimed(a, claims)) ||
     (gaveWayAtMs?.get(a.uid) ?? 0) - (gaveWayAtMs?.get(b.uid) ?? 0) ||
-    Number(isPrimary(a)) - Number(isPrimary(b)) ||
-    highestFirst(a, b)
+    inLeavingOrder(a, b)
   return pods.filter(({ uid }) => !isPausing(gaveWayAtMs?.get(uid), nowMs)).sort(inOrder)
 }
 

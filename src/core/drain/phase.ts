@@ -2,6 +2,7 @@ import type { PodRecord } from '../model/pods.js'
 import type { EvictionOrder } from '../model/spec.js'
 import { isDetached } from './detached.js'
 import type { PodsLeft } from './filters.js'
+import { mayStoreFor } from './ties.js'
 
 export interface PhaseFacts {
   readonly order: EvictionOrder
@@ -44,8 +45,11 @@ export function whyDrainIsRefused(left: PodsLeft, isUnavoidable: boolean): strin
 
 function keptPods({ evict, wait }: PodsLeft, { order, tiedPods, isEarly, isTied, goesLast }: PhaseFacts): PodRecord[] {
   const running = evict.map(({ pod }) => pod)
-  // A pod that has left its ReplicaSet must finish its move in this drain.
-  if (tiedPods === 'stay') return running.filter((pod) => isTied(pod) && !isDetached(pod))
+  if (tiedPods === 'stay') {
+    // A pod that has left its ReplicaSet must finish its move in this drain.
+    const tied = running.filter((pod) => isTied(pod) && !isDetached(pod))
+    return running.filter((pod) => tied.some((user) => user === pod || mayStoreFor(pod, user)))
+  }
   const mayKeep = (tiedPods === 'later' || isEarly) && order.by !== 'together' && wait.length === 0
   return mayKeep && running.every((pod) => goesLast(pod) && !isDetached(pod)) ? running : []
 }

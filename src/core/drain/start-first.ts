@@ -36,7 +36,7 @@ export function isMovable(pod: PodRecord): boolean {
 }
 
 export function sayEvictedFirst(pod: PodRecord, why: string): string {
-  return `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. noderoll evicts it before its successor starts`
+  return `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. noderoll evicts it as usual`
 }
 
 /** Returns why the pod and its successor must not run at the same time, or null if they may. */
@@ -60,6 +60,11 @@ export function whyNoSuccessor(
  */
 export function whySecondWriter({ writesTo }: PodRecord, replicas: number): string | null {
   return writesTo !== undefined && replicas <= 1 ? `two pods could write to its ${writesTo} at once` : null
+}
+
+/** The claim of one replica has the name of its pod at the end. All replicas would share any other volume. */
+export function mayGetReplica(pod: PodRecord, replicas: number): boolean {
+  return whySecondWriter(pod, replicas) === null || pod.claims.some((claim) => claim.endsWith(pod.name))
 }
 
 /** How far the successor of a detached pod has come. `why` says what it lacks. */

@@ -3,6 +3,7 @@ import type { PodRecord } from '../model/pods.js'
 import { type Guards, limitOf } from '../workloads/limit.js'
 import { isUnschedulable } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
+import { isPrimary } from '../workloads/primaries.js'
 import { byWorkload, isFinished, isServing } from '../workloads/workload.js'
 import { selectsPod } from './disruption-budgets.js'
 
@@ -33,7 +34,7 @@ export function urgentPods(
     const mayLose = Math.max(0, atOnce(all.length) - (all.length - sound.length))
     const overBudget = budget ? [...staying].filter((pod) => selectsPod(budget, pod)).length - mayLose : 0
     const wouldBeDown = sound.every(({ nodeName }) => nodes.has(nodeName))
-    for (const pod of own.sort(highestFirst).slice(0, Math.max(overBudget, wouldBeDown ? 1 : 0))) {
+    for (const pod of own.sort(inLeavingOrder).slice(0, Math.max(overBudget, wouldBeDown ? 1 : 0))) {
       urgent.set(pod, overBudget > 0 ? 'budget' : 'lastPod')
       staying.delete(pod)
     }
@@ -41,7 +42,7 @@ export function urgentPods(
   return urgent
 }
 
-/** A Pending pod of a StatefulSet blocks the creation of those with higher numbers. */
-export function highestFirst(a: PodRecord, b: PodRecord): number {
-  return compareNames(b.name, a.name)
+/** A Pending pod of a StatefulSet blocks the creation of those with higher numbers. A primary goes last. */
+export function inLeavingOrder(a: PodRecord, b: PodRecord): number {
+  return Number(isPrimary(a)) - Number(isPrimary(b)) || compareNames(b.name, a.name)
 }

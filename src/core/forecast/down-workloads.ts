@@ -63,12 +63,34 @@ export function* downWorkloads(facts: ImpactFacts, rooms: readonly Room[], trial
     const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
     const line = `${id} will be down until a new pod is Ready: ${which} on ${node}`
     if (!isToMove(exposed, facts)) {
-      yield impact('workloadDown', id, line, mayStartFirst(exposed, facts, rooms) ? START_FIRST : null)
+      yield impact(
+        'workloadDown',
+        id,
+        line,
+        mayStartFirst(exposed, facts, rooms) ? START_FIRST : adviceForWriter(exposed),
+      )
       continue
     }
     const why = whyNotMoved(exposed, facts, rooms)
-    if (why !== null) yield impact('workloadDown', id, `${line}. drain.startFirst cannot move it, because ${why}`)
+    if (why !== null)
+      yield impact(
+        'workloadDown',
+        id,
+        `${line}. drain.startFirst cannot move it, because ${why}`,
+        adviceForWriter(exposed),
+      )
   }
+}
+
+/** A ReplicaSet does not wait for the end of an evicted pod, whatever the strategy of its Deployment is. */
+function adviceForWriter({ pod, serving }: Exposed): string | null {
+  const mayOverlap = replicaSetOf(pod) !== null && usesManyNodes(pod) && whySecondWriter(pod, serving.length) !== null
+  if (!mayOverlap) return null
+  return `Kubernetes starts the new pod while the old one is still stopping, so scale a database to 0 first, or make it a StatefulSet. If it only reads its ${pod.writesTo}, mount that with readOnly: true`
+}
+
+function usesManyNodes({ volumes = [] }: PodRecord): boolean {
+  return volumes.every(({ servesManyNodes }) => servesManyNodes)
 }
 
 function sayOutage({ id, serving }: Exposed, { node, isCertain }: Outage): string {
@@ -82,7 +104,7 @@ function mayStartFirst(exposed: Exposed, facts: ImpactFacts, rooms: readonly Roo
   return (
     isToMove(exposed, { ...facts, policy: { ...facts.policy, startFirst: 'auto' } }) &&
     whySecondWriter(exposed.pod, exposed.serving.length) === null &&
-    (exposed.pod.volumes ?? []).every(({ servesManyNodes }) => servesManyNodes) &&
+    usesManyNodes(exposed.pod) &&
     whyNotMoved(exposed, facts, rooms) === null
   )
 }

@@ -1,5 +1,6 @@
 // The one judgement of a workload (docs/adr/0041).
 
+import { podName } from '../model/pods.js'
 import { sayReasons } from '../text/lists.js'
 import { holdsOnlyRoom, isSoundRestart, onlyOthersRun } from './blame.js'
 import type { Cause, Gap } from './causes.js'
@@ -7,7 +8,7 @@ import type { Count } from './count.js'
 import { type Guards, limitOf } from './limit.js'
 import { isStarting } from './pod-health.js'
 import { isOnChanged, isOnDeadNode, isOnUnchanged } from './surroundings.js'
-import { isOfOperator, podsAtOnce, sayUnready } from './workload.js'
+import { isOfOperator, isReplacedAtOnce, podsAtOnce, sayUnready } from './workload.js'
 
 /**
  * - `whole`: the rollout goes on.
@@ -114,9 +115,13 @@ export function sayLack(count: Count, gaps: readonly Gap[]): string {
   return `${count.id} has ${count.ready} of ${count.wanted} pods Ready: ${sayGaps(count, gaps)}`
 }
 
-export function sayGaps({ workload }: Count, gaps: readonly Gap[]): string {
+export function sayGaps({ id, workload, pods }: Count, gaps: readonly Gap[]): string {
   const reasons = gaps.flatMap(({ pod }) => (pod ? sayUnready(pod) : []))
-  return sayReasons(reasons, NAMED_PODS) || (workload.whyNoPods ?? 'its controller has not created a new pod')
+  const kept = isReplacedAtOnce(id) ? undefined : pods.find((pod) => pod.terminating && pod.finalizers.length > 0)
+  const whyKept = kept && `the finalizer ${kept.finalizers.join(', ')} keeps its old pod ${podName(kept)}`
+  return (
+    sayReasons(reasons, NAMED_PODS) || (workload.whyNoPods ?? whyKept ?? 'its controller has not created a new pod')
+  )
 }
 
 /** The controller of a DaemonSet updates each pod that is not Ready, whatever its maxUnavailable is. */

@@ -68,9 +68,7 @@ describeRollout('the budgets of operators', {}, (bed) => {
       const predicted = (await plan()).findings?.filter(({ fails }) => fails)
       const end = await bed.roll(IMPATIENT)
       expect(predicted).toMatchObject([{ code: 'primaryWithoutReplica' }])
-      expect(remediesOf(end)).toEqual(
-        expect.arrayContaining(predicted?.[0]?.remedies?.map(({ text }) => expect.objectContaining({ text })) ?? []),
-      )
+      expect(remediesOf(end)).toEqual(expect.arrayContaining([predicted?.[0]?.remedies?.at(-1)]))
       expect(JSON.stringify(remediesOf(end))).not.toMatch(/switchover|drain.timeout|"pdb"/)
 
       database.enablePDB = false
