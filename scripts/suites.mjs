@@ -46,6 +46,7 @@ export const QUICK = [
   'test/worker/config.test.ts',
   'test/worker/world.test.ts',
   'test/client/connection-settings.test.ts',
+  'test/stories/cases/',
   'test/unit/',
 ]
 

@@ -1,0 +1,54 @@
+// Plays random stories in virtual time, and counts their wrong ends (test/stories/README.md).
+
+import { availableParallelism } from 'node:os'
+import { Command, InvalidArgumentError } from 'commander'
+import { storyOf } from '../test/stories/draw.js'
+import { Figures } from '../test/stories/figures.js'
+import { Player } from '../test/stories/player.js'
+import { tell } from '../test/stories/tell.js'
+import { figure } from './figure.js'
+import { sized } from './size.js'
+
+interface Options {
+  readonly seed: number
+  readonly count: number
+  readonly threads: number
+  readonly show?: number
+  readonly exact?: true
+  readonly verbose?: true
+}
+
+const options = new Command('npm run bench -- stories')
+  .option('--seed <N>', 'Draw the stories from this seed', integerFrom(0), 1)
+  .option('--count <N>', 'Play this many stories', integerFrom(1), sized({ full: 1_000, tiny: 10 }))
+  .option('--threads <N>', 'Play this many at the same time', integerFrom(1), Math.min(8, availableParallelism()))
+  .option('--verbose', 'Also print the wrong ends that a stated limit explains')
+  .option('--show <N>', 'Print the timeline of the story with this number', integerFrom(1))
+  .option('--exact', 'With --show: let idle steps poll as often as in real time')
+  .option('--tiny', 'Only show that the benchmark works')
+  .parse()
+  .opts<Options>()
+
+await (options.show === undefined ? measure(options) : show(options.show, options))
+
+async function measure({ seed, count, threads, verbose }: Options): Promise<void> {
+  const { counts, reports, machinesReached } = await new Figures().play(seed, count, threads)
+  const { user, system } = process.cpuUsage()
+  for (const { figures, text } of reports) if (verbose || figures.includes('unexplained')) console.error(`${text}\n`)
+  for (const [name, value] of Object.entries(counts).sort()) figure('stories', name, value, 'stories')
+  figure('stories', 'machines_reached', machinesReached, 'machines')
+  figure('stories', 'stories_per_cpu_second', (count * 1e6) / (user + system), '1/s')
+}
+
+async function show(number: number, { seed, exact }: Options): Promise<void> {
+  const story = { ...storyOf(seed, number), ...(exact && { isExact: exact }) }
+  const { ends, timeline } = await new Player().play(story)
+  console.log([...timeline, '', tell(story, ends), '', `As data: ${JSON.stringify(story)}`].join('\n'))
+}
+
+function integerFrom(least: number): (text: string) => number {
+  return (text) => {
+    if (/^\d{1,9}$/.test(text) && Number(text) >= least) return Number(text)
+    throw new InvalidArgumentError(`Use an integer of at least ${least}, with at most nine digits.`)
+  }
+}

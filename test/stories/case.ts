@@ -1,0 +1,14 @@
+import { expect, onTestFailed } from 'vitest'
+import { Player } from './player.js'
+import type { End, Story } from './story.js'
+import { tell } from './tell.js'
+
+const player = new Player()
+
+/** Plays a hand-written story. It fails at each wrong end that no stated limit explains. */
+export async function play(story: Story): Promise<readonly End[]> {
+  const { ends, timeline } = await player.play(story)
+  onTestFailed(() => console.error([...timeline, tell(story, ends)].join('\n')))
+  expect(ends.flatMap(({ wrongs }) => wrongs).filter(({ cause }) => cause === undefined)).toEqual([])
+  return ends
+}

@@ -1,0 +1,54 @@
+import { storyOf } from './draw.js'
+import { Player } from './player.js'
+import { type End, WRONG_KINDS } from './story.js'
+import { tell } from './tell.js'
+
+/** Counts the ends of stories. A story counts once for each figure, however many of its rollouts show it. */
+export class Figures {
+  readonly counts: Record<string, number> = { stories: 0, bad_changes: 0, unexplained: 0 }
+  /** Each story with a wrong end, as text with the command that repeats it. */
+  readonly reports: { readonly figures: readonly string[]; readonly text: string }[] = []
+  #machines = 0
+
+  constructor() {
+    for (const kind of WRONG_KINDS) this.counts[kind] = 0
+  }
+
+  /** The mean number of machines that a bad change has reached, if it has met a pod. */
+  get machinesReached(): number {
+    return this.#machines / (this.counts.bad_changes || 1)
+  }
+
+  async play(seed: number, count: number, threads = 1): Promise<this> {
+    let next = 1
+    const playSome = async (): Promise<void> => {
+      const player = new Player()
+      while (next <= count) await this.#playOne(player, seed, next++)
+      await player.close()
+    }
+    await Promise.all(Array.from({ length: threads }, playSome))
+    return this
+  }
+
+  async #playOne(player: Player, seed: number, number: number): Promise<void> {
+    const story = storyOf(seed, number)
+    const { ends, error } = await player.play(story).then(
+      (played) => ({ ...played, error: null }),
+      (thrown: Error) => ({ ends: [], error: thrown.stack }),
+    )
+    const figures = error === null ? wrongFiguresOf(ends) : ['unexplained']
+    const reached = ends.filter(({ hasMetPod }) => hasMetPod).map(({ changed }) => changed.length)
+    const verdicts = ends.map(({ verdict }) => `verdict: ${verdict}`)
+    for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
+      this.counts[name] = (this.counts[name] ?? 0) + 1
+    this.#machines += Math.max(0, ...reached)
+    const command = `To repeat it: npm run bench -- stories --seed ${seed} --show ${number}`
+    if (figures.length > 0)
+      this.reports.push({ figures, text: [tell(story, ends), error, command].filter(Boolean).join('\n') })
+  }
+}
+
+function wrongFiguresOf(ends: readonly End[]): string[] {
+  const wrongs = ends.flatMap((end) => end.wrongs)
+  return wrongs.flatMap(({ kind, cause }) => [kind, cause === undefined ? 'unexplained' : `${kind}: ${cause}`])
+}

@@ -1,0 +1,84 @@
+// Judges the end of one rollout. It reads the world and what a user is told, and knows none of noderoll's rules.
+
+import type { End, Run, Wrong } from '../story.js'
+import type { World } from '../world/world.js'
+import { aQuarterOf, type Count } from './census.js'
+import { causeOfFalseDone, causeOfStop } from './limits.js'
+import { doesPlainDrainWork } from './plain-drain.js'
+import type { Witness } from './witness.js'
+
+interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result'> {
+  readonly world: World
+  readonly run: Run
+  readonly counts: readonly Count[]
+  readonly witness: Witness
+}
+
+type Judged = Pick<End, 'verdict' | 'wrongs'>
+
+/** The story ends after this verdict, because the control has changed the cluster. */
+export const BLOCKED = 'blocked drain'
+
+export async function judge(ended: Case): Promise<Judged> {
+  const onTheWay = [...ended.witness.wrongs, ...unnamedOutages(ended), ...unfinishedNodes(ended)]
+  const { verdict, wrongs } = ended.type === 'done' ? judgeDone(ended) : await judgeStop(ended)
+  return { verdict, wrongs: [...wrongs, ...onTheWay] }
+}
+
+function judgeDone({ counts, world, said }: Case): Judged {
+  const worse = counts.filter(({ hurt, lost }) => hurt.length > 0 && lost > 0)
+  const shown = worse.find(({ hurt }) => hurt.some(({ failedAt }) => failedAt.change !== undefined))
+  if (shown !== undefined) {
+    const what = `${shown.app.name} has ${shown.sound} of ${shown.wanted} working pods`
+    return {
+      verdict: 'false done',
+      wrongs: [{ kind: 'false_done', what, cause: causeOfFalseDone(shown, world, said) }],
+    }
+  }
+  if (worse.length > 0) return right('done before the fault shows')
+  return right(counts.some(({ hurt }) => hurt.length > 0) ? 'done and no worse' : 'done')
+}
+
+async function judgeStop({ type, said, result, counts, world, run }: Case): Promise<Judged> {
+  const isDown = ({ lost, sound, wanted, hurt }: Count): boolean =>
+    lost - hurt.length > (sound + hurt.length === 0 ? 0 : aQuarterOf(wanted))
+  const isStuck = ({ app, broken }: Count): boolean =>
+    app.kind === 'DaemonSet' && broken.some((pod) => app.faultOfVersion(pod) !== undefined)
+  if (type === 'cancelled') return right('cancelled')
+  if (world.faults.hasChangeShown && !run.spec?.undo) return right('stop at the bad change')
+  if (type === 'DrainBlocked') {
+    const node = result?.failed.find((one) => one.type === type)?.node ?? ''
+    const isNeedless = await doesPlainDrainWork(world, node)
+    return { verdict: BLOCKED, wrongs: isNeedless ? [{ kind: 'blocked_needlessly', what: said }] : [] }
+  }
+  if (counts.some(isDown)) return right('stop at an outage')
+  if (counts.some(isStuck)) return right('stop at a bad DaemonSet')
+  const named = counts.filter(({ app }) => said.includes(`default/${app.name}`))
+  return {
+    verdict: 'needless stop',
+    wrongs: [{ kind: 'needless_stops', what: said, cause: causeOfStop(named, world) }],
+  }
+}
+
+function unnamedOutages({ witness, plan, world }: Case): Wrong[] {
+  if (world.faults.hasChangeShown) return []
+  const lines = plan?.findings?.filter(({ code }) => ['workloadDown', 'workloadsMayBeDown'].includes(code)) ?? []
+  return [...witness.outages]
+    .filter(([name]) => !lines.some(({ reason }) => reason.includes(`default/${name}`)))
+    .map(([name, cause]) => ({ kind: 'unnamed_outages', what: `${name} was down`, cause }))
+}
+
+function unfinishedNodes({ type, result, world, run }: Case): Wrong[] {
+  const spec: Run['spec'] = { ...world.story.spec, ...run.spec }
+  const takesAll = type === 'done' && !spec.limit && !spec.nodes && !spec.reboot
+  const named = [...(result?.skipped ?? []), ...(result?.leftCordoned ?? [])].map(({ name }) => name)
+  const left = [...world.machines.values()].filter(({ name, power, isChanged }) => {
+    if (name === 'spot' || named.includes(name)) return false
+    return power !== 'running' || world.cordoned.includes(name) || (takesAll && isChanged === Boolean(spec.undo))
+  })
+  return left.map(({ name }) => ({ kind: 'damage', what: `${name} is off, cordoned or not as wanted, without a word` }))
+}
+
+function right(verdict: string): Judged {
+  return { verdict, wrongs: [] }
+}

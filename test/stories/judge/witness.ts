@@ -1,0 +1,76 @@
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
+import type { Wrong } from '../story.js'
+import type { RunningApp } from '../world/app.js'
+import type { RunningPod } from '../world/kubelets.js'
+import type { World } from '../world/world.js'
+import { aQuarterOf } from './census.js'
+import { causeOfBrokenLimit, causeOfOutage } from './limits.js'
+
+/** Watches one rollout, and checks each pod that noderoll takes down. */
+export class Witness {
+  readonly wrongs: Wrong[] = []
+  /** The apps whose last Ready pod noderoll has taken, each with the reason why a plan may have missed that. */
+  readonly outages = new Map<string, Wrong['cause']>()
+  readonly fewest: Record<string, number> = {}
+  readonly #world: World
+  readonly #subscriptions: (() => void)[]
+
+  constructor(world: World) {
+    this.#world = world
+    for (const app of world.apps.values()) this.#count(app)
+    this.#subscriptions = [
+      world.takenDown.subscribe((pod) => pod.app && pod.app.kind !== 'DaemonSet' && this.#check(pod, pod.app)),
+      world.store.subscribe(({ resource, object }) => {
+        const app = resource === PODS && world.apps.get(object.metadata.labels?.app ?? '')
+        if (app) this.#count(app)
+      }),
+    ]
+  }
+
+  close(): void {
+    for (const unsubscribe of this.#subscriptions) unsubscribe()
+  }
+
+  #count(app: RunningApp): void {
+    this.fewest[app.name] = Math.min(app.ready, this.fewest[app.name] ?? Infinity)
+  }
+
+  #check(pod: RunningPod, app: RunningApp): void {
+    const world = this.#world
+    const hasSecondWriter = app.given.volume && pod.object.metadata.labels?.['noderoll.io/detached']
+    if (hasSecondWriter) this.#note({ kind: 'damage', what: `two pods of ${app.name} wrote to one volume` })
+    // A pod in a crash loop is Ready now and then.
+    if (world.faults.of(pod) !== null) return
+    if (app.ready === 0) {
+      world.trace(`! ${app.name} is down`)
+      this.outages.set(app.name, causeOfOutage(app, world))
+    }
+    if (returnsBroken(app)) this.#note({ kind: 'damage', what: `${pod.name} returns with a version that fails` })
+    if (app.ready >= this.#leastReady(app)) return
+    const what = `${app.name} had ${app.ready} of ${app.replicas} pods after the eviction of ${pod.name}`
+    this.#note({ kind: 'limits_broken', what, cause: causeOfBrokenLimit(app, world) })
+  }
+
+  #note(wrong: Wrong): void {
+    this.#world.trace(`! ${wrong.what}`)
+    this.wrongs.push(wrong)
+  }
+
+  /** No wait brings back a pod that lacks a node, or that has a lasting fault of its own. */
+  #leastReady(app: RunningApp): number {
+    const { kubelets, faults } = this.#world
+    const isBroken = (pod: RunningPod): boolean =>
+      !pod.machine.isUp || (!pod.isServing && faults.lastingOf(pod)?.by === 'life')
+    const hopeless = kubelets.pods.filter((pod) => pod.app === app && isBroken(pod)).length + app.pending.length
+    // A StatefulSet creates no further pod behind such a one.
+    const held = hopeless > 0 && app.kind === 'StatefulSet' ? app.replicas - app.pods.length - app.pending.length : 0
+    return Math.min(...app.sizes) - hopeless - held - (app.given.budget ? 1 : aQuarterOf(Math.max(...app.sizes)))
+  }
+}
+
+/** A StatefulSet gives each new pod its newest version. */
+function returnsBroken(app: RunningApp): boolean {
+  const showsIt = (pod: RunningPod): boolean =>
+    app.faultOfVersion(pod) !== undefined && pod.failedAt.life !== undefined && !pod.isServing
+  return app.kind === 'StatefulSet' && app.versions.at(-1) !== undefined && app.pods.some(showsIt)
+}

@@ -1,0 +1,146 @@
+// A story is plain data. All times are seconds.
+
+import type { PlanReport } from '../../src/api/activities.js'
+import type { RolloutResult } from '../../src/api/results.js'
+
+export interface Story {
+  /** The worker nodes w-1, w-2 and so on. Default: 3. */
+  readonly nodes?: number
+  /** How many pods fit on a node, apart from those of DaemonSets. Default: 32. */
+  readonly room?: number | undefined
+  readonly apps: readonly App[]
+  readonly hasLonghorn?: true | undefined
+  /** What the resize breaks. Missing for a good change. */
+  readonly bad?: BadChange | undefined
+  /** What happens beside the rollouts. */
+  readonly life?: readonly LifeEvent[]
+  /** `maxUnavailable` of the pool. Default: 1. */
+  readonly atOnce?: number | undefined
+  /** Further fields of each spec. */
+  readonly spec?: object
+  /** Default: one rollout. */
+  readonly runs?: readonly Run[]
+  /** Idle steps poll as often as in real time. That takes several times longer. */
+  readonly isExact?: boolean | undefined
+}
+
+export interface App {
+  readonly name: string
+  /** Default: Deployment. */
+  readonly kind?: 'Deployment' | 'StatefulSet' | 'DaemonSet' | 'CloudNativePG'
+  /** Default: one for each entry of `on`, or 1. */
+  readonly replicas?: number | undefined
+  /** The nodes of its first pods. */
+  readonly on?: readonly string[] | undefined
+  /** The only node that can run it, as with a local volume. */
+  readonly pinnedTo?: string | undefined
+  /** The access mode of its claim. Only for a single replica. */
+  readonly volume?: 'ReadWriteOnce' | 'ReadWriteMany' | undefined
+  /** From the start of its container until it is Ready. Default: 5. */
+  readonly start?: number
+  /** Default: 1. */
+  readonly stop?: number
+  /** A PDB with `maxUnavailable: 1`. */
+  readonly budget?: true | undefined
+  /** It fails while it cannot reach a Ready pod of this app, because that pod's node is cut off. */
+  readonly needs?: string | undefined
+  readonly isCritical?: true | undefined
+  readonly crashesInBoot?: true | undefined
+  /** For CloudNativePG: the number of the first primary, and another label than the real one for it. */
+  readonly primary?: number
+  readonly roleLabel?: string | undefined
+}
+
+/** `stuck`: its container never starts. A number: it is Ready for so long, and then crashes. */
+export type Symptom = 'crash' | 'unready' | 'stuck' | number
+
+export interface BadChange {
+  /** `cut off`: a changed node drops the traffic from other nodes. */
+  readonly symptom: Symptom | 'cut off'
+  /** Default: all apps but DaemonSets. */
+  readonly app?: string | undefined
+  /** Default: each changed node. */
+  readonly on?: string | undefined
+}
+
+export type Moment = `${string} is cordoned` | `${string} stops` | `${string} returns` | `run ${number} ends`
+
+export interface LifeEvent {
+  readonly what:
+    | 'deploy'
+    | 'restart'
+    | 'scale'
+    | 'one crash'
+    | 'flapping'
+    | 'pod fails'
+    | 'broken place'
+    | 'outage'
+    | 'node dies'
+    | 'cancel'
+    | 'cancel now'
+    | 'worker dies'
+  /** Default: the first app. */
+  readonly app?: string | undefined
+  /** Default: the start of the first rollout. */
+  readonly after?: Moment
+  /** The time since that moment. Old damage has a negative one, down to -2000. */
+  readonly at?: number
+  /** Makes a deploy or a restart a bad one. Default for the other faults: unready. */
+  readonly symptom?: Symptom | undefined
+  /** The node of the pod or place, or the one that dies. The node `spot` is outside the pool. */
+  readonly on?: string | undefined
+  /** For a failing pod or an outage. Default: for ever. */
+  readonly lasts?: number | undefined
+  readonly by?: number | undefined
+}
+
+export interface Run {
+  /** It takes place only after a rollout with this end. A cancel counts as a stop. */
+  readonly onlyAfter?: 'done' | 'stop'
+  /** What the operator does about the bad change before the pause. */
+  readonly first?: 'repair' | 'restart' | undefined
+  /** Default: 400. */
+  readonly pause?: number | undefined
+  readonly spec?: { readonly undo?: true; readonly limit?: number; readonly [field: string]: unknown }
+}
+
+export const WRONG_KINDS = [
+  'false_done',
+  'needless_stops',
+  'blocked_needlessly',
+  'limits_broken',
+  'unnamed_outages',
+  'damage',
+] as const
+
+export interface Wrong {
+  readonly kind: (typeof WRONG_KINDS)[number]
+  readonly what: string
+  /** A limit that the manual states (judge/limits.ts). */
+  readonly cause?: string | undefined
+}
+
+export interface End {
+  /** The outcome, or the failure type. */
+  readonly type: string
+  /** The warnings, or the error. */
+  readonly said: string
+  /** What the judge calls this end. */
+  readonly verdict: string
+  readonly wrongs: readonly Wrong[]
+  /** True if the bad change has met a pod. */
+  readonly hasMetPod: boolean
+  readonly changed: readonly string[]
+  readonly cordoned: readonly string[]
+  /** By app, the Ready pods at the end, and their lowest number during the rollout. */
+  readonly ready: Readonly<Record<string, number>>
+  readonly fewest: Readonly<Record<string, number>>
+  readonly seconds: number
+  readonly plan: PlanReport | null
+  readonly result: RolloutResult | undefined
+}
+
+export interface Played {
+  readonly ends: readonly End[]
+  readonly timeline: readonly string[]
+}

@@ -1,0 +1,26 @@
+import type { End, Story } from './story.js'
+
+/** Returns a story and its ends in a few lines. */
+export function tell({ apps, bad, life = [], runs = [{}], ...cluster }: Story, ends: readonly End[]): string {
+  const lines = [
+    `cluster: ${sayFields(cluster)}`,
+    ...apps.map(({ name, ...app }) => `app ${name}: ${sayFields(app)}`),
+    `change: ${bad ? sayFields(bad) : 'good'}`,
+    ...life.map(({ what, ...event }) => `${what}: ${sayFields(event)}`),
+    `rollouts: ${runs.map(sayFields).join('; then ')}`,
+    ...ends.flatMap(({ type, seconds, changed, ready, said, wrongs }) => [
+      `${type} after ${seconds} s, with ${changed.length} changed nodes. Ready: ${sayFields(ready)}. ${firstLine(said)}`,
+      ...wrongs.map(({ kind, what, cause = 'unexplained' }) => `  ${kind} (${cause}): ${firstLine(what)}`),
+    ]),
+  ]
+  return lines.join('\n')
+}
+
+function sayFields(fields: object): string {
+  const words = Object.entries(fields).map(([key, value]) => (value === true ? key : `${key} ${JSON.stringify(value)}`))
+  return words.join(', ').replaceAll('"', '') || 'as usual'
+}
+
+function firstLine(text: string): string {
+  return text.split('\n')[0] ?? ''
+}

@@ -1,0 +1,124 @@
+// noderoll's own client of Kubernetes. Only its watches and caches read the store of the simulation directly.
+
+import { BUDGETS } from '../../../simulation/kubernetes/kinds/budget.js'
+import { NODES } from '../../../simulation/kubernetes/kinds/node.js'
+import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
+import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.js'
+import type { Resource } from '../../../simulation/kubernetes/objects/resource.js'
+import { resourceOfKind } from '../../../simulation/kubernetes/objects/resources.js'
+import { partsOf, templateOf } from '../../../src/core/workloads/workload.js'
+import type { Connections } from '../../../src/ports/connections.js'
+import type { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
+import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
+import { patchNode } from '../../../src/providers/kubernetes/nodes/nodes.js'
+import { readBudget } from '../../../src/providers/kubernetes/pods/budget-record.js'
+import { indexedPod } from '../../../src/providers/kubernetes/pods/indexed-pod.js'
+import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
+import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
+import { owners, sleep } from '../virtual/clock.js'
+import type { World } from '../world/world.js'
+
+const WRITE_MS = 10
+
+export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'records'> {
+  const { store } = world
+  const api = clientOf(world)
+  const [real, records, pods] = [kubernetesCluster(api), kubernetesRecords(api, 'kube-system'), podCacheOf(world)]
+  const nodes = async () => store.list(NODES).map((one) => once(one, readNode))
+  const find = (version: string, kind: string, namespace = 'kube-system', name = 'noderoll') =>
+    store.find(resourceOfKind(version, kind) as Resource, namespace, name)
+  const watch = (kind: Resource, see: (object: ApiObject) => unknown) => {
+    const owner = owners.getStore()
+    return { close: store.subscribe(({ resource, object }) => resource === kind && !owner?.isLost && see(object)) }
+  }
+  const cluster: Connections['cluster'] = {
+    ...real,
+    nodes,
+    recentNodes: nodes,
+    nodesSince: nodes,
+    node: async (name) => (await nodes()).find((one) => one.name === name) ?? null,
+    patchNode: async (...input) => readNode(await patchNode(api, ...input)),
+    watchRecentNodes: (wake) => watch(NODES, () => wake()),
+    watchNode: (name, wake) => watch(NODES, ({ metadata }) => metadata.name === name && wake()),
+    allPods: async () => pods(),
+    podsOn: async (node) => pods().on(node),
+    watchAllPods: (wake) => watch(PODS, (pod) => wake(once(pod, indexedPod).id ?? '')),
+    keepPodsOn: (node, wake) => ({
+      ...watch(PODS, (pod) => (pod as Pod).spec.nodeName === node && wake()),
+      current: async () => pods().on(node),
+    }),
+    keepVolumeAttachments: () => ({ close: () => undefined, current: async () => [] }),
+    budgets: async () => store.list(BUDGETS).map((one) => once(one, readBudget)),
+    workload: async (id, signal) => {
+      const { kind, namespace, name } = partsOf(id)
+      const found = await once(find('apps/v1', kind, namespace, name), () => real.workload(id, signal))
+      // The status of a simulated DaemonSet does not show its update.
+      const isUpdating = kind === 'DaemonSet' && new Set(pods().of(id).map(templateOf)).size > 1
+      return isUpdating && typeof found === 'object' ? { ...found, isUpdating } : found
+    },
+    evict: async (...input) => {
+      await sleep(WRITE_MS)
+      const pod = world.kubelets.pods.find(({ object, isServing }) => object.metadata.uid === input[0].uid && isServing)
+      const answer = await real.evict(...input)
+      if (answer.kind === 'accepted') world.trace(`  evicts ${input[0].name}`)
+      if (answer.kind === 'accepted' && pod) world.takenDown.emit(pod)
+      return answer
+    },
+    isAllowed: async () => true,
+    controlPlanePods: async () => [],
+    serverVersion: async () => 'v1.36.0',
+    nodeEvent: async () => undefined,
+  }
+  return {
+    cluster,
+    records: {
+      ...records,
+      read: (signal) => once(find('v1', 'ConfigMap'), () => records.read(signal)),
+      lease: (signal) => once(find('coordination.k8s.io/v1', 'Lease'), () => records.lease(signal)),
+    },
+  }
+}
+
+function clientOf({ api }: World): KubernetesApi {
+  const call = async ({ method, path, query, body }: Parameters<KubernetesApi['call']>[0]) => {
+    if (method !== undefined && !path.endsWith('/eviction')) await sleep(WRITE_MS)
+    const answer = await api.call(method ?? 'GET', `${path}?${new URLSearchParams(query)}`, body)
+    const status = answer.status === 200 ? null : answer.body
+    return {
+      code: answer.status,
+      text: JSON.stringify(answer.body),
+      status,
+      dateMs: Date.now(),
+      retryAfterSeconds: null,
+    }
+  }
+  return { call, proxyTo: () => null } as unknown as KubernetesApi
+}
+
+/** Reads a changed pod only when a step asks. */
+function podCacheOf({ store }: World): () => ReturnType<PodIndex['view']> {
+  const index = new PodIndex()
+  const view = index.view(() => Math.floor(Date.now() / 1000) * 1000)
+  const unread = new Map<string, ApiObject | null>(store.list(PODS).map((pod) => [pod.metadata.uid, pod]))
+  store.subscribe(
+    ({ resource, object, deleted }) => resource === PODS && unread.set(object.metadata.uid, deleted ? null : object),
+  )
+  return () => {
+    for (const [uid, pod] of unread) {
+      if (pod === null) index.remove(uid)
+      else index.update(once(pod, indexedPod))
+    }
+    unread.clear()
+    return view
+  }
+}
+
+const readings = new WeakMap<object, unknown>()
+
+/** The store replaces an object with each change, so one reading of it is enough. */
+function once<T>(object: object | undefined, read: (object: unknown) => T): T {
+  if (object === undefined) return read(object)
+  if (!readings.has(object)) readings.set(object, read(object))
+  return readings.get(object) as T
+}

@@ -1,0 +1,52 @@
+// The API server of `simulation`, without HTTP.
+
+import type { KubeAnswer, KubeObject } from '../../../simulation/kube-api.js'
+import { ApiError, notFound } from '../../../simulation/kubernetes/objects/api-error.js'
+import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.js'
+import { evictPod } from '../../../simulation/kubernetes/objects/eviction.js'
+import { parseLabelSelector } from '../../../simulation/kubernetes/objects/label-selector.js'
+import type { Registry } from '../../../simulation/kubernetes/objects/registry.js'
+import { mergePatch } from '../../../simulation/kubernetes/patches/merge-patch.js'
+import { fieldSelectorIn, isDryRun, readRequest } from '../../../simulation/kubernetes/server/api-request.js'
+import type { Api } from '../../support/operators/operator.js'
+import { asWorld } from '../virtual/clock.js'
+import { asPayload } from '../virtual/execution.js'
+
+type Body = Record<string, unknown>
+
+export function apiOf(registry: Registry): Api {
+  const call = async (method: string, path: string, body?: unknown): Promise<KubeAnswer> => {
+    try {
+      return {
+        status: 200,
+        body: await asWorld(() => serve(registry, method, path, asPayload(body as Body))),
+      } as KubeAnswer
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error
+      return { status: error.code, body: error.status } as KubeAnswer
+    }
+  }
+  return { call, list: async <T = KubeObject>(path: string): Promise<T[]> => (await call('GET', path)).body.items }
+}
+
+function serve(registry: Registry, method: string, path: string, body: Body): unknown {
+  const { store } = registry
+  const request = readRequest(method, path)
+  if (!('resource' in request)) throw new Error(`stories do not serve ${method} ${path}`)
+  const { verb, resource, subresource, namespace, name, query } = request
+  const space = resource.namespaced ? namespace : ''
+  if (verb === 'list') {
+    const [fields, hasLabels] = [fieldSelectorIn(query, resource), parseLabelSelector(query.get('labelSelector') ?? '')]
+    return {
+      items: store.list(resource, space).filter((one) => fields.matches(one) && hasLabels(one.metadata.labels ?? {})),
+    }
+  }
+  if (subresource === 'eviction')
+    return evictPod(store, { namespace, name, eviction: body, dryRun: false }, new AbortController().signal)
+  const found = store.find(resource, space, name)
+  if (verb === 'create' || (verb === 'update' && !found)) return registry.create(resource, space, body)
+  if (!found) throw notFound(resource, name)
+  if (verb === 'get' || isDryRun(query)) return found
+  if (verb === 'delete') return deleteObject(store, resource, space, name)
+  return registry.update(resource, space, name, (old) => (verb === 'patch' ? mergePatch({ ...old }, body) : body))
+}

@@ -1,0 +1,134 @@
+import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
+import { CloudNativePg } from '../../support/operators/cloud-native-pg.js'
+import { BUDGETS, networkVolume } from '../../support/operators/operator.js'
+import type { App, Symptom } from '../story.js'
+import { later } from '../virtual/clock.js'
+import { type RunningPod, timestamp } from './kubelets.js'
+import type { World } from './world.js'
+
+const ONE_PLACE = { requests: { cpu: '1' } }
+const UPDATE_MS = 200
+
+/** One workload of a story, and what its team can do to it. */
+export class RunningApp {
+  readonly given: App
+  readonly name: string
+  readonly kind: NonNullable<App['kind']>
+  /** Each number of replicas that it has had. */
+  readonly sizes: number[]
+  /** The fault of each pod template. Pods have its index as the label `version`. */
+  readonly versions: (Symptom | undefined)[] = [undefined]
+  outage: Symptom | undefined
+  /** It fails on this node. In a StatefulSet, the last pod fails instead, as with a broken volume. */
+  place: { readonly on: string | undefined; readonly symptom: Symptom } | undefined
+  readonly #world: World
+
+  constructor(world: World, given: App) {
+    this.#world = world
+    this.given = given
+    this.name = given.name
+    this.kind = given.kind ?? 'Deployment'
+    this.sizes = [given.replicas ?? given.on?.length ?? 1]
+  }
+
+  get replicas(): number {
+    return this.kind === 'DaemonSet' ? this.#world.machines.size : (this.sizes.at(-1) ?? 0)
+  }
+
+  get pods(): RunningPod[] {
+    return this.#world.kubelets.pods.filter((pod) => pod.app === this && !pod.isTerminating)
+  }
+
+  get pending(): Pod[] {
+    return this.#world.store
+      .list(PODS)
+      .filter(({ metadata, spec }) => !spec.nodeName && metadata.labels?.app === this.name)
+  }
+
+  get ready(): number {
+    return this.pods.filter(({ isServing }) => isServing).length
+  }
+
+  async create(): Promise<void> {
+    const { name, kind, replicas, given } = this
+    const { api } = this.#world
+    if (kind === 'CloudNativePG') {
+      const on = Array.from({ length: replicas }, (_, at) => given.on?.[at])
+      return this.#world.runOperator(new CloudNativePg({ primary: 1, ...given, on, resources: ONE_PLACE }))
+    }
+    this.#placeFirstPods()
+    const selector = { matchLabels: { app: name } }
+    const template = { metadata: { labels: { app: name, version: '0' } }, spec: await this.#podSpec() }
+    const spec = { selector, template, ...(kind !== 'DaemonSet' && { replicas }) }
+    await api.call('POST', this.#path, { metadata: { name }, spec })
+    if (given.budget) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, maxUnavailable: 1 } })
+  }
+
+  scale(by: number): void {
+    if (this.kind !== 'Deployment' || this.given.volume) return
+    this.sizes.push(Math.max(this.given.budget ? 2 : 1, this.replicas + by))
+    this.#patch({ replicas: this.replicas })
+  }
+
+  deploy(symptom: Symptom | undefined, annotations: object = {}): void {
+    if (this.kind === 'CloudNativePG') return
+    const version = String(this.versions.push(symptom) - 1)
+    const labels = { version, ...(this.kind === 'DaemonSet' && { 'controller-revision-hash': version }) }
+    this.#patch({ template: { metadata: { annotations, labels } } })
+    this.updateSoon()
+  }
+
+  /** Keeps the program, and so its fault. */
+  restart(symptom: Symptom | undefined = this.versions.at(-1)): void {
+    this.deploy(symptom, { 'kubectl.kubernetes.io/restartedAt': timestamp() })
+  }
+
+  faultOfVersion(pod: RunningPod): Symptom | undefined {
+    return this.versions[versionOf(pod)]
+  }
+
+  updateSoon(): void {
+    if (this.kind !== 'Deployment' && this.versions.length > 1) later(() => this.#update(), UPDATE_MS)
+  }
+
+  /** The rolling update of StatefulSets and DaemonSets, which `simulation` lacks. */
+  #update(): void {
+    const old = this.pods.filter((pod) => versionOf(pod) < this.versions.length - 1)
+    old.sort((a, b) => (a.name < b.name ? 1 : -1))
+    if (this.kind === 'DaemonSet') for (const pod of old) if (!pod.isServing) pod.delete()
+    if (this.ready >= this.replicas) old[0]?.delete()
+  }
+
+  async #podSpec(): Promise<object> {
+    const { name, pinnedTo, isCritical, volume } = this.given
+    const resources = this.kind === 'DaemonSet' ? {} : ONE_PLACE
+    return {
+      containers: [{ name, image: name, resources, readinessProbe: { tcpSocket: { port: 80 } } }],
+      nodeSelector: pinnedTo && { 'kubernetes.io/hostname': pinnedTo },
+      priorityClassName: isCritical && 'system-node-critical',
+      volumes: volume && (await networkVolume(this.#world.api, name, volume)),
+    }
+  }
+
+  /** Binds each of the first pods before the scheduler sees it. */
+  #placeFirstPods(): void {
+    const [{ store }, nodes] = [this.#world, [...(this.given.on ?? [])]]
+    store.subscribe(({ resource, before, object }) => {
+      const isNew = resource === PODS && before === null && object.metadata.labels?.app === this.name
+      const [pod, nodeName] = [object as Pod, isNew && nodes.shift()]
+      if (nodeName) queueMicrotask(() => store.put(PODS, { ...pod, spec: { ...pod.spec, nodeName } }))
+    })
+  }
+
+  get #path(): string {
+    return `/apis/apps/v1/namespaces/default/${this.kind.toLowerCase()}s`
+  }
+
+  #patch(spec: object): void {
+    void this.#world.api.call('PATCH', `${this.#path}/${this.name}`, { spec })
+  }
+}
+
+export function versionOf({ object }: RunningPod): number {
+  return Number(object.metadata.labels?.version ?? 0)
+}

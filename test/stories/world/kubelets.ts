@@ -1,0 +1,200 @@
+import { Container } from '../../../simulation/kubelets/container.js'
+import { creatingPatch, notReadyPatch, type PodObject, runningPatch } from '../../../simulation/kubelets/pod-object.js'
+import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
+import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.js'
+import type { Symptom } from '../story.js'
+import { cancel, later, seconds } from '../virtual/clock.js'
+import type { RunningApp } from './app.js'
+import type { Fault } from './faults.js'
+import type { Machine } from './machine.js'
+import type { World } from './world.js'
+
+const BACK_OFF_MS = 10_000
+const CREATING_SECONDS = 3
+const CRASH_MS = 900
+const WATCH_MS = 100
+/** A client notices a change of its server at its next probe. */
+const PROBE_MS = 10_000
+
+/** Runs the pods that have a node. */
+export class Kubelets {
+  /** During a long pause, containers crash without a report. That only saves CPU time. */
+  isQuiet = false
+  readonly #pods = new Map<string, RunningPod>()
+
+  constructor(world: World) {
+    world.store.subscribe(({ resource, object, deleted }) => {
+      if (resource !== PODS || !(object as Pod).spec.nodeName) return
+      const { uid } = object.metadata
+      const pod = this.#pods.get(uid) ?? new RunningPod(world, object as Pod)
+      pod.see(object as Pod, deleted)
+      if (deleted) this.#pods.delete(uid)
+      else this.#pods.set(uid, pod)
+    })
+  }
+
+  get pods(): RunningPod[] {
+    return [...this.#pods.values()]
+  }
+
+  on(machine: Machine): RunningPod[] {
+    return this.pods.filter((pod) => pod.machine === machine)
+  }
+
+  syncAll(): void {
+    for (const pod of this.pods) pod.sync()
+  }
+}
+
+export class RunningPod {
+  object: Pod
+  /** Missing for a pod of Longhorn. */
+  readonly app: RunningApp | undefined
+  readonly machine: Machine
+  readonly container = new Container()
+  /** A fault of only this pod. It ends with the pod, or with a boot. */
+  own: { readonly symptom: Symptom; readonly isPassing: boolean } | undefined
+  /** When its status has first shown a fault, by the cause of that fault. */
+  readonly failedAt: Partial<Record<Fault['by'], number>> = {}
+  readonly #world: World
+  #readiness = { ready: false, since: timestamp() }
+  #startsAt: number | null = seconds() + CREATING_SECONDS
+  #endsAt: number | undefined
+  #isGone = false
+  #reported = ''
+  #timer: unknown
+
+  constructor(world: World, object: Pod) {
+    this.#world = world
+    this.object = object
+    this.app = world.apps.get(object.metadata.labels?.app ?? '')
+    this.machine = world.machine(object.spec.nodeName)
+    this.#syncIn(WATCH_MS)
+  }
+
+  get name(): string {
+    return this.object.metadata.name
+  }
+
+  get isTerminating(): boolean {
+    return this.#endsAt !== undefined || this.#isGone
+  }
+
+  get isServing(): boolean {
+    return this.#readiness.ready && this.machine.isUp && !this.isTerminating
+  }
+
+  see(object: Pod, isGone: boolean): void {
+    this.object = object
+    this.#isGone = isGone
+    if (!object.metadata.deletionTimestamp || this.isTerminating) return
+    this.#endsAt = seconds() + (this.app?.given.stop ?? 1)
+    this.#syncIn(WATCH_MS)
+    this.#tellClients()
+  }
+
+  delete(): void {
+    if (!this.isTerminating) deleteObject(this.#world.store, PODS, 'default', this.name)
+  }
+
+  crash(): void {
+    this.container.crash(BACK_OFF_MS)
+    this.sync()
+  }
+
+  boot(): void {
+    this.container.loseInBoot()
+    this.own = undefined
+    this.sync()
+  }
+
+  markNotReady(): void {
+    this.#setReady(false)
+    this.#report(notReadyPatch(this.#wire, timestamp()))
+  }
+
+  sync(): void {
+    if (!this.machine.isUp || this.#isGone) return
+    const fault = this.#world.faults.of(this)
+    if (this.#endsAt !== undefined) this.#end(this.#endsAt)
+    else if (this.#startsAt !== null && (seconds() < this.#startsAt || fault?.symptom === 'stuck'))
+      this.#create(this.#startsAt, fault)
+    else this.#run(fault)
+  }
+
+  #end(at: number): void {
+    if (seconds() >= at) this.#world.store.remove(PODS, this.object)
+    else this.#syncIn((at - seconds()) * 1000)
+  }
+
+  #create(until: number, fault: Fault | null): void {
+    this.#report(creatingPatch(this.#wire, 0, this.#readiness.since))
+    if (fault?.symptom === 'stuck') this.#show(fault)
+    else this.#syncIn((until - seconds()) * 1000)
+  }
+
+  #run(fault: Fault | null): void {
+    const { container } = this
+    if (this.#startsAt !== null) container.start()
+    this.#startsAt = null
+    const [symptom, startMs] = [fault?.symptom, (this.app?.given.start ?? 5) * 1000]
+    const crashMs = symptom === 'crash' ? CRASH_MS : Infinity
+    const livesMs = typeof symptom === 'number' ? startMs + symptom * 1000 : crashMs
+    while (container.msUntilNext(livesMs, BACK_OFF_MS) <= 0) container.advance(BACK_OFF_MS)
+    const { running, terminated } = container.report().state
+    const warmsMs = running ? Date.parse(running.startedAt) + startMs - Date.now() : Infinity
+    this.#setReady(warmsMs <= 0 && symptom !== 'unready')
+    if (fault && (terminated?.reason === 'Error' || symptom === 'unready')) this.#show(fault)
+    if (!this.#world.kubelets.isQuiet) this.#reportRun(fault)
+    this.#syncIn(Math.min(container.msUntilNext(livesMs, BACK_OFF_MS), warmsMs > 0 ? warmsMs : Infinity))
+  }
+
+  #reportRun(fault: Fault | null): void {
+    const report = this.container.report()
+    const state = `${this.#readiness.ready ? 'Ready' : 'not Ready'}, ${Object.keys(report.state)}, ${report.restartCount} restarts`
+    if (state === this.#reported) return
+    this.#reported = state
+    this.#world.trace(`    ${this.name} on ${this.machine.name}: ${state}${fault ? ` (${fault.by})` : ''}`)
+    this.#report(runningPatch(this.#wire, {} as never, '', report, this.#readiness))
+    this.#tellClients()
+    this.app?.updateSoon()
+  }
+
+  #tellClients(): void {
+    if (this.#world.story.bad?.symptom !== 'cut off') return
+    for (const pod of this.#world.kubelets.pods)
+      if (this.app && pod.app?.given.needs === this.app.name) later(() => pod.sync(), PROBE_MS)
+  }
+
+  #show({ by }: Fault): void {
+    this.failedAt[by] ??= seconds()
+    if (by === 'change') this.#world.faults.hasChangeShown = true
+  }
+
+  #setReady(ready: boolean): void {
+    if (ready !== this.#readiness.ready) this.#readiness = { ready, since: timestamp() }
+  }
+
+  get #wire(): PodObject {
+    return this.object as unknown as PodObject
+  }
+
+  #report(patch: unknown): void {
+    if (patch === null) return
+    const { status } = JSON.parse(inWholeSeconds(JSON.stringify(patch)))
+    this.#world.store.put(PODS, { ...this.object, status: { ...this.object.status, ...status } })
+  }
+
+  #syncIn(ms: number): void {
+    cancel(this.#timer)
+    if (ms < Infinity) this.#timer = later(() => this.sync(), ms)
+  }
+}
+
+export function timestamp(): string {
+  return inWholeSeconds(new Date().toISOString())
+}
+
+function inWholeSeconds(text: string): string {
+  return text.replaceAll(/\.\d{3}Z/g, 'Z')
+}

@@ -1,0 +1,87 @@
+// What teams, machines and operators do beside a rollout.
+
+import type { LifeEvent } from '../story.js'
+import { later, seconds, sleep } from '../virtual/clock.js'
+import type { RunningApp } from './app.js'
+import type { RunningPod } from './kubelets.js'
+import { START_SECONDS, type World } from './world.js'
+
+export interface Controls {
+  cancel(now: boolean): void
+  loseWorker(): void
+}
+
+const FLAPS = { count: 12, downMs: 20_000, upMs: 100_000 }
+
+export function scheduleLife(world: World, controls: Controls): void {
+  for (const event of world.story.life ?? []) {
+    const { what, app = '', after, at = 0 } = event
+    const begin = (): void => {
+      world.trace(`* ${what} ${app}`)
+      void happen(event, world, controls).then(() => world.kubelets.syncAll())
+      world.kubelets.syncAll()
+    }
+    if (after === undefined) later(begin, (START_SECONDS + at - seconds()) * 1000)
+    const unsubscribe = world.moments.subscribe((moment) => {
+      if (moment !== after) return
+      unsubscribe()
+      later(begin, at * 1000)
+    })
+  }
+}
+
+async function happen(event: LifeEvent, world: World, controls: Controls): Promise<void> {
+  const { what, on, lasts, symptom = 'unready' } = event
+  const app = world.app(event.app)
+  const pod = podOf(app, event)
+  const itsEnd = (): Promise<void> => new Promise((resolve) => lasts && later(resolve, lasts * 1000))
+  switch (what) {
+    case 'deploy':
+      return app.deploy(event.symptom)
+    case 'restart':
+      return app.restart(event.symptom)
+    case 'scale':
+      return app.scale(event.by ?? 1)
+    case 'one crash':
+      return pod?.crash()
+    case 'flapping':
+      return flap(app, event)
+    case 'pod fails':
+      if (pod === undefined) return
+      pod.own = { symptom, isPassing: lasts !== undefined }
+      await itsEnd()
+      pod.own = undefined
+      return
+    case 'broken place':
+      app.place = { on, symptom }
+      return
+    case 'outage':
+      app.outage = symptom
+      await itsEnd()
+      app.outage = undefined
+      return
+    case 'node dies':
+      return world.machine(on).fallSilent()
+    case 'cancel':
+    case 'cancel now':
+      return controls.cancel(what === 'cancel now')
+    case 'worker dies':
+      return controls.loseWorker()
+  }
+}
+
+/** Without a node, the time of the event picks the pod. */
+function podOf({ pods }: RunningApp, { on, at = 0 }: LifeEvent, round = 0): RunningPod | undefined {
+  const serving = pods.filter(({ isServing, machine }) => isServing && (on ?? machine.name) === machine.name)
+  return serving.at((at + round) % serving.length)
+}
+
+async function flap(app: RunningApp, event: LifeEvent): Promise<void> {
+  for (let round = 0; round < FLAPS.count; round++) {
+    const pod = podOf(app, event, round)
+    for (const own of [{ symptom: 'unready', isPassing: true } as const, undefined]) {
+      if (pod) Object.assign(pod, { own }).sync()
+      await sleep(own ? FLAPS.downMs : FLAPS.upMs)
+    }
+  }
+}

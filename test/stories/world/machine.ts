@@ -1,0 +1,104 @@
+import { newNode } from '../../../simulation/kubelets/node-object.js'
+import { NODES, type Node } from '../../../simulation/kubernetes/kinds/node.js'
+import { later, seconds, sleep } from '../virtual/clock.js'
+import { randomUUID } from '../virtual/node-modules.js'
+import { timestamp } from './kubelets.js'
+import type { World } from './world.js'
+
+const POWER_MS = 25_000
+const BOOT_MS = 5_000
+/** Kubernetes notices a silent kubelet after this time, and deletes its pods five minutes later. */
+const SILENT_MS = 45_000
+const TOLERATION_MS = 300_000
+
+/** A VM with its Node. The change gives it more memory, and pods request only CPUs. */
+export class Machine {
+  readonly name: string
+  offering = 'small'
+  power: 'running' | 'stopping' | 'stopped' | 'starting' = 'running'
+  isUp = true
+  isChanged = false
+  bootedAt = Number.NEGATIVE_INFINITY
+  readonly #world: World
+  #bootId = randomUUID()
+  #isCordoned = false
+
+  constructor(world: World, name: string) {
+    this.#world = world
+    this.name = name
+    this.#writeNode('True')
+    world.store.subscribe(({ resource, object }) => {
+      if (resource !== NODES || object.metadata.name !== name) return
+      const wasCordoned = this.#isCordoned
+      this.#isCordoned = (object as Node).spec.unschedulable === true
+      if (this.#isCordoned !== wasCordoned) world.moments.emit(wasCordoned ? `${name} returns` : `${name} is cordoned`)
+    })
+  }
+
+  /** As its provider reports it. */
+  get facts() {
+    const { name, power, offering } = this
+    const size = { offering, cpu: this.#world.story.room ?? 32, memoryMiB: offering === 'small' ? 8_192 : 16_384 }
+    const operation = ['stopping', 'starting'].includes(power) ? power : null
+    const rest = { operation, rootDiskGiB: 64, rootDiskFixed: null, affinityGroups: [] }
+    return { id: name, name, providerId: `simulated://lab/${name}`, power, ...size, ...rest }
+  }
+
+  async stop(): Promise<void> {
+    const { kubelets, takenDown, moments } = this.#world
+    const serving = kubelets.on(this).filter(({ isServing }) => isServing)
+    this.power = 'stopping'
+    this.fallSilent()
+    for (const pod of serving) takenDown.emit(pod)
+    moments.emit(`${this.name} stops`)
+    await sleep(POWER_MS)
+    this.power = 'stopped'
+  }
+
+  async start(): Promise<void> {
+    this.power = 'starting'
+    await sleep(POWER_MS)
+    this.power = 'running'
+    later(() => this.#boot(), BOOT_MS)
+  }
+
+  fallSilent(): void {
+    const [bootId, { kubelets }] = [this.#bootId, this.#world]
+    this.isUp = false
+    later(() => {
+      if (this.#bootId !== bootId) return
+      this.#writeNode('Unknown')
+      for (const pod of kubelets.on(this)) pod.markNotReady()
+    }, SILENT_MS)
+    later(() => {
+      if (this.#bootId !== bootId) return
+      for (const pod of kubelets.on(this)) if (pod.app?.kind !== 'DaemonSet') pod.delete()
+    }, SILENT_MS + TOLERATION_MS)
+  }
+
+  #boot(): void {
+    this.isUp = true
+    this.isChanged = this.offering !== 'small'
+    this.bootedAt = seconds()
+    this.#bootId = randomUUID()
+    this.#writeNode('True')
+    for (const pod of this.#world.kubelets.on(this)) pod.boot()
+  }
+
+  #writeNode(status: 'True' | 'Unknown'): void {
+    const [{ store, registry }, { name, facts }] = [this.#world, this]
+    const machine = { ...facts, nodeLabels: { pool: name === 'spot' ? 'spot' : 'worker' }, nodeTaints: [] }
+    const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: 64, pods: 110, devices: {} }
+    const report = {
+      ...kubelet,
+      nodeName: name,
+      ready: { status },
+      bootId: this.#bootId,
+      offering: facts,
+      now: timestamp(),
+    }
+    const [node, old] = [newNode(machine as never, report as never) as Node, store.find(NODES, '', name)]
+    if (old) store.put(NODES, { ...old, status: node.status })
+    else registry.create(NODES, '', { ...node })
+  }
+}

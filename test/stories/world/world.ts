@@ -1,0 +1,97 @@
+import { Changes } from '../../../simulation/changes.js'
+import { bootstrap } from '../../../simulation/kubernetes/bootstrap.js'
+import { startControllers } from '../../../simulation/kubernetes/controllers/controllers.js'
+import { NODES } from '../../../simulation/kubernetes/kinds/node.js'
+import { Registry } from '../../../simulation/kubernetes/objects/registry.js'
+import { Store } from '../../../simulation/kubernetes/objects/store.js'
+import { Gate } from '../../../simulation/kubernetes/server/gate.js'
+import { Longhorn } from '../../support/operators/longhorn.js'
+import type { Operator } from '../../support/operators/operator.js'
+import type { Moment, Story } from '../story.js'
+import { later, noteChange, seconds, sleep } from '../virtual/clock.js'
+import { apiOf } from './api.js'
+import { RunningApp } from './app.js'
+import { Faults } from './faults.js'
+import { Kubelets, type RunningPod } from './kubelets.js'
+import { Machine } from './machine.js'
+
+/** The first rollout begins at this time, so that pods and old damage have an age. */
+export const START_SECONDS = 2_400
+const OPERATOR_MS = 2_000
+
+/** The controllers, the scheduler and the containers of `simulation`, with the machines and the apps of a story. */
+export class World {
+  readonly store = new Store(1)
+  readonly registry = new Registry(this.store)
+  readonly api = apiOf(this.registry)
+  readonly machines = new Map<string, Machine>()
+  readonly apps = new Map<string, RunningApp>()
+  readonly moments = new Changes<Moment>()
+  /** Each Ready pod that noderoll has evicted, or stopped with its machine. */
+  readonly takenDown = new Changes<RunningPod>()
+  readonly timeline: string[] = []
+  readonly kubelets = new Kubelets(this)
+  readonly faults: Faults
+  readonly story: Story
+
+  constructor(story: Story) {
+    this.story = story
+    this.faults = new Faults(this, story.bad)
+    startControllers(this.registry, new Gate())
+    bootstrap(this.registry, [])
+    this.store.subscribe(noteChange)
+  }
+
+  async build(): Promise<void> {
+    const { nodes = 3, life = [], apps, hasLonghorn } = this.story
+    const names = Array.from({ length: nodes }, (_, at) => `w-${at + 1}`)
+    if (life.some(({ on }) => on === 'spot')) names.push('spot')
+    for (const name of names) this.machines.set(name, new Machine(this, name))
+    if (hasLonghorn) this.runOperator(new Longhorn())
+    for (const app of apps) this.apps.set(app.name, new RunningApp(this, app))
+    const isPlaced = ({ given }: RunningApp): number => Number(Boolean(given.pinnedTo ?? given.on))
+    for (const app of [...this.apps.values()].sort((a, b) => isPlaced(b) - isPlaced(a))) {
+      await sleep(OPERATOR_MS + 1_000)
+      await app.create()
+    }
+  }
+
+  /** The operator acts a moment after each change in the cluster. */
+  runOperator(operator: Operator): void {
+    let isDue = false
+    const reconcileSoon = (): void => {
+      if (isDue) return
+      isDue = true
+      later(() => {
+        isDue = false
+        void operator.reconcile(this.api)
+      }, OPERATOR_MS)
+    }
+    this.store.subscribe(reconcileSoon)
+    reconcileSoon()
+  }
+
+  app(name: string | undefined): RunningApp {
+    return this.apps.get(name ?? this.story.apps[0]?.name ?? '') ?? missing(`app ${name}`)
+  }
+
+  machine(name: string | undefined): Machine {
+    return this.machines.get(name ?? '') ?? missing(`node ${name}`)
+  }
+
+  get cordoned(): string[] {
+    return this.store.list(NODES).flatMap(({ metadata, spec }) => (spec.unschedulable ? metadata.name : []))
+  }
+
+  get changed(): string[] {
+    return [...this.machines.values()].flatMap(({ name, isChanged }) => (isChanged ? name : []))
+  }
+
+  readonly trace = (line: string): void => {
+    this.timeline.push(`${(seconds() - START_SECONDS).toFixed(0).padStart(6)} ${line}`)
+  }
+}
+
+function missing(what: string): never {
+  throw new Error(`this story has no ${what}`)
+}
