@@ -3,6 +3,7 @@
 import type { Remedy } from '../findings/remedy.js'
 import type { PodRecord } from '../model/pods.js'
 import { podName } from '../model/pods.js'
+import { runsAmong } from '../workloads/blame.js'
 import type { Gap } from '../workloads/causes.js'
 import type { Count } from '../workloads/count.js'
 import { isOnDeadNode } from '../workloads/surroundings.js'
@@ -38,7 +39,8 @@ function stuckUpdate(pod: PodRecord, { id, workload, available }: Count, gaps: r
   const hasNextVersion = (one: PodRecord): boolean => templateOf(one) === next.template
   const keepsItsVersion = numberOf(pod) < next.fromNumber
   if (keepsItsVersion || available.some(hasNextVersion)) return null
-  const trial = gaps.find((gap) => gap.pod === null || hasNextVersion(gap.pod))
+  // Kubernetes never replaces the stuck pod. So after a restart or another edit, that pod has an earlier template.
+  const trial = gaps.find((gap) => gap.pod === null || !runsAmong(available, gap.pod))
   if (trial === undefined) return null
   const { namespace, name } = partsOf(id)
   const evidence = trial.pod === null ? 'a pod is missing' : sayUnready(trial.pod)

@@ -35,7 +35,7 @@ export interface Count extends Subject, Replicas {
   readonly available: readonly PodRecord[]
   /** What the baseline demands. */
   readonly expected: number
-  /** One for each expected pod that is not available. After a failure, also the extra pods on changed nodes. */
+  /** One for each expected pod that is not available. Also the extra pods for which the change answers. */
   readonly gaps: readonly Gap[]
   /** Old damage, and the extra pods of an update. */
   readonly oldGaps: readonly Gap[]
@@ -55,7 +55,11 @@ export function countOf(subject: Subject, around: Surroundings): Count {
   const firstLost = lacks.length - Math.max(0, expected - ready)
   const counted = { ...subject, around, available, ready, wanted, expected, had: hadOf(subject, ready) }
   const extra = gapsOf(lacks.slice(0, firstLost), counted)
-  const owed = extra.filter((gap) => mayRepeatFailure(gap, subject.past, around))
+  // The surge pod of a deploy is younger, and must not take the place of a pod that the change has broken.
+  const hasOnlyNewDamage = ready < expected && subject.past.before === undefined
+  const owed = extra.filter(
+    (gap) => (hasOnlyNewDamage && gap.cause === 'blamed') || mayRepeatFailure(gap, subject.past, around),
+  )
   return {
     ...counted,
     oldGaps: extra.filter((gap) => !owed.includes(gap)),
