@@ -5,6 +5,7 @@ import { unclaimedNotes, unclaimedWarnings } from '../../core/cluster/unclaimed-
 import { attention, type Finding } from '../../core/findings/finding.js'
 import { orderNotes, unprobedReplicas } from '../../core/forecast/databases.js'
 import { oldDamage } from '../../core/forecast/old-damage.js'
+import { shortTimeout } from '../../core/forecast/short-timeout.js'
 import { cannotProve } from '../../core/goals/check-settings.js'
 import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
 import { unknownGroupWarnings } from '../../core/hosts/inventory.js'
@@ -87,6 +88,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', strandedInPlan),
   at('plan', ({ workloads }) => workloads.findings),
   at('plan', keptPodsInPlan),
+  at('plan', ({ workloads, spec }) => (workloads.disturbed.length > 0 ? shortTimeout(workloadPolicy(spec)) : [])),
   at('plan', ({ workloads, spec }) => unprobedReplicas(workloads.disturbed, workloads.pods, workloadPolicy(spec))),
   at('plan', ({ rollout, plan }) =>
     rollout.byPods ? orderNotes(rollout.byPods, drainedNodes(plan.groups), rollout.members) : [],
