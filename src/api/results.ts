@@ -4,6 +4,7 @@ import type { Remedy } from '../core/findings/remedy.js'
 import type { Skip } from '../core/model/batch.js'
 import type { Acceptance } from '../core/model/change.js'
 import type { ChangeDescription } from '../core/model/description.js'
+import type { LostPods } from '../core/model/lost-pods.js'
 import type { Capacity, ClusterState } from '../core/model/record.js'
 import type { Approval } from '../core/model/steering-state.js'
 import type { PoolReport } from './activities.js'
@@ -39,6 +40,8 @@ export interface RolloutResult {
   /** For each pool: its stored settings, its machines, and how many of them are still out of date (CKS-06). */
   readonly pools: readonly PoolReport[]
   readonly warnings: readonly string[]
+  /** Only for `done`: losses that did not stop the rollout. `warnings` has their reasons. Missing if there are none. */
+  readonly lostPods?: readonly LostPods[]
   readonly capacity: Capacity | null
   readonly lastError: string | null
   /** Missing if no stage was approved. */

@@ -1,6 +1,7 @@
 import type { NextBatch } from '../core/choice/next-batch.js'
 import type { Remedy } from '../core/findings/remedy.js'
 import type { BatchJob } from '../core/model/batch.js'
+import type { LostPods } from '../core/model/lost-pods.js'
 import type { RolloutSpec } from '../core/model/spec.js'
 import type { Disturbed, WorkloadId, WorkloadState } from '../core/model/workload-state.js'
 import type { Changes, Disturbs, WorkloadNews } from '../core/workloads/ledger.js'
@@ -37,6 +38,8 @@ export type Recovery =
       readonly waitedSeconds?: number
       /** Only from the last check: the pools in which a pod has become Ready on a changed node. */
       readonly triedPools?: readonly string[]
+      /** Also only from the last check. */
+      readonly lostPods?: readonly LostPods[]
       /** Only from older versions: the workloads that lack pods, but not because of the change. */
       readonly excused?: readonly WorkloadId[]
       /** The state of each of them. Version 0.4.0 does not set this field. */
@@ -47,6 +50,8 @@ export type Recovery =
       readonly type: 'WorkloadsUnhealthy' | 'VerifyFailed'
       readonly why: string
       readonly unfit: readonly UnfitNode[]
+      /** The workloads that are harmed, or have not recovered yet. */
+      readonly failing?: readonly WorkloadId[]
       readonly remedies?: readonly Remedy[]
     }
 

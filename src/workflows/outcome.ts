@@ -109,6 +109,7 @@ export function resultOf(
     leftCordoned: released?.leftCordoned ?? [],
     pools,
     warnings: bounded([...pools.flatMap(leftOut), ...(released?.surplus ?? []), ...warnings]),
+    ...(ending.kind === 'done' && display.lostPods.length > 0 && { lostPods: display.lostPods }),
     capacity: released?.capacity ?? null,
     lastError: released?.lastError ?? display.lastError,
     ...(released?.openChanges && { openChanges: released.openChanges }),

@@ -80,7 +80,7 @@ class User implements Controls {
 
   async #roll(run: Run, before: readonly Count[]): Promise<End> {
     const [world, began] = [this.#world, seconds()]
-    const witness = new Witness(world)
+    const witness = new Witness(world, run.spec?.undo)
     const told = await this.#execute(specOf(world.story, run))
     witness.close()
     world.trace(`= ${told.type}: ${told.said}`)

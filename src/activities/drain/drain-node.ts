@@ -1,11 +1,16 @@
 import type { Drained } from '../../api/activities.js'
 import { failedOf } from '../../api/failures.js'
+import { isOwn } from '../../core/change/events.js'
+import type { Pace } from '../../core/drain/pace.js'
 import { returningOf } from '../../core/drain/returning.js'
 import { cordonAgain } from '../../core/marks/cordon.js'
 import { exclusionForBatch } from '../../core/marks/exclusion.js'
 import { lastEvictionsChange } from '../../core/marks/last-evictions.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
+import type { ClusterRecord } from '../../core/model/record.js'
 import { isToDelete } from '../../core/strategies/rules.js'
+import { awaitsUndo } from '../../core/workloads/past.js'
+import { memoryOf } from '../../core/workloads/scope.js'
 import { changeNode } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
@@ -39,15 +44,20 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
     try {
       const node = await myNode(step, input)
       if (node === null) return NOTHING
-      const checksWorkloads = input.pace !== undefined
-      if (checksWorkloads) await noteNewcomers(step, node.name)
-      return await drain(step, input, node, batchOwner(step, input))
+      const pace = input.pace && paceIn(await noteNewcomers(step, node.name), input.pace)
+      return await drain(step, { ...input, ...(pace && { pace }) }, node, batchOwner(step, input))
     } catch (error) {
       if (error instanceof AlreadyDone || (await isDeletedByOthers(step, input, error))) return NOTHING
       throw await withBlame(step, input, error)
     }
   },
 )
+
+function paceIn(record: ClusterRecord | null, pace: Pace): Pace {
+  const changes = record?.changes?.filter((change) => isOwn(change, record.rollout ?? '')) ?? []
+  const memory = memoryOf(null, changes, pace.baselines, {})
+  return { ...pace, awaitingUndo: pace.baselines.flatMap(({ id }) => (awaitsUndo(id, memory) ? id : [])) }
+}
 
 /** True if the drain failed because another client has begun to delete a machine that noderoll wants to delete too. */
 async function isDeletedByOthers(

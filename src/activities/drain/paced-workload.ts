@@ -64,6 +64,7 @@ export class PacedWorkload {
       nodes,
       due,
       gaveWayAtMs,
+      awaitsUndo: pace.awaitingUndo?.includes(id),
       waitedSeconds,
       nowMs: Date.now(),
     })

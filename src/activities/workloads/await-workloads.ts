@@ -7,12 +7,14 @@ import { bounded } from '../../core/text/lists.js'
 import { isFirstInPlace } from '../../core/workloads/changed-nodes.js'
 import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
 import type { Judged } from '../../core/workloads/judgement.js'
-import { provesNode, triedPools, unprovenPools } from '../../core/workloads/new-pods.js'
+import { sayUnproven } from '../../core/workloads/ledger.js'
+import { poolsByProof, provesNode } from '../../core/workloads/new-pods.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import { allWorkersLost } from '../../core/workloads/surroundings.js'
 import {
   afterWaiting,
   lastProofSeconds,
+  lostPodsAmong,
   newWait,
   type Wait,
   waitedFor,
@@ -94,14 +96,17 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   const { wait, outcome } = afterWaiting({ ...before, awaited }, { occasion, around, judged, ...times })
   looks.wait = wait
   if (outcome.kind === 'waits') return { why: outcome.why }
-  if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed) }
+  if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed, judged) }
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
-  const isLastCheck = occasion.kind === 'atEnd' && !spec.settles
-  const unproven = isLastCheck && !spec.job?.undo ? unprovenPools(looks.facts, survey.pods) : []
+  const pools = occasion.kind === 'atEnd' && !spec.settles ? poolsByProof(looks.facts, survey.pods, around) : null
+  const unproven = pools && !spec.job?.undo ? pools.unproven.map(sayUnproven) : []
   const warnings = bounded([...looks.warnings, ...unproven, ...warningsAfter(occasion, judged)])
   const kind = hasRunPods && mayProve ? 'proven' : 'recovered'
-  const tried = isLastCheck && { triedPools: triedPools(looks.facts.changed, survey.pods, around) }
-  return { done: { kind, hasRunPods, warnings, waitedSeconds: around.waitedSeconds, ...tried } }
+  const atEnd = occasion.kind === 'atEnd' && {
+    triedPools: pools?.tried ?? [],
+    lostPods: bounded(lostPodsAmong(judged)),
+  }
+  return { done: { kind, hasRunPods, warnings, waitedSeconds: around.waitedSeconds, ...atEnd } }
 }
 
 /** The last check begins with fresh lists, and awaits each workload that lacks a pod then. */
@@ -162,9 +167,11 @@ async function failed(
   { changed }: ChangedFacts,
   survey: Survey,
   harmed: readonly Judged[],
+  all: readonly Judged[],
 ): Promise<Recovery> {
   const unfit = await unfitNodes(harmed, changed, survey)
-  return { ...brokenWorkloads(harmed, survey.around.timeoutSeconds, occasion), unfit }
+  const failing = all.filter(({ verdict }) => verdict === 'harmed' || verdict === 'recovering').map(({ id }) => id)
+  return { ...brokenWorkloads(harmed, survey.around.timeoutSeconds, occasion), unfit, failing: bounded(failing) }
 }
 
 /** Returns null if all nodes that the change has touched are healthy, and the cluster still has a worker node. */

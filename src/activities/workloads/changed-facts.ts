@@ -100,7 +100,7 @@ export async function surveyChange(step: Step, facts: ChangedFacts, view: View):
     pods,
     around,
     clockOf: view.clockOf,
-    memory: memoryOf(baseline, changes, view.open, spec),
+    memory: { ...memoryOf(baseline, changes, view.open, spec), ...(isEnd && { isUndoing: false }) },
   })
 }
 

@@ -3,6 +3,7 @@ import type { RolloutResult } from '../../api/results.js'
 import type { OpenChange } from '../../core/change/view.js'
 import type { Reader } from '../../core/findings/reader.js'
 import { remedyLines } from '../../core/findings/remedy.js'
+import { butLostPods } from '../../core/model/lost-pods.js'
 import { sayState } from '../../core/monitoring/cluster-state.js'
 import { sayCordoned, saySkips } from '../../core/monitoring/shared-reasons.js'
 import { nextSteps } from '../../core/remedies/again.js'
@@ -85,6 +86,7 @@ function headline(result: RolloutResult): string {
   const { cluster, outcome, state, undone } = result
   const back = undone === undefined ? sayTotal(result) : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
+  if (result.lostPods !== undefined) return styleText('yellow', `${cluster}: ${what}${butLostPods(result.lostPods)}`)
   const color = outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' ? 'yellow' : 'green'
   // The stored state is about the nodes. An application can be down on healthy ones.
   const shown = state === 'Running' && hasFailure(result.openChanges ?? []) ? 'Alert' : state

@@ -129,8 +129,11 @@ function withPosition(change: Change, position: PoolPosition): Change {
 /** A retry can fail before it has repeated the soak or read the gate of the earlier failure. */
 export function withEarlierDemands(failure: ChangeFailure, earlier: ChangeFailure | null): ChangeFailure {
   const others = earlier?.gates.filter(({ name }) => !failure.gates.some((gate) => gate.name === name)) ?? []
+  const [own, before] = [failure.workloads, earlier === null ? [] : earlier.workloads]
+  const workloads = own && before && union(before, own)
   return {
     ...failure,
+    ...(own && { workloads: workloads && workloads.length < MOST_NAMES ? workloads : undefined }),
     nodes: bounded(union(failure.nodes, earlier?.nodes ?? [])),
     soakSeconds: failure.soakSeconds ?? earlier?.soakSeconds ?? null,
     ...(earlier?.underPods && { underPods: bounded(union(earlier.underPods, failure.underPods ?? [])) }),

@@ -9,7 +9,14 @@ import { type Count, countOf } from '../workloads/count.js'
 import { sayGaps } from '../workloads/judgement.js'
 import type { Limit } from '../workloads/limit.js'
 import { WHOLE } from '../workloads/past.js'
-import { isAvailable, isCreatedSince, OPERATOR_SECONDS, timingOf } from '../workloads/pod-health.js'
+import {
+  isAvailable,
+  isCreatedSince,
+  isStarting,
+  mayRecoverSoon,
+  OPERATOR_SECONDS,
+  timingOf,
+} from '../workloads/pod-health.js'
 import { surroundingsOf } from '../workloads/surroundings.js'
 import { expectedPods, isFinished, isOfOperator, partsOf, templateOf, type Workload } from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
@@ -22,6 +29,8 @@ export interface Pace {
   readonly policy: WorkloadPolicy
   /** The workloads before their evictions. Each other one counts as whole at `sinceMs`. */
   readonly baselines: readonly Disturbed[]
+  /** The workloads whose new pods may fail until this undo has ended. */
+  readonly awaitingUndo?: readonly WorkloadId[]
   /** A time before the first eviction. */
   readonly sinceMs: number
   /** Only workers of older versions read it. With `continued`, they count the pods before each eviction. */
@@ -41,6 +50,7 @@ export interface PaceFacts {
   readonly due: readonly PodRecord[]
   /** By UID, when a pod whose eviction was refused last gave its place to the next. */
   readonly gaveWayAtMs?: ReadonlyMap<string, number>
+  readonly awaitsUndo?: boolean | undefined
   /** How long this gap has held the drain back. */
   waitedSeconds(gap: Gap): number
   readonly nowMs: number
@@ -144,12 +154,13 @@ function countWithout(claims: ClaimsByNode, { before, workload, pods, nodes, due
   return countOf(subject, around)
 }
 
-/** Old damage may have healed unseen. Its place can then hide a pod that is starting, or that another drain has evicted. */
+/** Old damage may be only seconds old. Or it has healed unseen, and hides a pod that starts, or that a drain has evicted. */
 function healingGaps(count: Count, claims: ClaimsByNode, { before, due, nowMs }: PaceFacts): Gap[] {
   const hasOthers = [...claims].some(([name, pods]) => name !== due[0]?.nodeName && pods.length > 0)
   const mayBeEvicted = ({ pod }: Gap): boolean =>
     hasOthers && (pod === null || (pod.nodeName === null && isCreatedSince(pod, before.atMs, nowMs)))
-  const gaps = count.oldGaps.filter((gap) => (gap.pod !== null && gap.cause === 'starting') || mayBeEvicted(gap))
+  const mayHeal = ({ pod }: Gap): boolean => pod !== null && mayRecoverSoon(pod, count.around)
+  const gaps = count.oldGaps.filter((gap) => mayHeal(gap) || mayBeEvicted(gap))
   return gaps.slice(0, count.wanted - count.expected)
 }
 
@@ -160,6 +171,7 @@ function patienceSeconds({ pod, cause }: Gap, isOld: boolean, claims: ClaimsByNo
   const hasEvicted = (claims.get(node)?.length ?? 0) > facts.due.filter((one) => isClaimed(one, claims)).length
   // A pod that another drain has evicted returns with the node of that drain.
   const followsOthers = !hasEvicted && [...claims.keys()].some((name) => name !== node)
+  if (facts.awaitsUndo && pod !== null && !isStarting(pod, timingOf(facts.policy)) && cause !== 'needsNode') return 0
   if (cause === 'foreign' || cause === 'deadNode' || isOld) return atMost(facts.policy.timeoutSeconds)
   if (followsOthers || pod?.terminating) return Number.POSITIVE_INFINITY
   if (cause === 'needsNode') return atMost(SCHEDULER_SECONDS)

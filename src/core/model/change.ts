@@ -115,6 +115,8 @@ export interface ChangeFailure {
   readonly soakSeconds: number | null
   /** Set if the soak has failed while pods ran on its nodes. It lists the workloads that have failed there. */
   readonly underPods?: readonly string[] | undefined
+  /** The workloads that have failed. Missing if it may be any, as in the failures of older versions. */
+  readonly workloads?: readonly string[] | undefined
   readonly gates: readonly Gate[]
 }
 

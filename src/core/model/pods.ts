@@ -23,6 +23,8 @@ export interface PodRecord {
   readonly unreadySeconds?: number
   readonly terminating: boolean
   readonly ageSeconds: number | null
+  /** From its creation until a kubelet took it. Missing if it did not wait, or still does. */
+  readonly pendingSeconds?: number
   /** Seconds since a client requested the deletion. Null if the pod is not being deleted. */
   readonly deletionAgeSeconds: number | null
   /** Seconds since the grace period of the deletion ended, 0 before its end. Null if the pod is not being deleted. */

@@ -5,8 +5,7 @@ import { nameOf } from '../model/member.js'
 import type { PodRecord } from '../model/pods.js'
 import type { Disturbed } from '../model/workload-state.js'
 import type { ChangedNode } from './changed-nodes.js'
-import { sayUnproven } from './ledger.js'
-import { isAvailable, isCreatedSince, isPlaceholder, mayCrashAgain, ROUNDING_SECONDS } from './pod-health.js'
+import { isAvailable, isCreatedSince, isPlaceholder, mayCrashAgain } from './pod-health.js'
 import type { PodLookup } from './pod-lookup.js'
 import type { Surroundings } from './surroundings.js'
 import { isDaemonSet, isFinished, sayUnready, workloadOf } from './workload.js'
@@ -20,7 +19,9 @@ export function isStuckOn(changed: Surroundings['changed'], pod: PodRecord): boo
 export function provesNode(pod: PodRecord, around: Surroundings): boolean {
   const sinceMs = around.changed.get(pod.nodeName ?? '')
   if (sinceMs === undefined || !isOrdinary(pod)) return false
-  return isAvailable(pod, around) && isCreatedSince(pod, sinceMs, around.nowMs)
+  // A pod can have been Pending while its node changed.
+  const sinceStart = { ...pod, ageSeconds: (pod.ageSeconds ?? 0) - (pod.pendingSeconds ?? 0) }
+  return isAvailable(pod, around) && isCreatedSince(sinceStart, sinceMs, around.nowMs)
 }
 
 /** False for a pod that belongs to its node, and for one on the host's network, which needs no network plugin. */
@@ -28,32 +29,24 @@ function isOrdinary(pod: PodRecord): boolean {
   return !pod.hostNetwork && !pod.mirror && !isDaemonSet(workloadOf(pod) ?? '')
 }
 
-/** Returns a warning for each pool whose changed nodes run only pods that prove nothing, such as those of Jobs. */
-export function unprovenPools(
+/**
+ * Sorts the pools by the applications on their changed nodes. `tried`: one proves its node. `unproven`: these nodes run
+ * only other pods, such as those of Jobs.
+ */
+export function poolsByProof(
   { changes, changed }: { readonly changes: readonly Change[]; readonly changed: readonly ChangedNode[] },
   pods: PodLookup,
-): string[] {
-  const isEvidence = (pod: PodRecord): boolean => isOrdinary(pod) && workloadOf(pod) !== null && pod.hasStarted
-  return changes.flatMap(({ pool, hasRunPod }) => {
-    if (hasRunPod) return []
+  around: Surroundings,
+): Record<'tried' | 'unproven', string[]> {
+  const [tried, unproven]: [string[], string[]] = [[], []]
+  for (const { pool, hasRunPod } of changes) {
     const workers = changed.filter(({ member }) => member.pool === pool && member.type === 'worker')
-    const own = workers
-      .flatMap(({ member }) => pods.on(member.node?.name ?? nameOf(member)))
-      .filter(({ mirror }) => !mirror)
-    return own.length === 0 || own.some(isEvidence) ? [] : sayUnproven(pool)
-  })
-}
-
-/** Unlike `provesNode`, this also counts a pod that was Pending while its node changed. */
-export function triedPools(changed: readonly ChangedNode[], pods: PodLookup, around: Surroundings): string[] {
-  const runsWell = (pod: PodRecord): boolean =>
-    isOrdinary(pod) && workloadOf(pod) !== null && isAvailable(pod, around) && !mayCrashAgain(pod, around)
-  const hasNewPod = ({ member, sinceMs }: ChangedNode): boolean => {
-    const isReadySince = ({ readySeconds = Infinity }: PodRecord): boolean =>
-      readySeconds <= (around.nowMs - sinceMs) / 1000 + ROUNDING_SECONDS
-    return pods.on(nameOf(member)).some((pod) => runsWell(pod) && isReadySince(pod))
+    const own = workers.flatMap(({ member }) => pods.on(member.node?.name ?? nameOf(member)))
+    const applications = own.filter((pod) => isOrdinary(pod) && workloadOf(pod) !== null && pod.hasStarted)
+    if (applications.some((pod) => provesNode(pod, around) && !mayCrashAgain(pod, around))) tried.push(pool)
+    if (!hasRunPod && applications.length === 0 && own.some(({ mirror }) => !mirror)) unproven.push(pool)
   }
-  return [...new Set(changed.filter(hasNewPod).map(({ member }) => member.pool))]
+  return { tried, unproven }
 }
 
 /** Returns why a failed node with these pods must stay cordoned. */

@@ -11,6 +11,10 @@ export interface Memory {
   readonly evicted: ReadonlyMap<WorkloadId, Disturbed>
   /** True while the change has a failure of its workloads or of a soak. */
   readonly hasFailed: boolean
+  /** The workloads of that failure. Missing if it may be any. */
+  readonly failed?: readonly WorkloadId[] | undefined
+  /** True during an undo, until its last check. */
+  readonly isUndoing?: boolean | undefined
 }
 
 /** What noderoll remembers of one workload. */
@@ -35,10 +39,12 @@ const UNKNOWN = 1
 export const WHOLE: Past = { hasBaseline: false, sinceMs: 0, had: UNKNOWN, failedFirst: [], hasFailed: false }
 
 /** Returns a function that looks up one workload. `createdAtMs` helps only if the baseline cannot list all workloads. */
-export function pastsIn({ baseline, evicted, hasFailed }: Memory): (id: WorkloadId, createdAtMs?: number) => Past {
+export function pastsIn(memory: Memory): (id: WorkloadId, createdAtMs?: number) => Past {
+  const { baseline, evicted } = memory
   const listsAll = baseline !== null && hasRoomForMore(baseline)
   return (id, createdAtMs = 0) => {
-    const [key, known] = [keyOf(id), { evicted: evicted.get(id), hasFailed }]
+    if (awaitsUndo(id, memory)) return { ...WHOLE, before: 'asItIs' }
+    const [key, known] = [keyOf(id), { evicted: evicted.get(id), hasFailed: hasFailedIn(memory, id) }]
     if (baseline === null || key > (baseline.lastKey ?? key))
       return { ...WHOLE, ...known, before: known.evicted ?? 'asItIs' }
     const [broken, sinceMs] = [baseline.broken[key], Date.parse(baseline.at)]
@@ -53,6 +59,17 @@ export function pastsIn({ baseline, evicted, hasFailed }: Memory): (id: Workload
       excuses: baseline.excuses[key],
     }
   }
+}
+
+/** One changed node can break a workload on all others. Its pods may then fail until an undo has reached that node. */
+export function awaitsUndo(id: WorkloadId, memory: Memory): boolean {
+  const before = memory.evicted.get(id)
+  const wasDamaged = before !== undefined && before.ready < before.wanted
+  return memory.isUndoing === true && (wasDamaged || hasFailedIn(memory, id))
+}
+
+function hasFailedIn({ hasFailed, failed }: Memory, id: WorkloadId): boolean {
+  return hasFailed && (failed?.includes(id) ?? true)
 }
 
 export function hasRoomForMore({ running }: Baseline): boolean {

@@ -85,6 +85,12 @@ export function hasLasted(pod: PodRecord, timing: Timing): boolean {
   return isLooping(pod, timing) || failingSeconds(pod) >= timing.proofSeconds
 }
 
+/** For a pod that is not available: true if it is starting, or has only just begun to fail. */
+export function mayRecoverSoon(pod: PodRecord, timing: Timing): boolean {
+  const youngSeconds = isLooping(pod, timing) ? timing.startSeconds : timing.proofSeconds
+  return isStarting(pod, timing) || (pod.nodeName !== null && brokenSeconds(pod, timing) < youngSeconds)
+}
+
 export function isCreatedSince({ ageSeconds }: PodRecord, sinceMs: number, nowMs: number): boolean {
   return (ageSeconds ?? 0) <= (nowMs - sinceMs) / 1000 + ROUNDING_SECONDS
 }

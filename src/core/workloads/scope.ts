@@ -42,10 +42,16 @@ export function memoryOf(
   const byId = (all: readonly Disturbed[]): Map<WorkloadId, Disturbed> => new Map(all.map((one) => [one.id, one]))
   const notesOf = (some: readonly Change[]): Disturbed[] => (baseline ? some.flatMap(({ workloads }) => workloads) : [])
   const unproven = notesOf(changes.filter(({ provenAt }) => settles && provenAt === null))
+  const failures = changes.flatMap(({ failure }) =>
+    failure?.type === 'WorkloadsUnhealthy' || failure?.type === 'SoakFailed' ? failure : [],
+  )
+  const areNamed = failures.every(({ workloads }) => workloads !== undefined)
   return {
     baseline,
     evicted: byId([...open, ...unproven]),
-    hasFailed: changes.some(({ failure }) => failure?.type === 'WorkloadsUnhealthy' || failure?.type === 'SoakFailed'),
+    hasFailed: failures.length > 0,
+    failed: areNamed ? failures.flatMap(({ workloads = [] }) => workloads) : undefined,
+    isUndoing: changes.some(({ isUndone }) => isUndone),
   }
 }
 

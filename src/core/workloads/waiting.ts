@@ -1,13 +1,15 @@
 // What judged workloads mean for a wait: it goes on, ends, or fails.
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.js'
+import type { LostPods } from '../model/lost-pods.js'
 import type { Harm } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
+import type { Gap } from './causes.js'
 import type { ChangedNode } from './changed-nodes.js'
 import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
-import { mayCrashAgain, type Timing } from './pod-health.js'
+import { isPlaceholder, mayCrashAgain, type Timing } from './pod-health.js'
 import { skipRemedies } from './skip-remedies.js'
 import { isLate, type Surroundings } from './surroundings.js'
 import { isDaemonSet, isOfOperator } from './workload.js'
@@ -135,9 +137,20 @@ export function warningsAfter({ kind }: Occasion, judged: readonly Judged[]): st
     isLate(around) || (had === null && past.evicted !== undefined)
   const isNamed = (one: Judged): boolean =>
     kind === 'atEnd'
-      ? one.verdict === 'tolerated' || (one.verdict === 'recovering' && isGivenUp(one))
+      ? one.verdict === 'tolerated' || (one.verdict === 'recovering' && (isGivenUp(one) || has(one, 'foreign')))
       : kind === 'beforeNode' && isOfOperator(one.id) && has(one, 'optional')
   return judged.filter(isNamed).map(({ why }) => why)
+}
+
+/** Returns the losses that the last check has let pass. A placeholder is no loss, nor is a workload that has never run. */
+export function lostPodsAmong(judged: readonly Judged[]): LostPods[] {
+  return judged.flatMap((one) => {
+    const { id: workload, ready, wanted, had, around } = one
+    const isLost = ({ cause, pod }: Gap): boolean =>
+      cause !== 'scaled' && (cause !== 'starting' || isLate(around)) && !(pod && isPlaceholder(pod))
+    const lost = had === null ? 0 : Math.min(one.gaps.filter(isLost).length, wanted - ready)
+    return lost > 0 ? { workload, lost, ready, wanted } : []
+  })
 }
 
 function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] {

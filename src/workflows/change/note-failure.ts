@@ -30,7 +30,9 @@ export function noteFailure(rollout: Rollout): void {
   const { soak, hasChanged } = steering.state
   const isOfGate = cause?.type === 'GateFailed'
   if (cause === undefined || (isOfGate && !hasChanged && soak === null && !change.isSettling)) return
+  const workloads = [...rollout.workloads.failed, ...(soak?.harmed.map(({ id }) => id) ?? [])]
   const failure = {
+    ...(workloads.length > 0 && { workloads }),
     id: failureIdOf(rollout.id),
     type: cause.type,
     message: withNode(cause.node, cause.message, cluster).slice(0, LONGEST_MESSAGE),

@@ -10,6 +10,7 @@ import { remedyLines } from '../../core/findings/remedy.js'
 import type { FleetView } from '../../core/model/batch.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import type { Hold } from '../../core/model/hold.js'
+import { butLostPods } from '../../core/model/lost-pods.js'
 import { type Progress, skippedIn } from '../../core/model/progress.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import type { Subscription } from '../../core/model/subscription.js'
@@ -120,7 +121,7 @@ export class Monitor {
       this.send(event, [first, ...nodes, ...rest], this.subscriptions, account)
     if ('outcome' in end) {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
-      const state = `${total}${left}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
+      const state = `${total}${left}${butLostPods(end.lostPods)}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
       send(end.outcome === 'cancelled' ? 'cancelled' : 'done', state, ...remarks, ...end.warnings.slice(0, 5))
     } else if (stop === null) send('cancelled', total, ...remarks)
     else {

@@ -12,6 +12,7 @@ import type { Reader } from '../../core/findings/reader.js'
 import { batchNodeName, leftToRoll } from '../../core/model/batch.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import { type Hold, sayHold } from '../../core/model/hold.js'
+import type { LostPods } from '../../core/model/lost-pods.js'
 import { expectedEnd, type Phase, type Progress, skippedIn } from '../../core/model/progress.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/model/steering-policy.js'
@@ -52,6 +53,8 @@ export class Display {
   /** The change of the first plan. The plan of an undo does not replace it. */
   description: ChangeDescription | undefined
   warnings: readonly string[]
+  /** Not carried over, because a rollout ends in the run of its last check. */
+  lostPods: readonly LostPods[] = []
   hold: Hold | null
   lastError: string | null = null
   private outcome: Progress['outcome']
@@ -182,6 +185,10 @@ export class Display {
 
   warn(warnings: readonly string[]): void {
     this.warnings = bounded([...new Set([...this.warnings, ...warnings])])
+  }
+
+  lastCheckFound(lostPods: readonly LostPods[]): void {
+    this.lostPods = lostPods
   }
 
   drained({ warnings = [], forcedBudgets = [] }: Drained): void {

@@ -62,6 +62,7 @@ export async function explainBlockedDrain(
   if (failed.type !== 'DrainBlocked' || evicted.length === 0) return failed
   const isUnfit = change.known.ledger.pools[pool] === 'changed' && (await noteUnfitNodes(rollout, name, pool, evicted))
   if (!isUnfit && failed.harm === undefined) return failed
+  workloads.foundFailing(evicted.map(({ id }) => id))
   const message = failed.harm
     ? `could not drain ${name}, because its pods fail on changed nodes: ${failed.harm}`
     : failed.message
@@ -86,6 +87,7 @@ export async function awaitRecovery(rollout: Rollout, ids: readonly WorkloadId[]
 export async function confirmWorkloads(rollout: Rollout): Promise<void> {
   const answer = await waitFor(rollout, rollout.cluster, { kind: 'atEnd' }, rollout.change.known.ledger.open)
   rollout.workloads.sawNewPodsIn(answer.triedPools ?? [])
+  rollout.display.lastCheckFound(answer.lostPods ?? [])
 }
 
 /** Throws `StepFailed` if the workloads do not recover. */
@@ -110,6 +112,7 @@ export async function waitFor(
       return answer
     case 'broken':
       workloads.foundUnfit(answer.unfit)
+      workloads.foundFailing(answer.failing ?? [])
       throw new StepFailed({
         node: subject,
         step: 'recovery',

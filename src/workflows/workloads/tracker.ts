@@ -23,6 +23,8 @@ export class WorkloadTracker {
   readonly unfit = new Map<string, UnfitNode>()
   /** The pools in which the last check has seen a new pod on a changed node. */
   readonly triedPools = new Set<string>()
+  /** The workloads that have stopped this rollout. */
+  readonly failed = new Set<WorkloadId>()
   private readonly spec: () => RolloutSpec
   private readonly state: RolloutState
   /** The workloads of the nodes that are in progress or in quarantine. */
@@ -94,6 +96,10 @@ export class WorkloadTracker {
 
   evictedFrom(name: string): Disturbed[] {
     return this.open(this.byNode.get(name) ?? []).filter(({ id }) => !isDaemonSet(id))
+  }
+
+  foundFailing(ids: readonly WorkloadId[]): void {
+    for (const id of ids) this.failed.add(id)
   }
 
   foundUnfit(nodes: readonly UnfitNode[]): void {

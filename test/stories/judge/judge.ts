@@ -25,14 +25,15 @@ export async function judge(ended: Case): Promise<Judged> {
   return { verdict, wrongs: [...wrongs, ...onTheWay] }
 }
 
-function judgeDone({ counts, world, said }: Case): Judged {
+function judgeDone({ counts, world, result }: Case): Judged {
   const worse = counts.filter(({ hurt, lost }) => hurt.length > 0 && lost > 0)
   const shown = worse.find(({ hurt }) => hurt.some(({ failedAt }) => failedAt.change !== undefined))
   if (shown !== undefined) {
+    const isReported = result?.lostPods?.some(({ workload }) => workload.endsWith(`/${shown.app.name}`)) ?? false
     const what = `${shown.app.name} has ${shown.sound} of ${shown.wanted} working pods`
     return {
       verdict: 'false done',
-      wrongs: [{ kind: 'false_done', what, cause: causeOfFalseDone(shown, world, said) }],
+      wrongs: [{ kind: 'false_done', what, cause: causeOfFalseDone(shown, world, isReported) }],
     }
   }
   if (worse.length > 0) return right('done before the fault shows')

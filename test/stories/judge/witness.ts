@@ -13,9 +13,11 @@ export class Witness {
   readonly outages = new Map<string, Wrong['cause']>()
   readonly fewest: Record<string, number> = {}
   readonly #world: World
+  readonly #isUndo: boolean
   readonly #subscriptions: (() => void)[]
 
-  constructor(world: World) {
+  constructor(world: World, isUndo = false) {
+    this.#isUndo = isUndo
     this.#world = world
     for (const app of world.apps.values()) this.#count(app)
     this.#subscriptions = [
@@ -48,7 +50,7 @@ export class Witness {
     if (returnsBroken(app)) this.#note({ kind: 'damage', what: `${pod.name} returns with a version that fails` })
     if (app.ready >= this.#leastReady(app)) return
     const what = `${app.name} had ${app.ready} of ${app.replicas} pods after the eviction of ${pod.name}`
-    this.#note({ kind: 'limits_broken', what, cause: causeOfBrokenLimit(app, world) })
+    this.#note({ kind: 'limits_broken', what, cause: causeOfBrokenLimit(app, world, this.#isUndo) })
   }
 
   #note(wrong: Wrong): void {

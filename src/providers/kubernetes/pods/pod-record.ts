@@ -52,6 +52,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
   const controller = metadata.ownerReferences?.find((owner) => owner.controller === true)
   const volumes = spec?.volumes ?? []
   const hasData = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
+  const pendingSeconds = (Date.parse(status?.startTime ?? '') - Date.parse(metadata.creationTimestamp ?? '')) / 1000
   const writesTo = writtenVolume(spec ?? {})
   // `deletionTimestamp` is the time when the grace period ends, not the time of the delete request.
   const graceEndsMs = Date.parse(metadata.deletionTimestamp ?? '')
@@ -73,6 +74,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     hostNetwork: spec?.hostNetwork === true,
     terminating: typeof metadata.deletionTimestamp === 'string',
     ageSeconds: secondsSince(Date.parse(metadata.creationTimestamp ?? ''), nowMs),
+    ...(pendingSeconds > 0 && { pendingSeconds }),
     deletionAgeSeconds: secondsSince(deletedAtMs, nowMs),
     overdueSeconds: secondsSince(graceEndsMs, nowMs),
     graceSeconds: spec?.terminationGracePeriodSeconds ?? undefined,

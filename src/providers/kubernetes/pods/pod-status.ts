@@ -13,6 +13,7 @@ const CONTAINER = z.object({ state: STATE, lastState: STATE, restartCount: z.num
 const CONTAINERS = z.array(CONTAINER).nullish()
 
 export const POD_STATUS = CAUSE.extend({
+  startTime: z.string().nullish(),
   phase: TEXT,
   nominatedNodeName: TEXT,
   conditions: z.array(CAUSE.extend({ type: z.string(), status: z.string(), lastTransitionTime: TEXT })).nullish(),

@@ -105,6 +105,7 @@ const FAILURE = z.object({
   nodes: TEXTS,
   soakSeconds: z.number().nullable(),
   underPods: TEXTS.optional(),
+  workloads: TEXTS.optional(),
   gates: z.array(GATE),
 })
 const ACCEPTANCE = z.object({ id: z.string(), failure: z.string(), by: z.string(), reason: z.string(), at: z.string() })

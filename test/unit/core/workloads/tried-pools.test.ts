@@ -1,16 +1,23 @@
 import { expect, it } from 'vitest'
-import { triedPools } from '../../../../src/core/workloads/new-pods.js'
+import type { Change } from '../../../../src/core/model/change.js'
+import { poolsByProof } from '../../../../src/core/workloads/new-pods.js'
 import type { PodLookup } from '../../../../src/core/workloads/pod-lookup.js'
 import { aWorker } from '../../../support/builders.js'
 import { AROUND, LOOPS, type Pod, podsOf, RESTARTED } from './situations.js'
 
 it.each<[string, Pod, string[]]>([
-  ['has become Ready since the change', { readySeconds: 10 }, ['worker']],
-  ['was Ready before the change', {}, []],
-  ['is Ready for a moment of its crash loop', { ...LOOPS, readySeconds: 2 }, []],
-  ['has just crashed', { ...RESTARTED, readySeconds: 2 }, []],
+  ['was created since the change', { ageSeconds: 10 }, ['worker']],
+  ['was Pending during the change', { ageSeconds: 9_000, pendingSeconds: 8_990 }, ['worker']],
+  ['ran before the change', { ageSeconds: 9_000 }, []],
+  ['is Ready for a moment of its crash loop', { ...LOOPS, ageSeconds: 60 }, []],
+  ['has just crashed', { ...RESTARTED, ageSeconds: 60 }, []],
 ])('counts a pool as tried or not if its only pod %s', (_, pod, pools) => {
-  const pods = { on: () => podsOf([pod]) } as unknown as PodLookup
+  const pods = { on: () => podsOf([{ ...pod, nodeName: 'new-1' }]) } as unknown as PodLookup
 
-  expect(triedPools([{ member: aWorker('w-1'), sinceMs: 0 }], pods, AROUND)).toEqual(pools)
+  const facts = {
+    changes: [{ pool: 'worker', hasRunPod: false } as Change],
+    changed: [{ member: aWorker('new-1'), sinceMs: 0 }],
+  }
+
+  expect(poolsByProof(facts, pods, AROUND).tried).toEqual(pools)
 })

@@ -1,0 +1,115 @@
+import { describe, expect, it } from 'vitest'
+import { play } from '../case.js'
+import type { Story } from '../story.js'
+
+const CUT_OFF = { symptom: 'cut off' } as const
+
+it('still blames a moved pod that fails on a changed node after a good deploy', async () => {
+  const ends = await play({
+    apps: [
+      { name: 'web', on: ['w-2', 'w-3'] },
+      { name: 'other', on: ['w-3', 'w-3'] },
+    ],
+    bad: { app: 'web', symptom: 'unready', on: 'w-1' },
+    life: [{ what: 'deploy', after: 'w-2 is cordoned', at: 60 }],
+    spec: { nodes: ['w-1', 'w-2'] },
+  })
+
+  expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy', changed: ['w-1'] }])
+})
+
+it('keeps the working pods of a StatefulSet whose stuck update was restarted', async () => {
+  const ends = await play({
+    apps: [{ name: 'db', kind: 'StatefulSet', replicas: 3 }],
+    life: [
+      { what: 'deploy', symptom: 'crash', at: -1500 },
+      { what: 'restart', at: -700 },
+    ],
+  })
+
+  expect(ends).toMatchObject([{ type: 'DrainBlocked', fewest: { db: 2 } }])
+})
+
+it('finishes a repaired change beside the bad deploy of another app', async () => {
+  const ends = await play({
+    apps: [
+      { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-1' },
+      { name: 'web', replicas: 4 },
+    ],
+    bad: { app: 'db', symptom: 'crash' },
+    life: [{ what: 'deploy', app: 'web', symptom: 'crash', after: 'run 1 ends' }],
+    runs: [{}, { first: 'repair' }],
+  })
+
+  expect(ends.map(({ type }) => type)).toEqual(['WorkloadsUnhealthy', 'done'])
+})
+
+it.each<[string, object]>([
+  ['just before the rollout', { at: -15 }],
+  ['during the change of another node', { after: 'w-3 stops', at: 40 }],
+])('keeps one member of two while the other recovers from crashes %s', async (_, when) => {
+  const isEarly = !('after' in when)
+  const ends = await play({
+    nodes: 5,
+    apps: [{ name: 'db', kind: 'StatefulSet', on: [isEarly ? 'w-1' : 'w-4', 'w-5'] }],
+    life: [{ what: 'pod fails', on: 'w-5', symptom: 'crash', lasts: 60, ...when }],
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', fewest: { db: 1 } }])
+})
+
+it.each<[string, number, unknown]>([
+  ['during the rollout', 10, [{ workload: 'Deployment default/web', lost: 1, ready: 1, wanted: 2 }]],
+  ['long before it', -1500, undefined],
+])('the lost pods of a "done" if a pod fails on an unchanged node %s', async (_, at, lostPods) => {
+  const [end] = await play({
+    apps: [{ name: 'web', on: ['w-2', 'w-3'] }],
+    life: [{ what: 'pod fails', on: 'w-3', at }],
+    spec: { nodes: ['w-1'] },
+  })
+
+  expect([end?.type, end?.result?.lostPods]).toEqual(['done', lostPods])
+})
+
+it.each([
+  ['2m', true],
+  ['10m', false],
+])('whether the plan says that a workloads.timeout of %s weakens the checks', async (timeout, isSaid) => {
+  const [end] = await play({ apps: [{ name: 'web', replicas: 2 }], spec: { workloads: { timeout } } })
+
+  expect(end?.plan?.findings?.some(({ code }) => code === 'shortWorkloadTimeout')).toBe(isSaid)
+})
+
+describe('an undo', () => {
+  const runs = [{}, { spec: { undo: true } }] as const
+
+  it.each<[string, NonNullable<Story['life']>]>([
+    ['WorkloadsUnhealthy', []],
+    ['cancelled', [{ what: 'cancel now', after: 'w-2 returns', at: 120 }]],
+  ])('ends the outage that its change has caused, after the end %s', async (type, more) => {
+    const ends = await play({
+      nodes: 4,
+      atOnce: 2,
+      spec: { slowStart: false },
+      apps: [
+        { name: 'db', pinnedTo: 'w-2' },
+        { name: 'front', on: ['w-3', 'w-3', 'w-4', 'w-4'], needs: 'db' },
+      ],
+      bad: CUT_OFF,
+      life: [{ what: 'scale', app: 'front', by: 3, after: 'w-2 returns' }, ...more],
+      runs,
+    })
+
+    expect(ends).toMatchObject([{ type }, { type: 'done', changed: [], ready: { front: 7 } }])
+  })
+
+  it('waits for a pod that is starting on its next node', async () => {
+    const ends = await play({
+      apps: [{ name: 'web', replicas: 4, start: 90 }],
+      life: [{ what: 'cancel', after: 'w-2 stops' }],
+      runs,
+    })
+
+    expect(ends).toMatchObject([{ type: 'cancelled' }, { type: 'done', fewest: { web: 3 } }])
+  })
+})

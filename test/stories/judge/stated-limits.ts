@@ -1,0 +1,15 @@
+/** Each cause of a wrong end, with the words in which docs/drain.md states it. */
+export const STATED_LIMITS = {
+  'reported loss': '"Done" can include a small loss',
+  'late crash': 'A pod that crashes later',
+  'late start': 'or that is created during the last check',
+  'hidden by other damage': 'noderoll counts pods, so old damage can hide new damage',
+  'bad deploy': 'So does a bad deploy',
+  'fault beside the change': 'Pods do not show why they fail',
+  'room taken': 'they can take the capacity that evicted pods need to return',
+  'undo of an outage': 'belongs to a damaged workload, and fails during an undo',
+  'failing deploy': 'fails, and replaces no pod of this drain',
+  'changed after the plan': 'It cannot foresee pods that fail, heal or scale later',
+} as const
+
+export type StatedLimit = keyof typeof STATED_LIMITS
