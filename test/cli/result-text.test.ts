@@ -24,6 +24,15 @@ describe('the printed result of a rollout', () => {
   const failed = [{ node: 'w-2', step: 'start', type: 'MachineFailed', reason, outcome: 'it stays cordoned' }]
   const pools = [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 1, settings: null }] as const
 
+  it('names lost pods in its first line, instead of a healthy cluster', () => {
+    const lostPods = [{ workload: 'Deployment shop/api', lost: 1, ready: 1, wanted: 2 }]
+
+    const [first] = resultText(result({ outcome: 'done', state: 'Running', lostPods })).split('\n')
+
+    expect(first).toMatch(/prod: done, .*, but Deployment shop\/api has lost 1 pod/)
+    expect(first).not.toContain('healthy')
+  })
+
   it('says of a failed undo that its finished nodes stay rolled back', () => {
     const text = failureText(result({ failed, change: { isUndo: true } as NonNullable<RolloutResult['change']> }))
 
