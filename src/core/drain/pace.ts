@@ -157,8 +157,10 @@ function countWithout(claims: ClaimsByNode, { before, workload, pods, nodes, due
 /** Old damage may be only seconds old. Or it has healed unseen, and hides a pod that starts, or that a drain has evicted. */
 function healingGaps(count: Count, claims: ClaimsByNode, { before, due, nowMs }: PaceFacts): Gap[] {
   const hasOthers = [...claims].some(([name, pods]) => name !== due[0]?.nodeName && pods.length > 0)
-  const mayBeEvicted = ({ pod }: Gap): boolean =>
-    hasOthers && (pod === null || (pod.nodeName === null && isCreatedSince(pod, before.atMs, nowMs)))
+  const mayBeEvicted = ({ pod, cause }: Gap): boolean =>
+    pod === null
+      ? hasOthers || (cause === 'starting' && claims.size > 0)
+      : hasOthers && pod.nodeName === null && isCreatedSince(pod, before.atMs, nowMs)
   const mayHeal = ({ pod }: Gap): boolean => pod !== null && mayRecoverSoon(pod, count.around)
   const gaps = count.oldGaps.filter((gap) => mayHeal(gap) || mayBeEvicted(gap))
   return gaps.slice(0, count.wanted - count.expected)

@@ -1,6 +1,7 @@
 import { type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
-import { isFinished, isServing } from '../workloads/workload.js'
+import { isAvailable, timingOf } from '../workloads/pod-health.js'
+import { DEFAULT_POLICY, isFinished, isServing, sayUnready } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
 import { servesManyNodes } from './volumes.js'
@@ -79,15 +80,17 @@ export function successorOf(pod: PodRecord, deployment: DeploymentRecord, pods: 
     (one) => one.uid !== pod.uid && isPodOf(deployment, one) && !isDetached(one) && !one.terminating,
   )
   // The status alone is not enough: it counts the detached pod until the controllers have seen the change.
-  const ready = others.filter(isServing).length
+  // It also counts a pod that is Ready for a moment of its crash loop.
+  const works = (one: PodRecord): boolean => isAvailable(one, timingOf(DEFAULT_POLICY))
+  const ready = others.filter(works).length
   if (Math.min(ready, deployment.availableReplicas) >= wanted) return { kind: 'available' }
   if (ready >= wanted) return { kind: 'starting', why: 'the new pod is Ready, but not available yet (minReadySeconds)' }
-  const unready = others.filter((one) => !one.ready && !isFinished(one))
+  const unready = others.filter((one) => !works(one) && !isFinished(one))
   const next = unready.find(({ nodeName }) => nodeName !== null) ?? unready[0]
   if (next === undefined && deployment.refusal !== undefined) return { kind: 'refused', why: deployment.refusal }
   if (next === undefined)
     return { kind: 'missing', why: `ReplicaSet ${replicaSetOf(pod)} has not created it; check its events` }
-  const why = `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
+  const why = next.ready ? sayUnready(next) : `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
   return { kind: next.nodeName === null && !next.isNominated ? 'unscheduled' : 'starting', why }
 }
 

@@ -51,6 +51,8 @@ export function isSuccessor(pod: PodRecord, facts: Evidence): boolean {
   // After a failure, a restart of the workload replaces the failing successor with a pod of a new template.
   if (past.hasFailed || templateOf(pod) === evicted.template) return true
 
+  const failsWithWorkingVersion = runsAmong(facts.available, pod) && !isStarting(pod, around)
+  if (failsWithWorkingVersion) return true
   // A restart gives the same program a new template. The pod of a StatefulSet still takes the place of the evicted one.
   const takesItsPlace = !isReplacedAtOnce(id) && isOnChanged(pod, around)
   if (takesItsPlace) return true

@@ -2,6 +2,7 @@
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.js'
 import type { LostPods } from '../model/lost-pods.js'
+import type { PodRecord } from '../model/pods.js'
 import type { Harm } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
@@ -11,7 +12,7 @@ import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
 import { isPlaceholder, mayCrashAgain, type Timing } from './pod-health.js'
 import { skipRemedies } from './skip-remedies.js'
-import { isLate, type Surroundings } from './surroundings.js'
+import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
 import { isDaemonSet, isOfOperator } from './workload.js'
 
 export type Occasion =
@@ -86,7 +87,7 @@ export function afterWaiting(before: Wait, look: Look): { readonly wait: Wait; r
   const isHurried = occasion.kind !== 'beforeNode' && judged.some(isDownForNode)
   const counted = judged.filter((one) => !(isHurried && mayLackOthers(one)))
   const harmed = counted.filter(({ verdict }) => verdict === 'harmed')
-  const awaited = judged.filter(({ id }) => before.awaited.includes(id))
+  const awaited = judged.filter((one) => before.awaited.includes(one.id) || startsInLastProof(one, before, look))
   const lagging = laggingAmong(awaited, look).filter((one) => counted.includes(one) && !harmed.includes(one))
 
   const mustRecover = [
@@ -102,6 +103,15 @@ export function afterWaiting(before: Wait, look: Look): { readonly wait: Wait; r
   const wait = nextWait(before, look, awaited, open)
   const why = open.length > 0 ? open.map(sayOpen) : openProofs(wait, look)
   return { wait, outcome: why.length > 0 ? { kind: 'waits', why } : { kind: 'passes' } }
+}
+
+/** Such a pod may hang because of the change. Later ones do not count, because some pod is always starting. */
+function startsInLastProof(judged: Judged, { proofEndsAt }: Wait, { occasion, around }: Look): boolean {
+  const isInTime = ({ ageSeconds }: PodRecord): boolean =>
+    around.waitedSeconds - (ageSeconds ?? 0) <= (proofEndsAt ?? 0)
+  const startsOnChanged = ({ pod }: Gap): boolean =>
+    pod !== null && !pod.terminating && isOnChanged(pod, around) && isInTime(pod)
+  return occasion.kind === 'atEnd' && gapsWith(judged, 'starting').some(startsOnChanged)
 }
 
 function nextWait(before: Wait, look: Look, awaited: readonly Judged[], open: readonly Judged[]): Wait {
@@ -170,14 +180,18 @@ function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] 
   }
 }
 
-/** After the time of the proof, no further workload begins its own. In a large cluster, some pod always has a hiccup. */
-function doubtsAfter({ doubted, proofEndsAt }: Wait, { judged, around, provesForSeconds }: Look): Wait['doubted'] {
+/** After the time of the proof, only a disturbed workload begins its own. In a large cluster, some pod always has a hiccup. */
+function doubtsAfter(
+  { doubted, clocks, proofEndsAt }: Wait,
+  { judged, around, provesForSeconds }: Look,
+): Wait['doubted'] {
   const { waitedSeconds: now, proofSeconds } = around
   const isOpen = now <= (proofEndsAt ?? now)
   const doubts = new Map(doubted)
   for (const one of judged) {
     const until = doubted.get(one.id)
-    if (until === undefined && !isOpen) continue
+    const isDisturbed = one.past.evicted !== undefined || clocks.has(one.id)
+    if (until === undefined && !isOpen && !isDisturbed) continue
     if (one.verdict === 'harmed') doubts.set(one.id, now + proofSeconds)
     else if ((provesForSeconds > 0 || until !== undefined) && isShaky(one))
       doubts.set(one.id, Math.max(now, until ?? 0))

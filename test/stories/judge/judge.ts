@@ -3,7 +3,7 @@
 import type { End, Run, Wrong } from '../story.js'
 import type { World } from '../world/world.js'
 import { aQuarterOf, type Count } from './census.js'
-import { causeOfFalseDone, causeOfStop } from './limits.js'
+import { causeOfBlockedDrain, causeOfFalseDone, causeOfStop } from './limits.js'
 import { doesPlainDrainWork } from './plain-drain.js'
 import type { Witness } from './witness.js'
 
@@ -45,16 +45,17 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
     lost - hurt.length > (sound + hurt.length === 0 ? 0 : aQuarterOf(wanted))
   const isStuck = ({ app, broken }: Count): boolean =>
     app.kind === 'DaemonSet' && broken.some((pod) => app.faultOfVersion(pod) !== undefined)
+  const named = counts.filter(({ app }) => said.includes(`default/${app.name}`))
   if (type === 'cancelled') return right('cancelled')
   if (world.faults.hasChangeShown && !run.spec?.undo) return right('stop at the bad change')
   if (type === 'DrainBlocked') {
     const node = result?.failed.find((one) => one.type === type)?.node ?? ''
+    const cause = causeOfBlockedDrain(named)
     const isNeedless = await doesPlainDrainWork(world, node)
-    return { verdict: BLOCKED, wrongs: isNeedless ? [{ kind: 'blocked_needlessly', what: said }] : [] }
+    return { verdict: BLOCKED, wrongs: isNeedless ? [{ kind: 'blocked_needlessly', what: said, cause }] : [] }
   }
   if (counts.some(isDown)) return right('stop at an outage')
   if (counts.some(isStuck)) return right('stop at a bad DaemonSet')
-  const named = counts.filter(({ app }) => said.includes(`default/${app.name}`))
   return {
     verdict: 'needless stop',
     wrongs: [{ kind: 'needless_stops', what: said, cause: causeOfStop(named, world) }],

@@ -33,6 +33,11 @@ export function causeOfStop(named: readonly Count[], world: World): StatedLimit 
   return world.story.room !== undefined && named.some(({ app }) => app.pending.length > 0) ? 'room taken' : undefined
 }
 
+/** The plain drain can have luck with the node or the version of a successor. */
+export function causeOfBlockedDrain(named: readonly Count[]): StatedLimit | undefined {
+  return named.some(({ broken }) => broken.length > 0) ? 'failing successor' : undefined
+}
+
 export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolean): StatedLimit | undefined {
   const failing = app.pods.filter((pod) => !pod.isServing && world.faults.of(pod) !== null)
   if (isUndo && world.faults.hasChangeShown) return 'undo of an outage'

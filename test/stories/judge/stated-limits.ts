@@ -2,10 +2,11 @@
 export const STATED_LIMITS = {
   'reported loss': '"Done" can include a small loss',
   'late crash': 'A pod that crashes later',
-  'late start': 'or that is created during the last check',
+  'late start': 'or that is created later',
   'hidden by other damage': 'noderoll counts pods, so old damage can hide new damage',
   'bad deploy': 'So does a bad deploy',
   'fault beside the change': 'Pods do not show why they fail',
+  'failing successor': 'It evicts the next when a new pod has been Ready',
   'room taken': 'they can take the capacity that evicted pods need to return',
   'undo of an outage': 'belongs to a damaged workload, and fails during an undo',
   'failing deploy': 'fails, and replaces no pod of this drain',
