@@ -7,15 +7,7 @@ import type { WorkloadId } from '../model/workload-state.js'
 import { provesNode } from './new-pods.js'
 import type { Past } from './past.js'
 import { failedBeforeReach } from './past.js'
-import {
-  failingSeconds,
-  isAvailable,
-  isCreatedSince,
-  isLooping,
-  isStarting,
-  isUnschedulable,
-  LONGER_RUN,
-} from './pod-health.js'
+import { failingSeconds, isAvailable, isCreatedSince, isLooping, isStarting, LONGER_RUN } from './pod-health.js'
 import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.js'
 import { byWorkload, isDaemonSet, isReplacedAtOnce, templateOf, type Workload } from './workload.js'
 
@@ -37,7 +29,7 @@ export function blamedAmong(failing: readonly PodRecord[], facts: Evidence): Set
   const shouldRun = (pod: PodRecord): boolean => hasVersionRun(pod, facts) || isSoundRestart(pod, facts)
   const failsWithChange = (pod: PodRecord): boolean =>
     isOnChanged(pod, around) && shouldRun(pod) && !(onChanged.length === 1 && isAccident(pod, facts))
-  const suspects = failing.filter((pod) => isSuccessor(pod, facts) || holdsOnlyRoom(pod, facts) || failsWithChange(pod))
+  const suspects = failing.filter((pod) => isSuccessor(pod, facts) || failsWithChange(pod))
 
   // A pod that has failed before the change reached it keeps failing when noderoll moves it, or changes its node.
   return new Set(suspects.slice(failedBeforeReach(past, around).length))
@@ -61,12 +53,6 @@ export function isSuccessor(pod: PodRecord, facts: Evidence): boolean {
   // A ReplicaSet gives a successor the version of its predecessor. A StatefulSet gives it the newest.
   const isFromEarlierDeploy = isReplacedAtOnce(id) && !hasVersionRun(pod, facts)
   return !isFromLaterDeploy && !isFromEarlierDeploy
-}
-
-/** In a full cluster, the waiting pod of a deploy can get the room that an evicted pod needs to come back. */
-export function holdsOnlyRoom(pod: PodRecord, { id, pods, available, past, around }: Evidence): boolean {
-  const lacksEvictedPod = isReplacedAtOnce(id) && available.length < (past.evicted?.ready ?? 0)
-  return lacksEvictedPod && isOnChanged(pod, around) && pods.some(isUnschedulable)
 }
 
 /** Only pods of another version that run instead can show a bad deploy. After a failure, a new version may be a restart. */

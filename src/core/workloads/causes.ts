@@ -1,6 +1,6 @@
 import type { PodRecord } from '../model/pods.js'
 import { blamedAmong, type Evidence, isSuccessor, runsAmong } from './blame.js'
-import { isCreatedSince, isPlaceholder, isStarting, isUnschedulable, OPERATOR_SECONDS } from './pod-health.js'
+import { isPlaceholder, isStarting, isUnschedulable, OPERATOR_SECONDS } from './pod-health.js'
 import { isLate, isOnChanged, isOnDeadNode, isOrphan } from './surroundings.js'
 import { isDaemonSet, isOfOperator, partsOf } from './workload.js'
 
@@ -25,9 +25,6 @@ export interface Gap {
   readonly cause: Cause
 }
 
-/** A ReplicaSet replaces a deleted pod within this time. */
-const REPLACEMENT_SECONDS = 5
-
 /** `lacks` begins with the longest failure. */
 export function gapsOf(lacks: readonly Lack[], facts: Evidence): Gap[] {
   const placed = lacks.flatMap((pod) => (pod && !isUnschedulable(pod) ? pod : []))
@@ -38,22 +35,13 @@ export function gapsOf(lacks: readonly Lack[], facts: Evidence): Gap[] {
   )
   const gaps = placed.map((pod): Gap => ({ pod, cause: harmless.get(pod) ?? (blamed.has(pod) ? 'blamed' : 'foreign') }))
   let ahead = facts.available.length + gaps.filter(({ cause }) => cause !== 'foreign').length
-  const rest = withoutFailed(facts, gaps)
   for (const pod of lacks.filter((one) => one === null || isUnschedulable(one))) {
     // A StatefulSet creates a pod only after the earlier ones are Ready.
     const earlier = pod === null && partsOf(facts.id).kind === 'StatefulSet' ? gaps[0]?.cause : undefined
-    const cause = pod === null ? causeOfUncreated(ahead++, rest) : causeOfPending(pod, ahead++, rest)
+    const cause = pod === null ? causeOfUncreated(ahead++, facts) : causeOfPending(pod, ahead++, facts)
     gaps.push({ pod, cause: cause === 'scaled' ? cause : (earlier ?? cause) })
   }
   return gaps
-}
-
-/** A pod that has run and now fails keeps its place. So no pod from scaling up stands in for it. */
-function withoutFailed(facts: Evidence, gaps: readonly Gap[]): Evidence {
-  const { had, past, around } = facts
-  const hasRun = (pod: PodRecord): boolean => pod.wasReady === true || !isCreatedSince(pod, past.sinceMs, around.nowMs)
-  const failed = gaps.filter(({ pod, cause }) => cause === 'foreign' && pod !== null && hasRun(pod))
-  return { ...facts, had: had === null ? null : had - failed.length }
 }
 
 /** Returns null for a pod that fails, although its workload has run. */
@@ -61,7 +49,7 @@ function harmlessCause(pod: PodRecord, facts: Evidence): Cause | null {
   const isEnding = pod.terminating && !pod.overdueSeconds
   if (facts.around.inProgress.has(pod.nodeName ?? '')) return isEnding ? 'starting' : 'needsNode'
   if (wasLeftBehind(pod, facts)) return isLate(facts.around) ? null : 'starting'
-  if (isOnDeadNode(pod, facts.around) || waitsForDeadNode(pod, facts)) return 'deadNode'
+  if (isOnDeadNode(pod, facts.around)) return 'deadNode'
   if (isOnItsWay(pod, facts)) return 'starting'
   return facts.had === null ? 'neverRan' : null
 }
@@ -75,17 +63,10 @@ function wasLeftBehind(pod: PodRecord, facts: Evidence): boolean {
 
 /** `ahead`: how many pods of the workload have a place, or come before this one. */
 function causeOfPending(pod: PodRecord, ahead: number, facts: Evidence): Cause {
-  const [had, { inProgress, lostNodes }] = [facts.had ?? 0, facts.around]
   if (isPlaceholder(pod)) return 'optional'
-  if (waitsForDeadNode(pod, facts)) return 'deadNode'
-  if (ahead >= had) return 'scaled'
-  if (inProgress.size > 0) return 'needsNode'
-
-  // Nothing shows which pods a lost node had. It may have had half of a workload, and the room for one evicted pod.
-  const owed = owedPods(ahead, facts)
-  const keepsHalf = ahead >= had / 2
-  if (keepsHalf && lostNodes >= Math.max(1, owed)) return 'deadNode'
-  return owed > 0 ? 'blamed' : 'foreign'
+  if (ahead >= (facts.had ?? 0)) return 'scaled'
+  if (facts.around.inProgress.size > 0) return 'needsNode'
+  return owedPods(ahead, facts) > 0 ? 'blamed' : 'foreign'
 }
 
 function causeOfUncreated(ahead: number, facts: Evidence): Cause {
@@ -120,16 +101,4 @@ function isOnItsWay(pod: PodRecord, facts: Evidence): boolean {
     pod,
   )
   return !isOnChanged(pod, around) || (runsOnChanged && !past.hasFailed)
-}
-
-/** True if the pod replaces one on a dead node, which had its room or still holds its volume. */
-function waitsForDeadNode(
-  { hasStarted, claims, ageSeconds, nodeName: own }: PodRecord,
-  { pods, around }: Evidence,
-): boolean {
-  const isPredecessor = ({ nodeName, deletionAgeSeconds }: PodRecord): boolean =>
-    deletionAgeSeconds !== null &&
-    Math.abs(deletionAgeSeconds - (ageSeconds ?? 0)) <= REPLACEMENT_SECONDS &&
-    ![around.living, around.inProgress, around.changed].some((nodes) => nodes.has(nodeName ?? ''))
-  return !hasStarted && (own === null || claims.length > 0) && pods.some(isPredecessor)
 }

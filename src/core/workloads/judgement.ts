@@ -2,7 +2,7 @@
 
 import { podName } from '../model/pods.js'
 import { sayReasons } from '../text/lists.js'
-import { holdsOnlyRoom, isSoundRestart, onlyOthersRun } from './blame.js'
+import { isSoundRestart, onlyOthersRun } from './blame.js'
 import type { Cause, Gap } from './causes.js'
 import type { Count } from './count.js'
 import { type Guards, limitOf } from './limit.js'
@@ -35,7 +35,6 @@ const NAMED_PODS = 3
 export const NEW_TEMPLATE = 'Its pod template has changed meanwhile; if the new version is the cause, roll it back'
 const RESTARTED =
   'After a restart, its new pods fail only on changed nodes; check those nodes, and its image and settings'
-const ONLY_ROOM = 'A new version holds the only room for an evicted pod; if that version is the cause, roll it back'
 const STUCK_UPDATE = 'Its update is stuck, and each node that restarts would get the failing version; roll it back'
 const ANY_CAUSE =
   'The change may not be the cause, but a changed node can break pods elsewhere, for example through DNS'
@@ -100,7 +99,6 @@ function sayOtherCause(count: Count): string | false {
   const { workload, available, past, around } = count
   const failingNew = gapsWith(count, 'blamed').flatMap(({ pod }) => (pod && onlyOthersRun(available, pod) ? pod : []))
   if (failingNew.some((pod) => isOnChanged(pod, around) && isSoundRestart(pod, count))) return RESTARTED
-  if (failingNew.some((pod) => holdsOnlyRoom(pod, count))) return ONLY_ROOM
   const isUpdated = past.evicted !== undefined && past.evicted.revision !== workload.revision
   if (isUpdated || failingNew.length > 0) return NEW_TEMPLATE
   const failsOnUnchanged = gapsWith(count, 'foreign').some(({ pod }) => pod && isOnUnchanged(pod, around))
