@@ -157,9 +157,9 @@ function countWithout(claims: ClaimsByNode, { before, workload, pods, nodes, due
 /** Old damage may be only seconds old. Or it has healed unseen, and hides a pod that starts, or that a drain has evicted. */
 function healingGaps(count: Count, claims: ClaimsByNode, { before, due, nowMs }: PaceFacts): Gap[] {
   const hasOthers = [...claims].some(([name, pods]) => name !== due[0]?.nodeName && pods.length > 0)
-  const mayBeEvicted = ({ pod, cause }: Gap): boolean =>
+  const mayBeEvicted = ({ pod }: Gap): boolean =>
     pod === null
-      ? hasOthers || (cause === 'starting' && claims.size > 0)
+      ? hasOthers || hasEvicted(claims, due)
       : hasOthers && pod.nodeName === null && isCreatedSince(pod, before.atMs, nowMs)
   const mayHeal = ({ pod }: Gap): boolean => pod !== null && mayRecoverSoon(pod, count.around)
   const gaps = count.oldGaps.filter((gap) => mayHeal(gap) || mayBeEvicted(gap))
@@ -170,14 +170,18 @@ function healingGaps(count: Count, claims: ClaimsByNode, { before, due, nowMs }:
 function patienceSeconds({ pod, cause }: Gap, isOld: boolean, claims: ClaimsByNode, facts: PaceFacts): number {
   const atMost = (seconds: number): number => Math.min(seconds, facts.limitSeconds / 3)
   const node = facts.due[0]?.nodeName ?? ''
-  const hasEvicted = (claims.get(node)?.length ?? 0) > facts.due.filter((one) => isClaimed(one, claims)).length
   // A pod that another drain has evicted returns with the node of that drain.
-  const followsOthers = !hasEvicted && [...claims.keys()].some((name) => name !== node)
+  const followsOthers = !hasEvicted(claims, facts.due) && [...claims.keys()].some((name) => name !== node)
   if (facts.awaitsUndo && pod !== null && !isStarting(pod, timingOf(facts.policy)) && cause !== 'needsNode') return 0
   if (cause === 'foreign' || cause === 'deadNode' || isOld) return atMost(facts.policy.timeoutSeconds)
   if (followsOthers || pod?.terminating) return Number.POSITIVE_INFINITY
   if (cause === 'needsNode') return atMost(SCHEDULER_SECONDS)
   return pod === null && isOfOperator(facts.before.id) ? atMost(OPERATOR_SECONDS) : Number.POSITIVE_INFINITY
+}
+
+/** True if this drain has claimed a pod that is no longer due. */
+function hasEvicted(claims: ClaimsByNode, due: readonly PodRecord[]): boolean {
+  return (claims.get(due[0]?.nodeName ?? '')?.length ?? 0) > due.filter((pod) => isClaimed(pod, claims)).length
 }
 
 /** A workload that has healed or grown since its choice must keep these pods, too. */

@@ -36,6 +36,12 @@ it.each<[string, Partial<DeploymentRecord>, PodRecord[], string | null]>([
     [podOf('web-abc', { ready: false, whyNotReady: 'Unschedulable' })],
     'Unschedulable',
   ],
+  [
+    'the successor is in a crash loop',
+    {},
+    [podOf('web-abc', { crash: { count: 3, ranSeconds: 1, upSeconds: 0 } })],
+    'keeps crashing',
+  ],
   ['the successor is not available yet', { availableReplicas: 0 }, [podOf('web-abc')], 'minReadySeconds'],
 ])('decides whether a detached pod may go: %s', (_, changes, pods, why) => {
   expect(successorOf(OLD, { ...WEB, ...changes }, [OLD, ...pods])).toMatchObject(

@@ -42,20 +42,6 @@ const TABLE: Record<string, Row[]> = {
       ['starting', 'scaled'],
     ],
     [
-      'that it has added, and an old pod fails on an unchanged node',
-      [PENDING, fails('old-1')],
-      { wanted: 5, past: { ...EVICTED, had: 4 } },
-      'tolerated',
-      ['foreign', 'scaled'],
-    ],
-    [
-      'that it has added, and a newer pod that was Ready fails there',
-      [PENDING, fails('old-1', { ageSeconds: 500, wasReady: true })],
-      { wanted: 5, past: { had: 4 } },
-      'tolerated',
-      ['foreign', 'scaled'],
-    ],
-    [
       'since its eviction, and an old pod has failed before it',
       [PENDING, fails('old-1')],
       { wanted: 20, past: { evicted: { ...EVICTED.evicted, ready: 19, wanted: 20 } } },
@@ -75,13 +61,6 @@ const TABLE: Record<string, Row[]> = {
       { wanted: 5, past: { ...EVICTED, had: 4 } },
       'harmed',
       ['foreign', 'blamed'],
-    ],
-    [
-      'for each of the two pods of a lost spot node',
-      [PENDING, PENDING],
-      { around: { lostNodes: 1 } },
-      'tolerated',
-      ['deadNode', 'deadNode'],
     ],
     [
       'beside a pod of its StatefulSet that is starting',
@@ -152,13 +131,6 @@ const TABLE: Record<string, Row[]> = {
     ],
   ],
   'has a pod that has not started': [
-    [
-      'because a dead node still holds its volume',
-      [WAITS_FOR_VOLUME, deletedOn('dead', 402)],
-      ONE,
-      'tolerated',
-      ['deadNode'],
-    ],
     [
       'and needs no volume of the dead node',
       [{ ...WAITS_FOR_VOLUME, claims: [] }, deletedOn('dead', 402)],

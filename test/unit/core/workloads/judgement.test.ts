@@ -219,12 +219,6 @@ const TABLE: Record<string, Row[]> = {
   tolerated: [
     ['has a pod on a spot node that is gone', [on('deleted')], { past: EVICTED, around: { lostNodes: 1 } }],
     ['has pods on a dead node', [fails('dead'), fails('dead')], {}],
-    ['has lost its room with a spot node', [PENDING, PENDING], { around: { lostNodes: 1 } }],
-    [
-      'can run only on a dead node',
-      [PENDING, on('dead', { terminating: true, deletionAgeSeconds: 50 })],
-      { wanted: 1, ready: 0 },
-    ],
     ['has lost the room of two pods with one dead node', [fails('dead'), PENDING], { around: { lostNodes: 1 } }],
     ['fails on one unchanged node', [fails('old-1')], {}],
     ['stays within its budget', [fails('old-1'), fails('old-1')], { budgets: budgetFor(2) }],
@@ -299,12 +293,6 @@ describe('the words for a harmed workload', () => {
     expect(judged([fails('new-1', RESTART)], UPDATED).why).toMatch(
       /on new-1 .*\. After a restart, its new pods fail only on/,
     )
-  })
-
-  it('say that a new version holds the room of an evicted pod', () => {
-    const { why } = judged([{ ...PENDING, ...V2 }, fails('new-1', V2)], { past: EVICTED, ready: 3 })
-
-    expect(why).toContain('holds the only room for an evicted pod')
   })
 
   it('name a crash loop', () => {

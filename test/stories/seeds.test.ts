@@ -1,0 +1,52 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+import { storyOf } from './draw.js'
+import { Figures } from './figures.js'
+import { STATED_LIMITS } from './judge/stated-limits.js'
+import { Player } from './player.js'
+
+const [SEED, COUNT] = [1, 800]
+/** Lower a count if a change improves it. A change that raises one must show a greater gain on more stories. */
+const MOST = {
+  unexplained: 0,
+  damage: 0,
+  blocked_needlessly: 0,
+  false_done: 2,
+  needless_stops: 30,
+  limits_broken: 5,
+  unnamed_outages: 1,
+}
+
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
+
+it(`has no more wrong ends in ${COUNT} stories`, { timeout: 1_800_000 }, async () => {
+  const { counts, reports } = await new Figures().play(SEED, COUNT, 2)
+
+  expect(counts.bad_changes).toBeGreaterThan(COUNT / 4)
+  for (const [name, most] of Object.entries(MOST)) {
+    const stories = reports.filter(({ figures }) => figures.includes(name)).map(({ text }) => text)
+    expect.soft(counts[name], [name, ...stories].join('\n\n')).toBeLessThanOrEqual(most)
+  }
+})
+
+it('repeats each story exactly, whatever its thread has played before', async () => {
+  const playAll = async (numbers: number[]) => {
+    const [player, played] = [new Player(), new Map()]
+    for (const number of numbers) played.set(number, await player.play(storyOf(SEED, number)))
+    await player.close()
+    return played
+  }
+  const numbers = Array.from({ length: 20 }, (_, at) => at + 1)
+
+  expect(await playAll(numbers.toReversed())).toEqual(await playAll(numbers))
+})
+
+it.each(Object.entries(STATED_LIMITS))('finds the cause "%s" in the manual', (_, words) => {
+  expect(read('../../docs/drain.md')).toContain(words)
+})
+
+it.each(['judge', 'world'])('keeps the rules of the product out of the %s', (folder) => {
+  const files = readdirSync(new URL(folder, import.meta.url))
+
+  expect(files.filter((file) => read(`${folder}/${file}`).includes('/src/'))).toEqual([])
+})
