@@ -6,7 +6,8 @@ import { byName } from '../../../src/core/cluster/order.js'
 import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { RECORDED_RELEASE, releasesFrom } from '../releases.js'
 import { startWorkerOf } from '../upgrade-bed.js'
-import { KNOWN_DIFFERENCES } from './known-differences.js'
+import { comparable } from './comparable.js'
+import { CHANGED_AFTER } from './known-differences.js'
 
 /**
  * Compares answers with those of the releases. During `npm run record-release`, asks a worker of that release instead,
@@ -48,10 +49,10 @@ export class RecordedAnswers {
     const found = JSON.parse(withoutChance(JSON.stringify(answer, inFixedOrder)))
     this.#found[question] = found
     for (const { release, answers, fields } of this.#recorded) {
-      const { questions = [], comparable, corrected } = KNOWN_DIFFERENCES[release] ?? {}
-      if (questions.some((pattern) => pattern.test(question))) continue
-      const { now, before } = JSON.parse(JSON.stringify({ now: found, before: answers[question] ?? null }, comparable))
-      expect.soft(withFields(now, fields, ''), `${release}: ${question}`).toEqual(corrected?.(before) ?? before)
+      const known = releasesFrom(release).flatMap((one) => CHANGED_AFTER[one] ?? [])
+      if (known.some(({ questions }) => questions?.some((pattern) => pattern.test(question)))) continue
+      const [now, before] = [found, answers[question]].map((one) => comparable(question, one, known))
+      expect.soft(withFields(now, fields, ''), `${release}: ${question}`).toEqual(before)
     }
   }
 }

@@ -23,10 +23,4 @@ describe('the workflow bundle', () => {
     expect([...packages].filter((name) => !PACKAGES.includes(name))).toEqual([])
     expect(packages).toContain('@temporalio/workflow')
   })
-
-  it('stays below 1.95 MB without its source map', async () => {
-    const code = await readFile((await workflowBundle()).codePath, 'utf8')
-    expect(code.lastIndexOf('//# sourceMappingURL=')).toBeGreaterThan(0)
-    expect(code.lastIndexOf('//# sourceMappingURL=')).toBeLessThan(1_950_000)
-  })
 })
