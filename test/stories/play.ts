@@ -1,7 +1,9 @@
 // Runs in the thread with the virtual clock. Tests use player.ts.
 
 import { ApplicationFailure } from '@temporalio/common'
+import { failedOf } from '../../src/api/failures.js'
 import type { RolloutResult } from '../../src/api/results.js'
+import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
@@ -11,13 +13,14 @@ import { resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
 import { asPayload, Execution, type StoryWorker } from './virtual/execution.js'
 import { CancellationScope } from './virtual/sdk.js'
 import { startWorker } from './worker/worker.js'
-import { type Controls, scheduleLife } from './world/life.js'
+import { type Controls, lifeBeforeSteps, scheduleLife } from './world/life.js'
 import { START_SECONDS, World } from './world/world.js'
 
 /** Damage from this long before the first rollout is old. */
 const OLD_SECONDS = 100
 /** In a longer pause, the kubelets report only at its ends. */
 const REPORTED_SECONDS = 900
+const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
 
 export function play(story: Story): Promise<Played> {
   resetClock(story.isExact === true)
@@ -29,11 +32,13 @@ export function play(story: Story): Promise<Played> {
 class User implements Controls {
   execution: Execution | undefined
   readonly #world: World
+  readonly #beforeStep: ReturnType<typeof lifeBeforeSteps>
   #worker: StoryWorker
 
   constructor(world: World) {
     this.#world = world
-    this.#worker = startWorker(world)
+    this.#beforeStep = lifeBeforeSteps(world, this)
+    this.#worker = this.#startWorker()
   }
 
   cancel(now: boolean): void {
@@ -42,7 +47,7 @@ class User implements Controls {
 
   loseWorker(): void {
     for (const lose of this.#worker.whenLost) lose()
-    this.#worker = startWorker(this.#world)
+    this.#worker = this.#startWorker()
   }
 
   async runAll(): Promise<Played> {
@@ -59,10 +64,40 @@ class User implements Controls {
       if (run.onlyAfter && run.onlyAfter !== (last?.type === 'done' ? 'done' : 'stop')) continue
       if (run.spec?.undo && world.changed.length === 0) continue
       if (last !== undefined) await this.#prepare(run)
-      ends.push(await this.#roll(run, before))
+      ends.push(await this.#roll(run.follows ? await this.#follow(run, last) : run, before))
       world.moments.emit(`run ${ends.length} ends`)
     }
     return { ends, timeline: world.timeline }
+  }
+
+  #startWorker(): StoryWorker {
+    const worker = startWorker(this.#world)
+    const activities = Object.entries(worker.activities).map(([name, act]) => [
+      name,
+      (...input: { occasion?: { kind: string } }[]) => {
+        const wait = this.#beforeStep(input[0]?.occasion?.kind === 'atEnd' ? 'the last check' : name)
+        return wait ? wait.then(() => act(...input)) : act(...input)
+      },
+    ])
+    return { ...worker, activities: Object.fromEntries(activities) }
+  }
+
+  /** Does what a remedy says, and returns the run with the fields that it names. */
+  async #follow(run: Run, last: End | undefined): Promise<Run> {
+    const remedy = last?.remedies.find(({ kind, command, spec }) => kind === run.follows && (command ?? spec))
+    if (remedy === undefined) throw new Error(`there is no remedy of the kind ${run.follows}: ${last?.said}`)
+    const [, verb, ...words] = remedy.command ?? []
+    this.#world.trace(`* the user follows the advice: ${remedy.text}`)
+    if (verb === 'undo') return { ...run, spec: { ...run.spec, undo: true } }
+    if (verb === 'uncordon') for (const name of words) await this.#world.machine(name).setCordon(false)
+    else if (verb === 'accept') await this.#accept(words[1])
+    else if (verb !== undefined) throw new Error(`stories cannot run ${remedy.command?.join(' ')}`)
+    return { ...run, spec: { ...run.spec, ...remedy.spec } }
+  }
+
+  async #accept(id: string | undefined): Promise<void> {
+    this.execution = new Execution(() => this.#worker, this.#world.trace)
+    await CancellationScope.nonCancellable(() => acceptFailure({ spec: TARGET, id, by: 'ops', reason: 'as advised' }))
   }
 
   async #prepare({ first, pause = 400 }: Run): Promise<void> {
@@ -85,7 +120,10 @@ class User implements Controls {
     witness.close()
     world.trace(`= ${told.type}: ${told.said}`)
     const counts = censusOf(world, before)
+    const stops = world.stops.splice(0)
     const state = {
+      stopped: stops.map(({ name }) => name),
+      cordonedAtStops: stops.map(({ cordoned }) => cordoned),
       changed: world.changed,
       cordoned: world.cordoned,
       ready: Object.fromEntries(counts.map(({ app }) => [app.name, app.ready])),
@@ -96,17 +134,18 @@ class User implements Controls {
     return { ...told, ...state, ...(await judge({ ...told, world, run, counts, witness })) }
   }
 
-  async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'result'>> {
+  async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'result' | 'remedies'>> {
     const execution = new Execution(() => this.#worker, this.#world.trace)
     const plan = () => execution.send('plan') as End['plan']
     this.execution = execution
     try {
       const result = asPayload(await CancellationScope.nonCancellable(() => currentRollout(asPayload(spec))))
-      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), result }
+      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), result, remedies: [] }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       const result = asPayload(error.details?.[0] as RolloutResult | undefined)
-      return { type: error.type ?? '', said: error.message, plan: plan(), result }
+      const { remedies = [] } = failedOf(error, 'the rollout')
+      return { type: error.type ?? '', said: error.message, plan: plan(), result, remedies }
     } finally {
       this.execution = undefined
     }
@@ -115,6 +154,5 @@ class User implements Controls {
 
 function specOf({ atOnce = 1, spec }: Story, run: Run): object {
   const worker = { offering: 'large', maxUnavailable: atOnce, select: { labels: { pool: 'worker' } } }
-  const target = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
-  return { ...target, rollout: true, pools: { worker }, ...spec, ...run.spec }
+  return { ...TARGET, rollout: true, pools: { worker }, ...spec, ...run.spec }
 }

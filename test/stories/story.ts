@@ -1,7 +1,8 @@
 // A story is plain data. All times are seconds.
 
-import type { PlanReport } from '../../src/api/activities.js'
+import type { Activities, PlanReport } from '../../src/api/activities.js'
 import type { RolloutResult } from '../../src/api/results.js'
+import type { Remedy } from '../../src/core/findings/remedy.js'
 
 export interface Story {
   /** The worker nodes w-1, w-2 and so on. Default: 3. */
@@ -34,6 +35,11 @@ export interface App {
   readonly on?: readonly string[] | undefined
   /** The only node that can run it, as with a local volume. */
   readonly pinnedTo?: string | undefined
+  /** Its node affinity: required, and preferred. */
+  readonly onlyOn?: readonly string[]
+  readonly prefers?: string
+  /** No two of its pods may share a node. */
+  readonly apart?: true
   /** The access mode of its claim. Only for a single replica. */
   readonly volume?: 'ReadWriteOnce' | 'ReadWriteMany' | undefined
   /** From the start of its container until it is Ready. Default: 5. */
@@ -79,13 +85,22 @@ export interface LifeEvent {
     | 'cancel'
     | 'cancel now'
     | 'worker dies'
+    // The app, or the fault of the change, does not exist before this event.
+    | 'create'
+    | 'change turns bad'
+    | 'delete'
+    | 'delete pods'
+    | 'cordon'
   /** Default: the first app. */
   readonly app?: string | undefined
   /** Default: the start of the first rollout. */
   readonly after?: Moment
+  /** Instead of `after`: the first or `nth` call of this activity, which waits until its events have shown. */
+  readonly before?: keyof Activities | 'the last check'
+  readonly nth?: number
   /** The time since that moment. Old damage has a negative one, down to -2000. */
   readonly at?: number
-  /** Makes a deploy or a restart a bad one. Default for the other faults: unready. */
+  /** Makes a new app, a deploy or a restart a bad one. Default for the other faults: unready. */
   readonly symptom?: Symptom | undefined
   /** The node of the pod or place, or the one that dies. The node `spot` is outside the pool. */
   readonly on?: string | undefined
@@ -99,6 +114,8 @@ export interface Run {
   readonly onlyAfter?: 'done' | 'stop'
   /** What the operator does about the bad change before the pause. */
   readonly first?: 'repair' | 'restart' | undefined
+  /** After the pause, the operator does what this remedy of the last stop says. */
+  readonly follows?: Remedy['kind']
   /** Default: 400. */
   readonly pause?: number | undefined
   readonly spec?: { readonly undo?: true; readonly limit?: number; readonly [field: string]: unknown }
@@ -132,6 +149,10 @@ export interface End {
   readonly hasMetPod: boolean
   readonly changed: readonly string[]
   readonly cordoned: readonly string[]
+  /** The machines that this rollout has stopped, in their order, and how many nodes were cordoned each time. */
+  readonly stopped: readonly string[]
+  readonly cordonedAtStops: readonly number[]
+  readonly remedies: readonly Remedy[]
   /** By app, the Ready pods at the end, and their lowest number during the rollout. */
   readonly ready: Readonly<Record<string, number>>
   readonly fewest: Readonly<Record<string, number>>

@@ -29,45 +29,6 @@ describeRollout('the pace of a pool', BED, (bed) => {
     for (const name of namesOf(nodes)) await ops.workload('Deployment', `app-${name}`, 1)
   }
 
-  it('CKS-32 begins with two single nodes, and then speeds up to the limit of this rollout', async () => {
-    await startWithPods(9)
-    const counts = countAtStops(9)
-
-    expect(await ops.run({ ...SLOW, overrideMaxUnavailable: 3 }), ops.said).toBe('done')
-
-    expect([counts.slice(0, 3), Math.max(...counts), ops.large()]).toEqual([[1, 1, 2], 3, 9])
-  })
-
-  it('CKS-32 lets a change that breaks one of the applications reach one machine, also in a retry', async () => {
-    await startWithPods(6)
-    await ops.workload('Deployment', 'good', 1, { preferred: 'w-1' })
-    await ops.workload('Deployment', 'web', 1, { preferred: 'w-2' })
-    await ops.workload('Deployment', 'other', 6)
-    const repair = makeChangeBad(bed, hasOffering('large'), { failingApps: ['web'] })
-    bed.expiresAt = /^awaitWorkloads.*web.*is not Ready/
-    // Both drains leave only one node to go to.
-    const others = (taints: object[]) =>
-      Promise.all(
-        namesOf(6)
-          .slice(2)
-          .map((name) => ops.api.ok('PATCH', `/api/v1/nodes/${name}`, { spec: { taints } })),
-      )
-    await others([{ key: 'full', effect: 'PreferNoSchedule' }])
-
-    expect([await ops.run(SLOW), await ops.run(SLOW), ops.stops()], ops.said).toEqual([
-      'WorkloadsUnhealthy',
-      'WorkloadsUnhealthy',
-      ['w-1'],
-    ])
-
-    repair()
-    bed.expiresAt = null
-    const counts = countAtStops(6)
-    // Otherwise, `other` could hold each node back until the one before it has ended.
-    const unhindered = { ...SLOW, workloads: { maxUnavailable: '100%' } }
-    expect([await ops.run(unhindered), counts[0], Math.max(...counts) > 1], ops.said).toEqual(['done', 1, true])
-  })
-
   it('CKS-32 lets a change that breaks its node reach one machine', async () => {
     await startWithPods(5)
     makeChangeBad(bed, hasOffering('large'), { neverReady: true })
@@ -87,15 +48,6 @@ describeRollout('the pace of a pool', BED, (bed) => {
     const spec = { ...REBOOT, slowStart: true, overrideMaxUnavailable: 4, workloads: { maxUnavailable: '100%' } }
 
     expect([await ops.run(spec), counts], ops.said).toEqual(['done', [1, 1, 1, 1, 1]])
-  })
-
-  it('stays within a stage, and keeps its speed after it', async () => {
-    await startWithPods(6)
-    const counts = countAtStops(6)
-
-    expect(await ops.run({ ...SLOW, stages: [{ nodes: 3 }] }), ops.said).toBe('done')
-
-    expect(counts.slice(0, 4)).toEqual([1, 1, 1, 3])
   })
 
   it('CKS-32 adds only one new machine until it has run pods', async () => {

@@ -1,98 +1,36 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
-import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
-import { follow, remedyOf } from '../../support/open-change/remedies.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
-import { podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { place } from '../../support/rollout/placed-pods.js'
-import { clientOf, expireAtFault, hasCrashedAgain, isFailing } from '../../support/rollout/pod-faults.js'
+import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.js'
 import { beforeNth } from '../../support/rollout/workloads.js'
-import { waitUntil } from '../../support/wait.js'
+import { variants } from '../../support/run/variants.js'
 import { BED, Living, REBOOT, RESIZE } from './living.js'
 
 const CLASSES = '/apis/scheduling.k8s.io/v1/priorityclasses'
 
 describeRollout('the workloads of the whole cluster', BED, (bed) => {
   const ops = new Living(bed)
-  const untilCrashing = (app: string) =>
-    waitUntil(async () => (await podsOf(ops.api, app)).some(hasCrashedAgain), { for: `the crashes of ${app}` })
 
-  function failOnChangedNodes(app: string): void {
-    makeChangeBad(bed, hasOffering('large'), { failingApps: [app] })
-    expireAtFault(bed, app, hasCrashedAgain)
-  }
+  it.each([1, ...variants(2)])(
+    'stop a change if %i of as many worker nodes fall silent some time after the last control node',
+    async (workers) => {
+      await bed.startCluster({ control: 3, workers })
+      await bed.startWorker()
+      await ops.workload('Deployment', 'web', 1, { on: 'w-1' })
+      const cutOff = () => {
+        for (let at = 1; at <= workers; at++)
+          bed.cluster.kubelets.script(`w-${at}`, { neverReady: true, unreadyApps: ['web'] })
+      }
+      bed.beforeStep = async (step, job) => {
+        if (step !== 'awaitWorkloads' || Reflect.get(job, 'occasion').kind !== 'atEnd') return
+        bed.beforeStep = null
+        setTimeout(cutOff, 5_000)
+      }
 
-  /** Gives a new label to these nodes, and returns it. */
-  async function only(...nodes: string[]): Promise<Record<string, string>> {
-    const labels = { [nodes.join('.')]: 'true' }
-    for (const node of nodes) await patchNode(bed, node, { metadata: { labels } })
-    return labels
-  }
+      const end = await ops.run({ workloads: { timeout: '12s' }, pools: { control: { offering: 'large' } }, limit: 1 })
 
-  it.each([
-    ['none of the clients', ['w-3', 'w-4']],
-    ['one of the clients', ['w-1', 'w-3', 'w-4']],
-  ])('stop a change that cuts a database off, after noderoll has evicted %s', async (_, nodes) => {
-    await ops.start(4)
-    await ops.workload('StatefulSet', 'db', 1, { on: await only('w-1', 'w-2'), preferred: 'w-2' })
-    await ops.workload('Deployment', 'shop', nodes.length, { on: await only(...nodes), annotations: clientOf('db') })
-    // The age of a pod has whole seconds, and must show that the clients are older than the rollout.
-    await sleep(2_000)
-    makeChangeBad(bed, hasOffering('large'), { isCutOff: true })
-    expireAtFault(bed, 'db', ({ spec }) => spec.nodeName === 'w-1', 'shop')
-
-    await ops.run({ ...RESIZE, slowStart: true })
-
-    expect(ops.said).toMatch(/^WorkloadsUnhealthy.*shop/)
-    expect([await ops.ready('db'), await ops.ready('shop')]).toEqual([1, 0])
-    expect(ops.large()).toBeLessThanOrEqual(2)
-  })
-
-  it('stop a change if another client moves a pod to a changed node, where it fails', async () => {
-    await ops.start()
-    await place(bed, 'db', { kind: 'StatefulSet', on: ['w-3'], startMs: 0 })
-    failOnChangedNodes('db')
-    ops.atStopOf('w-2', () => ops.deletePods('db', 'w-3').then(() => untilCrashing('db')))
-
-    expect(await ops.run(RESIZE), ops.said).toBe('WorkloadsUnhealthy')
-  })
-
-  it('let no node begin while a pod fails on a changed node, although the next nodes have none of its pods', async () => {
-    await ops.start(6)
-    await place(bed, 'other', { on: ['w-2'], startMs: 0 })
-    await place(bed, 'web', { on: ['w-3', 'w-6'], startMs: 0 })
-    failOnChangedNodes('web')
-    ops.atStopOf('w-3', () => untilCrashing('web'))
-
-    expect([await ops.run(RESIZE), await ops.ready('web')], ops.said).toEqual(['WorkloadsUnhealthy', 1])
-    expect(ops.large()).toBeLessThanOrEqual(3)
-  })
-
-  it('include an application that arrives on the last node after its choice', async () => {
-    await ops.start(2)
-    failOnChangedNodes('web')
-    beforeNth(bed, 'preflightBatch', 2, () => ops.workload('Deployment', 'web', 1, { preferred: 'w-2' }))
-
-    expect(await ops.run(RESIZE), ops.said).toBe('WorkloadsUnhealthy')
-  })
-
-  it.each(['workloads.skip', 'accept'])(
-    'stop a good change in an unrelated outage, and %s continues it',
-    async (way) => {
-      await ops.start()
-      await ops.workload('Deployment', 'relay', 1, { on: 'w-3' })
-      await ops.workload('Deployment', 'mail', 1, { on: 'w-3', annotations: clientOf('relay') })
-      ops.atStopOf('w-1', () =>
-        ops.scale('Deployment', 'relay', 0).then(() => ops.untilStatus('Deployment', 'mail', 0)),
-      )
-      expireAtFault(bed, 'mail', isFailing)
-
-      expect(await ops.run(RESIZE), ops.said).toBe('WorkloadsUnhealthy')
-
-      const remedy = remedyOf(ops.last, way === 'accept' ? way : 'relax')
-      const advised = await follow(bed, remedy, { ...RESIZE, workloads: { timeout: '20s' } })
-      expect([await ops.run(advised), ops.large()], ops.said).toEqual(['done', 3])
+      expect(end, ops.said).toBe('WorkloadsUnhealthy')
     },
   )
 

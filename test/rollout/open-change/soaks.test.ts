@@ -1,16 +1,12 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
-import { offerings } from '../../support/open-change/bad-change.js'
 import { NO_ERRORS, reading, startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
-import { outcomeOf, rollRepeatedly, rollSkipping, sayEnd } from '../../support/open-change/ends.js'
-import { labelNodes } from '../../support/rollout/batch-nodes.js'
-import { runWorkload } from '../../support/rollout/batch-pods.js'
+import { outcomeOf, rollSkipping, sayEnd } from '../../support/open-change/ends.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
 import { makeNotReady } from '../../support/rollout/story-world.js'
-import { beforeNth, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { beforeNth } from '../../support/rollout/workloads.js'
 import { timelineOf, untilHold } from '../../support/steering/holds.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -65,32 +61,6 @@ describeRollout('a soak that has not passed', { keepsWorker: true }, (bed) => {
     expect(sayEnd(end)).toMatch(/^done/)
     expect([...timesOf('stopMachine'), ...timesOf('release')].map(hoursUntil)).toEqual(Array(workers).fill(1))
     expect(stopped(bed)).toHaveLength(workers)
-  })
-
-  it('gets no second canary while a pod still fails on the first', async () => {
-    const { api } = bed.kube
-    await bed.startCluster({ workers: 4 })
-    await bed.startWorker()
-    await labelNodes(bed, ['w-1', 'w-4'], { web: 'yes' })
-    beforeNth(bed, 'checkSoak', 1, async () => {
-      await runWorkload(api, 'Deployment', 'web', { on: { web: 'yes' }, replicas: 2, apart: true })
-      await untilReadyReplicas(api, 'web', 2)
-      // The times of a pod have whole seconds, and must show that it has failed after the baseline.
-      await sleep(3_000)
-      await setReady(api, 'web', false, 'w-1')
-      await untilReadyReplicas(api, 'web', 1)
-    })
-    const spec = { pools, stages: [{ nodes: 1, soak: '4s' }], checkInterval: '1s' }
-
-    const outcomes = await rollRepeatedly(bed, bed.spec({ ...spec, workloads: { timeout: '2s' } }), 2)
-
-    expect(outcomes).toEqual(['SoakFailed', expect.stringMatching(/SoakFailed|WorkloadsUnhealthy/)])
-    expect(offerings(bed)).toEqual(['large', 'small', 'small', 'small'])
-
-    await setReady(api, 'web', true)
-
-    expect(sayEnd(await bed.roll(spec))).toMatch(/^done/)
-    expect(offerings(bed)).not.toContain('small')
   })
 
   // After a hold with skipped time, the new Node looks older than the choice of its predecessor, as after a long pause.

@@ -6,14 +6,7 @@ import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { readyAfter } from '../../support/rollout/placed-pods.js'
-import {
-  beforeNth,
-  DEPLOYMENTS,
-  NEVER_READY,
-  runSlowDeployment,
-  serving,
-  setReady,
-} from '../../support/rollout/workloads.js'
+import { DEPLOYMENTS, NEVER_READY, runSlowDeployment, serving, setReady } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
 
 const RESIZE = { pools: { worker: { offering: 'large' } } }
@@ -68,41 +61,6 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
     await api.ok('PATCH', `${PODS}/finished/status`, { status: { phase: 'Succeeded' } })
 
     expect(await bed.roll(RESIZE)).toMatchObject(DONE)
-  })
-
-  it('with workloads that are scaled up, scaled down, updated and deleted meanwhile', async () => {
-    const { api } = bed.kube
-    await start(2)
-    for (const app of ['up', 'down', 'updated', 'deleted'])
-      await runWorkload(api, 'Deployment', app, { on: {}, replicas: 2, apart: app === 'up' })
-    beforeNth(bed, 'stopMachine', 1, async () => {
-      await api.ok('PATCH', `${DEPLOYMENTS}/up`, { spec: { replicas: 5 } })
-      await api.ok('PATCH', `${DEPLOYMENTS}/down`, { spec: { replicas: 1 } })
-      await api.ok('PATCH', `${DEPLOYMENTS}/updated`, {
-        spec: { template: { metadata: { labels: { version: '2' } } } },
-      })
-      await api.ok('DELETE', `${DEPLOYMENTS}/deleted`)
-    })
-
-    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
-  })
-
-  it('with a pod that can run only on its own node', async () => {
-    await start(2)
-    await runWorkload(bed.kube.api, 'StatefulSet', 'db', { on: 'w-2' })
-
-    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
-
-    expect(await serving(bed.kube.api, 'db')).toHaveLength(1)
-  })
-
-  it('with pods that have no room until their node returns', async () => {
-    await start(2)
-    await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {}, replicas: 2, apart: true })
-
-    expect(await bed.roll(RESIZE)).toMatchObject(DONE)
-
-    expect(await serving(bed.kube.api, 'web')).toHaveLength(2)
   })
 
   it.each(['a budget of zero', 'a webhook'])('with an operator that moves its pod itself, behind %s', async (guard) => {

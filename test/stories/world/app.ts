@@ -7,6 +7,7 @@ import { type RunningPod, timestamp } from './kubelets.js'
 import type { World } from './world.js'
 
 const ONE_PLACE = { requests: { cpu: '1' } }
+const HOST = 'kubernetes.io/hostname'
 const UPDATE_MS = 200
 
 /** One workload of a story, and what its team can do to it. */
@@ -21,6 +22,8 @@ export class RunningApp {
   outage: Symptom | undefined
   /** It fails on this node. In a StatefulSet, the last pod fails instead, as with a broken volume. */
   place: { readonly on: string | undefined; readonly symptom: Symptom } | undefined
+  /** True before the event `create`, and after `delete`. */
+  isAbsent = false
   readonly #world: World
 
   constructor(world: World, given: App) {
@@ -32,6 +35,7 @@ export class RunningApp {
   }
 
   get replicas(): number {
+    if (this.isAbsent) return 0
     return this.kind === 'DaemonSet' ? this.#world.machines.size : (this.sizes.at(-1) ?? 0)
   }
 
@@ -49,7 +53,9 @@ export class RunningApp {
     return this.pods.filter(({ isServing }) => isServing).length
   }
 
-  async create(): Promise<void> {
+  async create(symptom?: Symptom): Promise<void> {
+    this.isAbsent = false
+    this.versions[0] = symptom
     const { name, kind, replicas, given } = this
     const { api } = this.#world
     if (kind === 'CloudNativePG') {
@@ -62,6 +68,11 @@ export class RunningApp {
     const spec = { selector, template, ...(kind !== 'DaemonSet' && { replicas }) }
     await api.call('POST', this.#path, { metadata: { name }, spec })
     if (given.budget) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, maxUnavailable: 1 } })
+  }
+
+  async delete(): Promise<void> {
+    this.isAbsent = true
+    await this.#world.api.call('DELETE', `${this.#path}/${this.name}`)
   }
 
   scale(by: number): void {
@@ -104,7 +115,8 @@ export class RunningApp {
     const resources = this.kind === 'DaemonSet' ? {} : ONE_PLACE
     return {
       containers: [{ name, image: name, resources, readinessProbe: { tcpSocket: { port: 80 } } }],
-      nodeSelector: pinnedTo && { 'kubernetes.io/hostname': pinnedTo },
+      nodeSelector: pinnedTo && { [HOST]: pinnedTo },
+      affinity: affinityOf(this.given),
       priorityClassName: isCritical && 'system-node-critical',
       volumes: volume && (await networkVolume(this.#world.api, name, volume)),
     }
@@ -131,4 +143,17 @@ export class RunningApp {
 
 export function versionOf({ object }: RunningPod): number {
   return Number(object.metadata.labels?.version ?? 0)
+}
+
+function affinityOf({ name, onlyOn, prefers, apart }: App): object | undefined {
+  if (!(onlyOn || prefers || apart)) return undefined
+  const among = (values: readonly string[]) => ({ matchExpressions: [{ key: HOST, operator: 'In', values }] })
+  const siblings = { labelSelector: { matchLabels: { app: name } }, topologyKey: HOST }
+  return {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: onlyOn && { nodeSelectorTerms: [among(onlyOn)] },
+      preferredDuringSchedulingIgnoredDuringExecution: prefers && [{ weight: 100, preference: among([prefers]) }],
+    },
+    podAntiAffinity: apart && { requiredDuringSchedulingIgnoredDuringExecution: [siblings] },
+  }
 }

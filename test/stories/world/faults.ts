@@ -23,6 +23,10 @@ export class Faults {
     this.#bad = bad
   }
 
+  turnBad(): void {
+    this.#bad = this.#world.story.bad
+  }
+
   repair(): void {
     this.#bad = undefined
     this.hasChangeShown = false

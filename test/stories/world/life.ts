@@ -1,7 +1,7 @@
 // What teams, machines and operators do beside a rollout.
 
 import type { LifeEvent } from '../story.js'
-import { later, seconds, sleep } from '../virtual/clock.js'
+import { asWorld, later, seconds, sleep } from '../virtual/clock.js'
 import type { RunningApp } from './app.js'
 import type { RunningPod } from './kubelets.js'
 import { START_SECONDS, type World } from './world.js'
@@ -11,16 +11,15 @@ export interface Controls {
   loseWorker(): void
 }
 
+/** A new pod is Ready after this time, or has shown its fault. */
+const SHOWN_SECONDS = 10
 const FLAPS = { count: 12, downMs: 20_000, upMs: 100_000 }
 
 export function scheduleLife(world: World, controls: Controls): void {
   for (const event of world.story.life ?? []) {
-    const { what, app = '', after, at = 0 } = event
-    const begin = (): void => {
-      world.trace(`* ${what} ${app}`)
-      void happen(event, world, controls).then(() => world.kubelets.syncAll())
-      world.kubelets.syncAll()
-    }
+    const { after, before, at = 0 } = event
+    if (before !== undefined) continue
+    const begin = (): void => beginEvent(event, world, controls)
     if (after === undefined) later(begin, (START_SECONDS + at - seconds()) * 1000)
     const unsubscribe = world.moments.subscribe((moment) => {
       if (moment !== after) return
@@ -30,12 +29,41 @@ export function scheduleLife(world: World, controls: Controls): void {
   }
 }
 
+/** Returns a function to call before each step. It returns a wait if events come before that step. */
+export function lifeBeforeSteps(world: World, controls: Controls): (step: string) => Promise<void> | undefined {
+  const calls = new Map<string, number>()
+  return (step) => {
+    calls.set(step, (calls.get(step) ?? 0) + 1)
+    const due = world.story.life?.filter(({ before, nth = 1 }) => before === step && nth === calls.get(step)) ?? []
+    if (due.length === 0) return undefined
+    for (const event of due) asWorld(() => later(() => beginEvent(event, world, controls), (event.at ?? 0) * 1000))
+    return sleep((Math.max(...due.map(({ at = 0 }) => at)) + SHOWN_SECONDS) * 1000)
+  }
+}
+
+function beginEvent(event: LifeEvent, world: World, controls: Controls): void {
+  world.trace(`* ${event.what} ${event.app ?? ''}`)
+  void happen(event, world, controls).then(() => world.kubelets.syncAll())
+  world.kubelets.syncAll()
+}
+
 async function happen(event: LifeEvent, world: World, controls: Controls): Promise<void> {
   const { what, on, lasts, symptom = 'unready' } = event
   const app = world.app(event.app)
   const pod = podOf(app, event)
   const itsEnd = (): Promise<void> => new Promise((resolve) => lasts && later(resolve, lasts * 1000))
   switch (what) {
+    case 'create':
+      return app.create(event.symptom)
+    case 'delete':
+      return app.delete()
+    case 'delete pods':
+      for (const one of app.pods.filter(({ machine }) => machine.name === on)) one.delete()
+      return
+    case 'cordon':
+      return world.machine(on).setCordon(true)
+    case 'change turns bad':
+      return world.faults.turnBad()
     case 'deploy':
       return app.deploy(event.symptom)
     case 'restart':

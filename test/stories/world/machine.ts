@@ -18,6 +18,7 @@ export class Machine {
   power: 'running' | 'stopping' | 'stopped' | 'starting' = 'running'
   isUp = true
   isChanged = false
+  isCordonedByHand = false
   bootedAt = Number.NEGATIVE_INFINITY
   readonly #world: World
   #bootId = randomUUID()
@@ -45,8 +46,9 @@ export class Machine {
   }
 
   async stop(): Promise<void> {
-    const { kubelets, takenDown, moments } = this.#world
+    const { kubelets, takenDown, moments, stops, cordoned } = this.#world
     const serving = kubelets.on(this).filter(({ isServing }) => isServing)
+    stops.push({ name: this.name, cordoned: cordoned.length })
     this.power = 'stopping'
     this.fallSilent()
     for (const pod of serving) takenDown.emit(pod)
@@ -60,6 +62,11 @@ export class Machine {
     await sleep(POWER_MS)
     this.power = 'running'
     later(() => this.#boot(), BOOT_MS)
+  }
+
+  async setCordon(unschedulable: boolean): Promise<void> {
+    this.isCordonedByHand = unschedulable
+    await this.#world.api.call('PATCH', `/api/v1/nodes/${this.name}`, { spec: { unschedulable } })
   }
 
   fallSilent(): void {

@@ -29,6 +29,7 @@ export class World {
   readonly moments = new Changes<Moment>()
   /** Each Ready pod that noderoll has evicted, or stopped with its machine. */
   readonly takenDown = new Changes<RunningPod>()
+  readonly stops: { readonly name: string; readonly cordoned: number }[] = []
   readonly timeline: string[] = []
   readonly kubelets = new Kubelets(this)
   readonly faults: Faults
@@ -36,7 +37,7 @@ export class World {
 
   constructor(story: Story) {
     this.story = story
-    this.faults = new Faults(this, story.bad)
+    this.faults = new Faults(this, story.life?.some(({ what }) => what === 'change turns bad') ? undefined : story.bad)
     startControllers(this.registry, new Gate())
     bootstrap(this.registry, [])
     this.store.subscribe(noteChange)
@@ -52,7 +53,8 @@ export class World {
     const isPlaced = ({ given }: RunningApp): number => Number(Boolean(given.pinnedTo ?? given.on))
     for (const app of [...this.apps.values()].sort((a, b) => isPlaced(b) - isPlaced(a))) {
       await sleep(OPERATOR_MS + 1_000)
-      await app.create()
+      app.isAbsent = life.some((event) => event.what === 'create' && this.app(event.app) === app)
+      if (!app.isAbsent) await app.create()
     }
   }
 
@@ -79,8 +81,10 @@ export class World {
     return this.machines.get(name ?? '') ?? missing(`node ${name}`)
   }
 
+  /** The nodes that noderoll has cordoned. */
   get cordoned(): string[] {
-    return this.store.list(NODES).flatMap(({ metadata, spec }) => (spec.unschedulable ? metadata.name : []))
+    const all = this.store.list(NODES).flatMap(({ metadata, spec }) => (spec.unschedulable ? metadata.name : []))
+    return all.filter((name) => !this.machine(name).isCordonedByHand)
   }
 
   get changed(): string[] {

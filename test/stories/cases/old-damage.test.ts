@@ -1,0 +1,84 @@
+import { expect, it } from 'vitest'
+import { play } from '../case.js'
+import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.js'
+
+it('finishes with a critical DaemonSet that was broken before, and the plan names it', async () => {
+  const [end] = await play({
+    apps: [
+      { name: 'logs', kind: 'DaemonSet', isCritical: true },
+      { name: 'web', replicas: 3 },
+    ],
+    life: [{ what: 'create', symptom: 'unready', at: -1000 }],
+    spec: REBOOT,
+  })
+
+  expect(end).toMatchObject({ type: 'done', stopped: ALL, cordoned: [], ready: { logs: 0, web: 3 } })
+  expect(end?.plan?.findings).toContainEqual(
+    expect.objectContaining({ code: 'oldDamage', subject: 'DaemonSet default/logs' }),
+  )
+})
+
+it('passes a soak although the replica on the canary was broken before', async () => {
+  const ends = await play({
+    apps: [{ name: 'db', replicas: 3, apart: true }],
+    life: [{ what: 'broken place', on: 'w-1', symptom: 'crash', at: -1000 }],
+    spec: { ...CANARY, onSoakFailure: 'undo' },
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', stopped: ALL, ready: { db: 2 } }])
+})
+
+it('continues three weeks after a trial, although an application now crashes on each node', async () => {
+  const pause = 21 * 86_400
+  const [, end] = await play({
+    apps: [{ name: 'web', prefers: 'w-1' }],
+    life: [{ what: 'outage', symptom: 'crash', after: 'run 1 ends', at: pause - 600 }],
+    runs: [{ spec: { limit: 1 } }, { onlyAfter: 'done', pause }],
+  })
+
+  expect(end).toMatchObject({ type: 'done', changed: ALL, said: saying(/web has 0 of 1 pods Ready/) })
+})
+
+it('stops if a workload with an old broken pod grows, and its new pods crash on a changed node', async () => {
+  const ends = await play({
+    nodes: 2,
+    apps: [{ name: 'web', on: ['w-2', 'w-2'], prefers: 'w-1' }],
+    bad: { symptom: 'crash' },
+    life: [
+      { what: 'pod fails', symptom: 'crash', at: -1000 },
+      { what: 'scale', by: 2, before: 'the last check' },
+    ],
+    spec: { nodes: ['w-1'] },
+  })
+
+  expect(ends).toMatchObject([{ type: UNHEALTHY, said: saying(/web has 1 of 4 pods Ready.*on w-1/) }])
+})
+
+it.each([
+  ['is never Ready', {}, 'crash'],
+  ['is Ready when the change opens, and moves to a changed node', {}, 60],
+  ['belongs to a DaemonSet, and is Ready after the boot', { kind: 'DaemonSet', onlyOn: ['w-1'] }, 20],
+] as const)('finishes beside an older crash loop whose pod %s', async (_, leaky, symptom) => {
+  const ends = await play({
+    nodes: 2,
+    apps: [
+      { name: 'leaky', ...leaky },
+      { name: 'web', replicas: 2 },
+    ],
+    life: [{ what: 'create', symptom, at: -255 }],
+    spec: { slowStart: true },
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', changed: ['w-1', 'w-2'], ready: { web: 2 } }])
+})
+
+it('names the broken pod for which the budget of a blocked drain waits', async () => {
+  const [end] = await play({
+    nodes: 2,
+    apps: [{ name: 'web', replicas: 2, apart: true, budget: true }],
+    life: [{ what: 'broken place', on: 'w-2', at: -1000 }],
+  })
+
+  expect(end).toMatchObject({ type: 'DrainBlocked', said: saying(/budget default\/web waits because pod \S+ on w-2/) })
+  expect(end?.said).not.toContain('force')
+})

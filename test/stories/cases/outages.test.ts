@@ -1,0 +1,71 @@
+import { expect, it } from 'vitest'
+import { play } from '../case.js'
+import { ALL, CANARY, REBOOT, saying, UNHEALTHY } from './words.js'
+
+it('stops with all nodes in service if a critical DaemonSet begins to fail on all of them', async () => {
+  const ends = await play({
+    apps: [{ name: 'logs', kind: 'DaemonSet', isCritical: true }],
+    life: [{ what: 'outage', after: 'w-1 stops' }],
+    spec: REBOOT,
+  })
+
+  expect(ends).toMatchObject([
+    { type: UNHEALTHY, said: saying(/may not be the cause/), stopped: ['w-1'], cordoned: [] },
+  ])
+})
+
+it('stops in a soak if an application newly fails everywhere, and says so', async () => {
+  const ends = await play({
+    apps: [{ name: 'web', replicas: 3, apart: true }],
+    life: [{ what: 'outage', after: 'w-1 returns', at: 120 }],
+    spec: CANARY,
+  })
+
+  const said = saying(/0 of 3.*may not be the cause.*DNS/)
+  expect(ends).toMatchObject([{ type: 'SoakFailed', said, changed: ['w-1'], cordoned: [] }])
+})
+
+it.each(['relax', 'accept'] as const)('stops in an unrelated outage, and the remedy "%s" works', async (follows) => {
+  const ends = await play({
+    apps: [{ name: 'mail', pinnedTo: 'w-3' }],
+    life: [{ what: 'outage', after: 'w-1 stops' }],
+    runs: [{}, { follows }],
+  })
+
+  expect(ends).toMatchObject([{ type: UNHEALTHY }, { type: 'done', changed: ALL }])
+})
+
+it('finishes beside outages that overlap for longer than the time limit', async () => {
+  const [end] = await play({
+    nodes: 2,
+    apps: [
+      { name: 'a', pinnedTo: 'w-2' },
+      { name: 'b', pinnedTo: 'w-2' },
+    ],
+    life: [
+      { what: 'outage', app: 'a', after: 'w-1 returns', lasts: 390 },
+      { what: 'outage', app: 'b', after: 'w-1 returns', at: 330, lasts: 390 },
+    ],
+    spec: { limit: 1 },
+  })
+
+  expect(end).toMatchObject({ type: 'done', fewest: { a: 0, b: 0 }, ready: { a: 1, b: 1 } })
+})
+
+it.each([
+  ['none of the clients', ['w-3', 'w-4']],
+  ['one of the clients', ['w-1', 'w-3', 'w-4']],
+])('stops a change that cuts a database off, after noderoll has evicted %s', async (_, on) => {
+  const [end] = await play({
+    nodes: 4,
+    apps: [
+      { name: 'db', kind: 'StatefulSet', on: ['w-2'], onlyOn: ['w-1', 'w-2'] },
+      { name: 'shop', on, onlyOn: on, needs: 'db' },
+    ],
+    bad: { symptom: 'cut off' },
+    spec: { slowStart: true },
+  })
+
+  expect(end).toMatchObject({ type: UNHEALTHY, said: saying(/shop/), ready: { db: 1, shop: 0 } })
+  expect(end?.changed.length).toBeLessThanOrEqual(2)
+})
