@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { CRASHES, Living } from '../rollout/living/living.js'
 import { hasOffering, makeChangeBad } from '../support/open-change/bad-change.js'
 import { addBalancedService, isExcluded } from '../support/rollout/balanced-service.js'
+import { untilEstablished } from '../support/rollout/workloads.js'
 import { testedReleases } from './releases.js'
 import { beginAndKill, describeUpgrade, expectReleased, PATIENT, startWorkerOf } from './upgrade-bed.js'
 
@@ -59,8 +59,7 @@ describeUpgrade('a stored excuse of', 'f05d9523', (bed) => {
   it('still holds after the change of its node', async () => {
     await bed.startCluster({ workers: 3 })
     await ops.workload('DaemonSet', 'logs', 3)
-    // A pod that turns unready at once would count as starting.
-    await sleep(2_000)
+    await untilEstablished(ops.api, 'logs')
     bed.breaksOnPurpose('logs', 'its pod on w-2 fails before that node changes')
     ops.atStopOf('w-1', () => ops.crash('logs', 'w-2'))
     const old = await startWorkerOf(bed, 'f05d9523')

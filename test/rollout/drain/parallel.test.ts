@@ -6,7 +6,7 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { fewestAvailable, place, readyAfter } from '../../support/rollout/placed-pods.js'
 import { marksOf } from '../../support/rollout/rollout-bed.js'
 import { addOperatorPod, controller } from '../../support/rollout/tied-pods.js'
-import { serving, setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { serving, setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.js'
 import { variants } from '../../support/run/variants.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -50,8 +50,7 @@ describeRollout('two drains that share a workload without a budget', { keepsWork
       const { api } = bed.kube
       await start()
       await place(bed, 'web', { on: BOTH })
-      // A pod that turns unready at once would count as starting.
-      await sleep(2_000)
+      await untilEstablished(api, 'web')
       await setReady(api, 'web', false, 'w-2')
       await untilReadyReplicas(api, 'web', 1)
 

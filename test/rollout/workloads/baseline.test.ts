@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
 import { answer } from '../../support/proxy.js'
@@ -6,6 +5,7 @@ import { cordon } from '../../support/rollout/batch-nodes.js'
 import { PODS, podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { expireAtFault, isFailing } from '../../support/rollout/pod-faults.js'
+import { untilEstablished } from '../../support/rollout/workloads.js'
 import { BED, Living, RESIZE } from '../living/living.js'
 
 describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
@@ -68,8 +68,7 @@ describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
     bed.forgets = true
     await ops.start(2)
     await ops.workload('Deployment', 'web', 1, { on: 'w-2' })
-    // A pod that turns unready at once would count as starting.
-    await sleep(2_000)
+    await untilEstablished(ops.api, 'web')
     bed.beforeStep = async (step) => {
       const isReady = step === 'awaitWorkloads'
       if (ops.stops().length === 0 || !(isReady || step === 'chooseNodes')) return

@@ -1,5 +1,6 @@
 import type { KubeApi, KubeObject } from '../../../simulation/kube-api.js'
 import { isReady, type PodObject } from '../../../simulation/kubelets/pod-object.js'
+import { ROUNDING_SECONDS } from '../../../src/core/workloads/pod-health.js'
 import { waitUntil } from '../wait.js'
 import { PODS, podsOf, runWorkload, type WorkloadOptions } from './batch-pods.js'
 import type { RolloutBed } from './rollout-bed.js'
@@ -9,6 +10,13 @@ export const NEVER_READY = 'simulation.noderoll.io/never-ready'
 
 export async function serving(api: KubeApi, app: string): Promise<KubeObject[]> {
   return (await podsOf(api, app)).filter((pod) => !pod.metadata.deletionTimestamp && isReady(pod as PodObject))
+}
+
+/** Call it before you break a new pod. Kubernetes rounds its times, so a pod that fails at once counts as starting. */
+export async function untilEstablished(api: KubeApi, app: string): Promise<void> {
+  const isOld = ({ status }: KubeObject): boolean =>
+    Date.now() - Date.parse(status.startTime) >= (2 * ROUNDING_SECONDS + 1) * 1000
+  await waitUntil(async () => (await serving(api, app)).every(isOld), { for: `the pods of ${app} to have an age` })
 }
 
 /** Lets the existing pods of an app pass or fail their readiness probes. */
