@@ -65,3 +65,16 @@ it.each([
   expect(sayRemedies(remedies)).toMatch(expected)
   expect(sayRemedies(remedies)).not.toMatch(/fix the pods/i)
 })
+
+it.each([
+  ['criticalLast', 'later', false, 'end'],
+  ['criticalLast', undefined, true, 'keep'],
+  ['criticalLast', undefined, false, 'evict'],
+  ['together', 'later', false, 'evict'],
+  ['together', undefined, true, 'evict'],
+] as const)('only a tied pod is left (order: %s, second drain: %s, early: %s): %s', (by, tiedPods, isEarly, kind) => {
+  const left = sortPods([aPod()], DRAIN_POLICY, FACTS)
+  const ties = { tiedPods, isTied: () => true, goesLast: () => true }
+
+  expect(phaseOf(left, { ...ties, order: { by }, isEarly, mayWait: () => true }).kind).toBe(kind)
+})

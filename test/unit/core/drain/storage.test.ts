@@ -76,3 +76,13 @@ it.each<[string, Partial<PodRecord>, number, boolean]>([
     'If Helm or a GitOps tool manages it, change it there',
   )
 })
+
+it.each([
+  ['has no node', null, 'budgetNeedsNode'],
+  ['fails on its node', 'w-2', 'budgetUnhealthy'],
+])('what blocks the budget of a tied pod whose sibling %s', (_, nodeName, code) => {
+  const budget = { ...budgetOf('db', 3, 1), currentHealthy: 2, disruptionsAllowed: 0 }
+  const broken = [aPod({ nodeName, ready: false })]
+
+  expect(budgetObstacle({ budget, pods: [aPod()], tied: 1, broken })?.code).toBe(code)
+})
