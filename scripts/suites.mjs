@@ -12,17 +12,12 @@ export const VERSION = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8
 
 /** `npm test`: the main job with each provider that needs no root, the output of the CLI, and cheap tests. */
 export const QUICK = [
-  'test/rollout/change/cloudstack.test.ts',
-  'test/rollout/open-change/workloads.test.ts',
+  'test/rollout/change/cloudstack-resize.test.ts',
   'test/rollout/change/success.test.ts',
-  'test/rollout/change/azure-vm.test.ts',
+  'test/rollout/change/azure-vm-resize.test.ts',
   'test/rollout/replace/surge.test.ts',
-  'test/rollout/replace/in-place.test.ts',
   'test/rollout/jobs/reboot.test.ts',
   'test/rollout/jobs/undo.test.ts',
-  'test/rollout/drain/drain.test.ts',
-  'test/rollout/release/cancel.test.ts',
-  'test/rollout/steering/stages.test.ts',
   'test/cli/change-text.test.ts',
   'test/cli/help.test.ts',
   'test/cli/job-options.test.ts',

@@ -1,44 +1,14 @@
 import { expect, it } from 'vitest'
 import { AzureBed, D2, D4 } from '../../support/azure/azure-bed.js'
 import { GROUP } from '../../support/azure/stand-in.js'
-import { eventsOn, isCordoned, isReady, untilReadiness } from '../../support/rollout/batch-nodes.js'
+import { eventsOn, untilReadiness } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { marksOf } from '../../support/rollout/rollout-bed.js'
 import { storedSettings } from '../../support/rollout/story-world.js'
 
 const SLOW = { deallocateMs: 150, startMs: 150, updateMs: 100, diskMs: 50, bootMs: 50 }
 
 describeRollout('a rollout on Azure VMs', { keepsWorker: true }, (bed) => {
   const azure = new AzureBed(bed)
-
-  it('CKS-17, CKS-18 deallocates each VM once, changes its size, disk and placement group, and uncordons the rebooted node', async () => {
-    await azure.startCluster({
-      delays: SLOW,
-      prepare: (arm) => arm.addPlacementGroup({ resourceGroup: GROUP, name: 'ppg-a' }),
-    })
-    await bed.startWorker()
-    const boots = (await bed.nodes()).map(({ status }) => status.nodeInfo.bootID)
-
-    const end = await azure.roll({
-      pools: { worker: { offering: D4, rootDiskGiB: 128, affinityGroups: ['ppg-a'] } },
-    })
-
-    expect(end).toMatchObject({
-      kind: 'completed',
-      result: { outcome: 'done', state: 'Running', done: { names: ['w-1', 'w-2'] } },
-    })
-    expect(azure.acts(false)).toEqual(
-      ['w-1', 'w-2'].flatMap((name) =>
-        ['deallocate', 'updateVm', 'updateVm', 'updateDisk', 'start'].map((act) => `${act} ${name}`),
-      ),
-    )
-    for (const name of ['w-1', 'w-2']) {
-      const node = await bed.node(name)
-      expect(azure.arm.vm(name)).toMatchObject({ power: 'running', size: D4 })
-      expect(boots).not.toContain(node.status.nodeInfo.bootID)
-      expect([node.status.capacity.cpu, marksOf(node), isCordoned(node), isReady(node)]).toEqual(['4', [], false, true])
-    }
-  })
 
   it('B18, CKS-11 first rolls the VM that was shut down from its operating system, and deallocates it before the resize', async () => {
     await azure.startCluster({ delays: SLOW })
