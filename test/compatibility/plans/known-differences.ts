@@ -36,12 +36,12 @@ export const CHANGED_AFTER: Partial<Record<Release, Differences>> = {
   },
   e556e665: { codes: ['noJob'] },
   f05d9523: {
-    // The plan has one finding for a workload, and none for each of its pods.
-    codes: ['podWithoutRoom'],
     // The command after a trial takes all other nodes.
     comparable: (key, value) =>
       key === 'command' && Array.isArray(value)
         ? value.filter((word, at) => word !== '--limit' && value[at - 1] !== '--limit')
         : value,
   },
+  // A single pod is either down, or its budget blocks the drain. Other findings say so.
+  '1b2718d7': { codes: ['podWithoutRoom'] },
 }
