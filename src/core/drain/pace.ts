@@ -1,3 +1,4 @@
+import { isReplacedAtOnce } from '../workloads/workload.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import { podName } from '../model/pods.js'
@@ -159,7 +160,7 @@ function healingGaps(count: Count, claims: ClaimsByNode, { before, due, nowMs }:
   const hasOthers = [...claims].some(([name, pods]) => name !== due[0]?.nodeName && pods.length > 0)
   const mayBeEvicted = ({ pod }: Gap): boolean =>
     pod === null
-      ? hasOthers || hasEvicted(claims, due)
+      ? hasOthers || (hasEvicted(claims, due) && !isReplacedAtOnce(before.id))
       : hasOthers && pod.nodeName === null && isCreatedSince(pod, before.atMs, nowMs)
   const mayHeal = ({ pod }: Gap): boolean => pod !== null && mayRecoverSoon(pod, count.around)
   const gaps = count.oldGaps.filter((gap) => mayHeal(gap) || mayBeEvicted(gap))

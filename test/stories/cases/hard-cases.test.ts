@@ -80,6 +80,38 @@ it.each([
   expect(end?.plan?.findings?.some(({ code }) => code === 'shortWorkloadTimeout')).toBe(isSaid)
 })
 
+it.each<[string, Story]>([
+  [
+    'a pod crashes on a changed node while the last check ends',
+    {
+      nodes: 4,
+      apps: [{ name: 'agent', kind: 'DaemonSet', start: 15 }, { name: 'other', replicas: 2 }],
+      bad: { app: 'agent', symptom: 120, on: 'w-3' },
+      life: [{ what: 'deploy', at: 23 }],
+    },
+  ],
+  [
+    'a pod that is created in the last check never starts on a changed node',
+    {
+      apps: [{ name: 'web', replicas: 3 }],
+      bad: { symptom: 'stuck' },
+      life: [{ what: 'scale', after: 'w-1 returns', at: 10 }],
+      spec: { limit: 1 },
+    },
+  ],
+])('is not done if %s', async (_, story) => {
+  expect(await play(story)).toMatchObject([{ type: 'WorkloadsUnhealthy' }])
+})
+
+it('waits for the successor of a broken pod before it evicts a working one', async () => {
+  const ends = await play({
+    apps: [{ name: 'db', kind: 'StatefulSet', on: ['w-1', 'w-1', 'w-2'], stop: 5 }],
+    life: [{ what: 'pod fails', on: 'w-1', symptom: 'crash', lasts: 20, at: -50 }],
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', fewest: { db: 2 } }])
+})
+
 describe('an undo', () => {
   const runs = [{}, { spec: { undo: true } }] as const
 
