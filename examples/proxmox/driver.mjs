@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// A driver for Proxmox VE 8 and 9. It has not met a real Proxmox, so rehearse it first (docs/drivers.md).
+// The driver `proxmox`, for Proxmox VE 8 and 9. No real Proxmox has run it, so rehearse it first (docs/proxmox.md).
+// It is also the example for other drivers, so a copy must work without any other file.
 import { setMaxListeners } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { Agent, request as httpsRequest } from 'node:https'
@@ -15,11 +16,13 @@ import { json } from 'node:stream/consumers'
 const SHUTDOWN_SECONDS = 3600
 /** Shorter than noderoll's limit, so that the error can name the request. */
 const LIMIT_MS = 15_000
+const SET_TOKEN = 'set NODEROLL_PROGRAM_PVE_TOKEN to USER@REALM!NAME=SECRET (docs/proxmox.md)'
+const SET_CA = 'set NODEROLL_PROGRAM_PVE_CA to the path of a copy of /etc/pve/pve-root-ca.pem'
 
 /** @type {{ targets: string[], id?: string, change?: Change, operation?: string }} */
 const { targets, id, change, operation } = await json(process.stdin)
 const { NODEROLL_PROGRAM_PVE_TOKEN: token, NODEROLL_PROGRAM_PVE_CA: caFile } = process.env
-const agent = new Agent({ keepAlive: true, maxSockets: 8, ...(caFile && { ca: readFileSync(caFile) }) })
+const agent = new Agent({ keepAlive: true, maxSockets: 8 })
 const requests = new AbortController()
 setMaxListeners(0, requests.signal)
 setTimeout(() => requests.abort(), LIMIT_MS).unref()
@@ -35,11 +38,13 @@ requests.abort()
 
 /** @param {string} verb */
 async function answerTo(verb) {
-  const listed = await listVms()
+  agent.options.ca = readCa()
+  const guests = await listGuests()
+  const listed = guests.filter((guest) => isVm(guest) && (!id || id === `${guest.vmid}`))
   if (verb === 'describe') {
     const operationError = operation && (await errorOfTask(operation))
     const vms = (await Promise.all(listed.map(readVm))).filter(uuidOf)
-    return { machines: await Promise.all(vms.map(describe)), operationError }
+    return { machines: await Promise.all(vms.map((vm) => describe(vm, guests))), operationError }
   }
   const act = { stop, resize, start }[verb]
   if (!act || !id || listed.length === 0) throw failure('failed', `cannot ${verb} the VM ${id}; check its id and the right VM.Audit`)
@@ -50,15 +55,31 @@ async function answerTo(verb) {
   return { operation: await act(vm) }
 }
 
+function readCa() {
+  try {
+    return caFile ? readFileSync(caFile) : undefined
+  } catch ({ code }) {
+    throw failure('failed', `could not read the CA of Proxmox (${code}); ${SET_CA}`)
+  }
+}
+
 /** Uses the first target that answers. Each call lists again, because a migration changes the host of a VM. */
-async function listVms() {
-  if (!token) throw failure('failed', 'set NODEROLL_PROGRAM_PVE_TOKEN to USER@REALM!NAME=SECRET')
+async function listGuests() {
+  if (!/^\S+@\S+!\S+=\S+$/.test(token?.trim() ?? '')) throw failure('failed', `the token is missing or incomplete; ${SET_TOKEN}`)
   if (targets.length === 0 || !targets.every((url) => url.startsWith('https://') && URL.canParse(url)))
     throw failure('failed', 'targets must list the hosts of one cluster, such as https://pve1:8006')
   const asked = targets.map(async (url) => ({ url, all: await api('GET', '/cluster/resources', { type: 'vm' }, url) }))
   const { url, all } = await Promise.any(asked).catch(({ errors }) => Promise.reject(errors[0]))
   server = url
-  return all.filter(({ type, template, vmid }) => type === 'qemu' && !template && (!id || id === `${vmid}`))
+  if (all.some(isVm)) return all
+  const why = 'Proxmox hides VMs without the right VM.Audit, and a token with privilege separation (the default) needs its own rights'
+  const fix = 'Grant the rights to both user and token, or create a token with the pveum commands in docs/proxmox.md'
+  throw failure('failed', `the token sees no VM at ${url}. ${why}. ${fix}`)
+}
+
+/** @param {Fields} guest */
+function isVm({ type, template }) {
+  return type === 'qemu' && !template
 }
 
 /**
@@ -75,8 +96,11 @@ async function readVm({ vmid, node }) {
   return { vmid, node, path, status, config, tasks: tasks.filter(({ endtime }) => !endtime).map(({ type }) => type) }
 }
 
-/** @param {Vm} vm */
-async function describe(vm) {
+/**
+ * @param {Vm} vm
+ * @param {Fields[]} guests
+ */
+async function describe(vm, guests) {
   const { cpu, memoryMiB } = sizeOf(vm)
   return {
     id: `${vm.vmid}`,
@@ -86,8 +110,25 @@ async function describe(vm) {
     cpu,
     memoryMiB,
     rootDiskGiB: rootDiskOf(vm)?.sizeGiB,
-    ...(change && { refusals: await refusalsOf(vm), warnings: await warningsOf(vm) }),
+    ...(change && { refusals: await refusalsOf(vm), warnings: await warningsOf(vm), host: await hostOf(vm, guests) }),
   }
+}
+
+/**
+ * The token may not see all guests. So the used memory counts if it is more than that of the visible ones.
+ * @param {Vm} vm
+ * @param {Fields[]} guests VMs and containers
+ */
+async function hostOf({ node }, guests) {
+  const { maxmem, mem = 0 } = await readHost(node)
+  const running = guests.filter((guest) => guest.node === node && guest.status !== 'stopped')
+  const assigned = running.reduce((sum, guest) => sum + (guest.maxmem ?? 0), 0)
+  return maxmem ? { name: node, freeMemoryMiB: Math.floor((maxmem - Math.max(assigned, mem)) / 2 ** 20) } : null
+}
+
+/** @param {string} node */
+async function readHost(node) {
+  return (await api('GET', '/nodes')).find((one) => one.node === node)
 }
 
 /** @param {Vm} vm */
@@ -137,7 +178,7 @@ async function refusalsOf({ vmid, node, path, status, config: current }) {
   const config = await api('GET', `${path}/config`)
   const now = sizeOf({ config })
   const { cpu, spareCpus, sockets, memoryMiB } = { ...now, ...change }
-  const { maxcpu, maxmem } = (await api('GET', '/nodes')).find((one) => one.node === node)
+  const { maxcpu, maxmem } = await readHost(node)
   const isTuned = Object.keys(config).some((key) => /^(numa\d+|affinity)$/.test(key))
   const reasons = [
     !maxcpu && `runs on ${node}, whose size is unknown; give the token the right Sys.Audit`,
@@ -243,13 +284,15 @@ async function api(method, path, fields = {}, url = server) {
   const response = await new Promise((resolve, reject) => {
     httpsRequest(new URL(`/api2/json${path}${query}`, url), { method, headers, agent, signal: requests.signal }, resolve).on('error', reject).end(body)
   }).catch(({ message, code }) => {
-    if (/certificate/.test(message)) throw failure('failed', `${what}: ${message}; check NODEROLL_PROGRAM_PVE_CA`)
+    if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') throw failure('failed', `${what}: ${message}; use a name of the certificate as the target`)
+    if (/certificate/.test(message)) throw failure('failed', `${what}: ${message}; ${SET_CA}`)
     throw failure('unreachable', `${what} got no answer (${code})`)
   })
   const { statusCode, statusMessage } = response
   const content = await json(response).catch(() => null)
   if (statusCode === 200 && content) return content.data
   const message = `${what}: ${statusCode} ${[statusMessage, ...Object.values(content?.errors ?? {})].join(' ')}`
+  if (statusCode === 401) throw failure('failed', `${message}; the token is wrong or has expired, so ${SET_TOKEN}`)
   // Codes above 500 come from the proxy between the hosts. A read also fails while its VM moves.
   const isUnknown = statusCode === 200 || statusCode > 500 || (statusCode === 500 && method === 'GET')
   throw Object.assign(failure(isUnknown ? 'unreachable' : kindOf(message), message), { statusCode })

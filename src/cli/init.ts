@@ -25,6 +25,13 @@ export function addInit(program: Command): void {
     .addOption(
       new Option('--libvirt <uri...>', 'Find the VMs on these hypervisors, such as qemu:///system').conflicts('ssh'),
     )
+    .addOption(
+      new Option('--proxmox <url...>', 'Find the VMs on Proxmox, such as https://pve1:8006').conflicts([
+        'ssh',
+        'libvirt',
+        'program',
+      ]),
+    )
     .addOption(new Option('--program <path>', 'Find the VMs with your own driver').conflicts(['ssh', 'libvirt']))
     .option('--target <target...>', 'Pass these targets to your driver')
     .action((_, command: Command) => init(command.optsWithGlobals<InitOptions>()))

@@ -13,6 +13,7 @@ import { LAST_HELP } from './output/exit-codes.js'
 import { KnownSpec } from './output/known-spec.js'
 import { foldLines, terminalWidth } from './output/layout.js'
 import { addPlan } from './plan.js'
+import { addRehearse } from './rehearse.js'
 import { addRelease } from './release.js'
 import { addReport } from './report/command.js'
 import { addRun } from './run.js'
@@ -29,7 +30,7 @@ const COMMANDS: Readonly<Record<string, readonly ((program: Command) => void)[]>
   'See the state and the past:': [addStatus, addList, addReport],
   'Go on after a failure:': [addAccept, addRelease],
   'Run as a service:': [addWorker, addAgent],
-  'Other commands:': [addValidate, addSchema, addCompletion],
+  'Other commands:': [addValidate, addRehearse, addSchema, addCompletion],
 }
 
 /** These commands can reach hosts with a worker of their own. */

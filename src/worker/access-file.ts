@@ -5,7 +5,7 @@ import type { Access } from '../core/access/access.js'
 import { plainAddress } from '../core/access/address.js'
 import type { Problem } from '../core/model/problem.js'
 import { RECIPES } from '../core/model/task.js'
-import { LIBVIRT } from '../core/program/libvirt-uri.js'
+import { BUILT_IN_NAMES, isBuiltIn } from '../core/program/built-in-drivers.js'
 import { bytesOfFile } from '../files/bytes.js'
 import { asProblem, FileError } from '../files/file-error.js'
 import { readChecked } from '../files/read-document.js'
@@ -23,7 +23,7 @@ const isTask = (text: string): boolean => isAbsolute(text) || RECIPES.some((reci
 const task = z.string().refine(isTask, `must be ${RECIPES.join(', ')} or an absolute path`)
 const program = z
   .string()
-  .refine((text) => text === LIBVIRT || isAbsolute(text), `must be ${LIBVIRT} or an absolute path`)
+  .refine((text) => isBuiltIn(text) || isAbsolute(text), `must be ${BUILT_IN_NAMES} or an absolute path`)
 
 export const accessFile = z.strictObject({
   kubeconfigs: paths,

@@ -4,7 +4,7 @@ import { type Access, accessProblems, isListed, type Reference } from '../core/a
 import type { Problem } from '../core/model/problem.js'
 import type { KubernetesAccess, MachinesAccess } from '../core/model/spec.js'
 import { accessEntryOf, type Task } from '../core/model/task.js'
-import { LIBVIRT } from '../core/program/libvirt-uri.js'
+import { isBuiltIn } from '../core/program/built-in-drivers.js'
 import { PortError } from '../ports/errors.js'
 import { knownServers, ownKubeconfigs } from '../providers/kubernetes/kubeconfig/kubeconfig.js'
 
@@ -14,7 +14,7 @@ export function notAllowed(references: readonly Reference[], kubernetes: Kuberne
     ...access,
     kubeconfigs: [...ownKubeconfigs(), ...(access.kubeconfigs ?? [])].map(realPath),
     files: access.files?.map(realPath),
-    programs: access.programs?.map((program) => (program === LIBVIRT ? program : realPath(program))),
+    programs: access.programs?.map((program) => (isBuiltIn(program) ? program : realPath(program))),
   }
   const unlisted = references
     .filter((one) => !isListed(withPath(one, realPath), real))
@@ -31,7 +31,7 @@ export function notAllowed(references: readonly Reference[], kubernetes: Kuberne
 export function withListedProgram(machines: MachinesAccess, { programs = [] }: Access): MachinesAccess {
   const { program } = machines.options
   if (typeof program !== 'string' || programs.includes(program)) return machines
-  const listed = programs.find((entry) => entry !== LIBVIRT && realPath(entry) === realPath(program))
+  const listed = programs.find((entry) => !isBuiltIn(entry) && realPath(entry) === realPath(program))
   if (listed !== undefined) return { ...machines, options: { ...machines.options, program: listed } }
   throw new PortError('refused', `${program} no longer leads to a program of the access file`, { onlyHere: true })
 }
@@ -47,7 +47,7 @@ export function taskNotAllowed(task: Task, { tasks = [] }: Access): Problem[] {
 
 function withPath(reference: Reference, change: (path: string) => string): Reference {
   const { part, value } = reference
-  const isPath = part === 'kubeconfigs' || part === 'files' || (part === 'programs' && value !== LIBVIRT)
+  const isPath = part === 'kubeconfigs' || part === 'files' || (part === 'programs' && !isBuiltIn(value))
   return isPath ? { ...reference, value: change(value) } : reference
 }
 

@@ -2,6 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { parse, stringify } from 'yaml'
 import type { PlanReport } from '../../src/api/activities.js'
+import { chosenDriver } from '../../src/local/init/chosen-driver.js'
 import { nameForCluster } from '../../src/local/init/cluster-name.js'
 import { dueWarnings } from '../../src/local/init/due-machines.js'
 import { specText } from '../../src/local/init/spec-text.js'
@@ -155,3 +156,16 @@ it.each([
 
   expect(await nameForCluster({ context, atProvider: undefined, identity })).toBe(name)
 })
+
+it.each([
+  ['https://pve1:8006', 'https://pve1:8006'],
+  ['https://10.0.0.2:8006/#v1:0:18:4:::::::', 'https://10.0.0.2:8006'],
+  ['https://[fd00::2]:8006/api2/json', 'https://[fd00::2]:8006/api2/json'],
+])('init --proxmox %s names the driver without a path', (url, target) => {
+  expect(chosenDriver({ proxmox: [url] })?.options).toEqual({ program: 'proxmox', targets: [target] })
+})
+
+it.each(['pve1', 'http://pve1:8006', 'https://root:secret@pve1:8006', 'https://pve1/?token=secret'])(
+  'init refuses --proxmox %s, and does not repeat it',
+  (url) => expect(() => chosenDriver({ proxmox: [url] })).toThrow(/^--proxmox must be a URL(?!.*secret)/),
+)

@@ -1,6 +1,7 @@
 const EXAMPLES = `
 noderoll init
 noderoll init --context prod-eu --file prod-eu.yaml
+noderoll init --proxmox https://pve1:8006
 noderoll run
 noderoll run --reboot --node w-1
 noderoll run --task patch --max-unavailable 25%
@@ -41,6 +42,8 @@ noderoll release
 noderoll release --take-over 'SERVER/NAMESPACE/ID/RUN'
 noderoll validate prod-eu.yaml
 noderoll validate -o json > rollout.json
+noderoll rehearse proxmox --target https://pve1:8006 --id 101 --offering 4cpu-4gib
+noderoll rehearse ./driver --id spare --offering large
 noderoll schema > rollout.schema.json
 noderoll agent --node w-1 --metadata-url http://169.254.169.254
 noderoll worker --env prod

@@ -21,7 +21,7 @@ export interface Access {
   readonly gateResources?: readonly string[] | undefined
   /** The names of recipes, and folders that are tasks or contain them. A task runs as root on the hosts. */
   readonly tasks?: readonly string[] | undefined
-  /** `libvirt`, and executables. A program runs with all rights of the worker, so a folder allows nothing. */
+  /** Built-in drivers, and executables. A program runs with all rights of the worker, so a folder allows nothing. */
   readonly programs?: readonly string[] | undefined
   /** The texts that a spec may pass to a program, such as the URIs of hypervisors. */
   readonly programTargets?: readonly string[] | undefined

@@ -26,7 +26,7 @@ import { readCluster } from './read-cluster.js'
 const MOST_WARNINGS = 5
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const NO_CLOUD =
-  'the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md. To resize other VMs, see docs/libvirt.md'
+  'the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md. To resize other VMs, add --proxmox URL (docs/proxmox.md), --libvirt URI or --program PATH'
 const ONE_CONTROL_NODE = `rollouts skip the only control-plane node; to include it, ${ACCEPT_DOWNTIME}`
 const TO_START_FIRST: readonly Permission[] = [
   { verb: 'patch', group: '', resource: 'pods' },

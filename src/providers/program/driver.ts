@@ -1,6 +1,7 @@
 import { realpathSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { PROXMOX } from '../../core/program/built-in-drivers.js'
 import { LIBVIRT } from '../../core/program/libvirt-uri.js'
 import { withoutPassword } from '../../core/program/target-password.js'
 import { inShell } from '../../core/text/shell-word.js'
@@ -93,6 +94,8 @@ function requestOf(targets: readonly string[], about: About): string {
 }
 
 function commandOf(program: string): string[] {
+  if (program === PROXMOX)
+    return [process.execPath, fileURLToPath(new URL('../../../examples/proxmox/driver.mjs', import.meta.url))]
   if (program === LIBVIRT) {
     const extension = extname(import.meta.url)
     const main = fileURLToPath(new URL(`../../drivers/libvirt/main${extension}`, import.meta.url))

@@ -238,6 +238,10 @@ describe('a shared worker', () => {
     expect(refused({ program: `${program}.link` }, { programs: [program] })).toEqual([])
     for (const access of [{}, { files: [program], tasks: [program] }, { programs: [dirname(program), 'libvirt'] }])
       expect(refused({ program }, access)).toEqual(['machines.program'])
+    expect(refused({ program: './proxmox' }, { programs: ['proxmox'] })).toEqual(['machines.program'])
+    const proxmox = { program: 'proxmox', targets: ['https://pve1:8006'] }
+    expect(refused(proxmox, { programs: ['libvirt'] })).toEqual(['machines.program', 'machines.targets'])
+    expect(refused(proxmox, { programs: ['proxmox'], programTargets: proxmox.targets })).toEqual([])
     expect(refused({ program: './libvirt' }, { programs: ['libvirt'] })).toEqual(['machines.program'])
   })
 

@@ -14,7 +14,7 @@ const STOPPED = "vm.status = vm.qmpstatus = 'stopped'"
 const pve = new FakeProxmox()
 let machines: ProgramMachines
 const open = (targets: string[], env: object = {}): ProgramMachines =>
-  new ProgramMachines({ program: PROXMOX_DRIVER, targets }, { ...pve.env, ...env })
+  new ProgramMachines({ program: 'proxmox', targets }, { ...pve.env, PATH: '/no/node', ...env })
 
 beforeAll(async () => {
   await pve.start()
@@ -50,6 +50,33 @@ it('reports what runs, also after a migration, and warns of pending changes', as
 
   expect(machine.offering).toBe('2cpu-2gib')
   expect((await machines.together([aChange(machine, {})], signal())).warnings.join()).toContain('(cores)')
+})
+
+it.each([
+  ['fits exactly', '', '2cpu-4gib', null],
+  ['is too much together', '', '2cpu-5gib', 'pve1 grow by 6144 MiB, but only 4096 MiB'],
+  ['is spread over two hosts', "pve.add_node('b'); vm.node = 'b'", '2cpu-5gib', null],
+  ['another VM has', "pve.add_vm(103, 'nas', status='running', config={'memory': '1024'})", '2cpu-4gib', 'only 3072'],
+  ['a container has', "pve.add_ct(103, 'dns', status='running', config={'memory': '512'})", '2cpu-4gib', 'only 3584'],
+  ['only a stopped VM has', "pve.add_vm(103, 'nas', status='stopped', config={'memory': '1024'})", '2cpu-4gib', null],
+  ['hidden guests use', 'pve.used_mib = 7168', '2cpu-4gib', 'only 1024'],
+])('judges the host if two VMs get memory that %s', async (_, python, offering, warning) => {
+  await pve.vmAfter("pve.add_vm(102, 'twin', status='running', config=dict(vm.config))")
+  await pve.vmAfter(python)
+  const changes = (await machines.list(signal())).machines.map((one) => aChange(one, { offering }))
+
+  const { warnings } = await machines.together(changes, signal())
+
+  expect(warnings).toEqual(warning === null ? [] : [expect.stringContaining(warning)])
+})
+
+it('blames a token that sees no VM, and does not take a hidden VM for a deleted one', async () => {
+  expect(await machines.get('102@', signal())).toBeNull()
+  await pve.vmAfter('pve.acl = {}')
+  const refusal = { kind: 'refused', message: expect.stringMatching(/token sees no VM.*privilege separation.*pveum/) }
+
+  await expect(machines.list(signal())).rejects.toMatchObject(refusal)
+  await expect(machines.get(ID, signal())).rejects.toMatchObject(refusal)
 })
 
 it('keeps the sockets and the spare CPUs, so that the old size restores the configuration', async () => {
@@ -127,6 +154,8 @@ it.each([
 it.each([
   [{ NODEROLL_PROGRAM_PVE_TOKEN: 'other@pve!roll=42-secret' }, '401'],
   [{ NODEROLL_PROGRAM_PVE_TOKEN: '' }, 'NODEROLL_PROGRAM_PVE_TOKEN'],
+  [{ NODEROLL_PROGRAM_PVE_TOKEN: '42-secret' }, 'USER@REALM!NAME=SECRET'],
+  [{ NODEROLL_PROGRAM_PVE_CA: '/no/such.pem' }, 'NODEROLL_PROGRAM_PVE_CA'],
   [{ NODEROLL_PROGRAM_PVE_CA: '' }, 'NODEROLL_PROGRAM_PVE_CA'],
 ])('fails at once with %j', async (env, why) => {
   const error = await open([pve.url], env)

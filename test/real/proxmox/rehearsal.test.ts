@@ -34,6 +34,23 @@ it('passes a correct driver after the user has typed the name, and restores the 
   expect(await pve.vmAfter()).toMatchObject({ ...AS_BEFORE, scsi1: expect.stringContaining('size=40G') })
 })
 
+it('passes the built-in driver with the command and the rights of the manual', async () => {
+  const page = await readFile(new URL('../../../docs/proxmox.md', import.meta.url), 'utf8')
+  await pve.vmAfter('pve.acl = {}')
+  for (const [, path = '', role] of page.matchAll(/acl modify (\S+) --users noderoll@pve --roles (Noderoll\w+)/g)) {
+    const rights = new RegExp(`role add ${role} --privs (.+)`).exec(page)?.[1]
+    await pve.vmAfter(`pve.grant('noderoll@pve', '${path.replace('$id', '101')}', *'${rights}'.split(','))`)
+  }
+  const [, line = ''] = /^noderoll (rehearse .*)/m.exec(page) ?? []
+  const commands = await CommandBed.open(pve.env)
+  onTestFinished(() => commands.close())
+
+  const ended = await commands.run([...line.replace(/https:\S+/, pve.url).split(' '), '--yes'])
+
+  expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining('running (4cpu-4gib') })
+  expect(await pve.vmAfter()).toMatchObject(AS_BEFORE)
+})
+
 it.each([
   ['no answer', [], ''],
   ['another answer than the name', [], 'y\n'],

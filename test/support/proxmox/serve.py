@@ -16,6 +16,9 @@ class Proxmox(FakePve):
 
     free_mib = 6144
 
+    def _node_stats(self, online):
+        return {**super()._node_stats(online), 'mem': self.used_mib << 20} if online else {}
+
     async def _config_get(self, request):
         config = json.loads((await super()._config_get(request)).text)['data']
         return ok(config if request.query.get('current') == '1' else {**config, **self._vm(request).pending})
@@ -52,6 +55,7 @@ async def main():
 
     def reset():
         pve.vms, pve.tasklog, pve.acl, pve.quorate, pve.time_scale = [], [], {}, True, 0
+        pve.cts, pve.used_mib = [], 2048
         pve.add_node('pve1')
         pve.storages['local']['files'] = {'a.iso'}
         pve.grant('noderoll@pve', '/', *RIGHTS.split())
