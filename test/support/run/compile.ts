@@ -27,7 +27,7 @@ export async function compile(): Promise<CompiledAccess> {
     logLevel: 'warning',
   }
   await copyFile(join(ROOT, 'package.json'), join(folder, 'package.json'))
-  await cp(join(ROOT, 'recipes'), join(folder, 'recipes'), { recursive: true })
+  for (const part of ['recipes', 'examples']) await cp(join(ROOT, part), join(folder, part), { recursive: true })
   await build({ ...common, entryPoints: ['src/**/*.ts'] })
   await build({
     ...common,
