@@ -42,7 +42,7 @@ noderoll release
 noderoll release --take-over 'SERVER/NAMESPACE/ID/RUN'
 noderoll validate prod-eu.yaml
 noderoll validate -o json > rollout.json
-noderoll rehearse proxmox --target https://pve1:8006 --id 101 --offering 4cpu-4gib
+noderoll rehearse libvirt --target qemu:///system --id ID --offering 2cpu-4gib
 noderoll rehearse ./driver --id spare --offering large
 noderoll schema > rollout.schema.json
 noderoll agent --node w-1 --metadata-url http://169.254.169.254
