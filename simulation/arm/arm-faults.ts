@@ -22,6 +22,7 @@ export type ArmFaultEffect =
       readonly status: number
       readonly error: ArmError
       readonly retryAfterSeconds?: number
+      readonly headers?: Readonly<Record<string, string>>
     }
   | { readonly kind: 'operationFails'; readonly error: ArmError; readonly canceled?: boolean }
   | { readonly kind: 'happensAnyway'; readonly error: ArmError }

@@ -93,8 +93,11 @@ export class ArmRequests {
       return refuse(401, { code: 'AuthenticationFailed', message })
     }
     if (fault?.kind === 'answer') {
-      const { retryAfterSeconds, status, error } = fault
-      return refuse(status, error, retryAfterSeconds === undefined ? {} : { 'retry-after': String(retryAfterSeconds) })
+      const { retryAfterSeconds, status, error, headers } = fault
+      return refuse(status, error, {
+        ...headers,
+        ...(retryAfterSeconds !== undefined && { 'retry-after': String(retryAfterSeconds) }),
+      })
     }
     if (call.subscription.toLowerCase() !== settings.subscriptionId.toLowerCase()) {
       const message = `The subscription '${call.subscription}' could not be found.`

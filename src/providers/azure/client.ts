@@ -15,6 +15,7 @@ import { AtOnce } from './at-once.js'
 import type { AzureEnvironment } from './environment.js'
 import { asPortError, secondsOf } from './errors.js'
 import { workerCredential } from './identity.js'
+import { mfaClaims, mfaClaimsIn, mfaError } from './mfa.js'
 import { operationStateOf } from './operation.js'
 import { OperationPolls } from './operation-polls.js'
 import type { AzureOptions } from './options.js'
@@ -32,6 +33,9 @@ interface Call {
   readonly changes?: string
   /** The last response. */
   response?: PipelineResponse
+  isStart?: boolean
+  /** Set if Azure has answered the last request of a change with a demand for MFA. */
+  mfaClaims?: string | undefined
 }
 
 /**
@@ -53,6 +57,7 @@ export class AzureClient {
   readonly #compute: ComputeManagementClient
   readonly #http = createDefaultHttpClient()
   readonly #endpoint: string
+  readonly #scope: string
   readonly pace: Pace
   readonly places: Places
   readonly #calls = new AsyncLocalStorage<Call>()
@@ -64,6 +69,7 @@ export class AzureClient {
     const { endpoint, scope, ca, requestsPerSecond } = environment
     this.resourceGroup = resourceGroup
     this.#endpoint = endpoint
+    this.#scope = scope
     this.pace = paceOf(endpoint, subscriptionId, requestsPerSecond)
     this.places = new Places(this.pace.writes)
     this.#polls = new OperationPolls(this.pace.refillMs)
@@ -78,6 +84,7 @@ export class AzureClient {
     const limits = { name: 'limits', sendRequest: this.#send.bind(this) }
     // The SDK runs the phase `Serialize` first. So the time limit includes the request for an access token.
     this.#compute.pipeline.addPolicy(limits, { phase: 'Serialize' })
+    this.#compute.pipeline.addPolicy({ name: 'mfa', sendRequest: this.#noteMfa.bind(this) }, { afterPhase: 'Sign' })
   }
 
   /** Reads one resource, or returns null if it does not exist. */
@@ -161,10 +168,24 @@ export class AzureClient {
     } catch (error) {
       call.signal.throwIfAborted()
       if (error instanceof PortError) throw error
+      // Calls share one request for a token, so the challenge of another call can keep this one from being sent.
+      const claims = call.mfaClaims ?? mfaClaims(String(error))
+      if (claims !== undefined && call.changes !== undefined)
+        throw mfaError({ what: call.what, claims, scope: this.#scope, isStart: call.isStart === true })
       if (error instanceof DeadlineError)
         throw new PortError('unreachable', `the Azure request "${call.what}" failed: ${error.message}`)
       throw asPortError(call.what, error, call.response?.bodyAsText)
     }
+  }
+
+  /** After a challenge, the SDK drops Azure's response. It throws the error of its credential, or sends again. */
+  async #noteMfa(request: PipelineRequest, next: SendRequest): Promise<PipelineResponse> {
+    if (request.method === 'GET') return next(request)
+    const call = this.#calls.getStore() as Call
+    call.mfaClaims = undefined
+    const response = await next(request)
+    call.mfaClaims = mfaClaimsIn(response)
+    return response
   }
 
   /** The SDK calls this method for each request, also for each page of a list. */
@@ -177,6 +198,7 @@ export class AzureClient {
         `the Azure request "${what}" failed: the URL of the next page is on another server: ${request.url.slice(0, 100)}; check NODEROLL_AZURE_ENDPOINT`,
       )
     signal.throwIfAborted()
+    call.isStart = request.method === 'POST' && new URL(request.url).pathname.endsWith('/start')
     const resource = request.method === 'GET' ? limitedResource(new URL(request.url).pathname) : null
     const send = (within: AbortSignal) => this.#sendNow({ ...call, signal: within }, request, next, resource?.key)
     const isLaterPage = call.response !== undefined
