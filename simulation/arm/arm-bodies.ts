@@ -176,7 +176,7 @@ export class ArmBodies {
     return {
       imageReference: imageOf(vm),
       osDisk: {
-        osType: 'Linux',
+        osType: vm.osType ?? 'Linux',
         name: os.name,
         ...common,
         ...(vm.ephemeral ? { diffDiskSettings: { option: 'Local', placement: 'CacheDisk' } } : {}),

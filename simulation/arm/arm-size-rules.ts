@@ -35,7 +35,8 @@ export function sizeRefusal(settings: ArmSettings, state: ArmState, vm: ArmVm, s
       `Unable to resize the VM '${vm.name}' because the requested size ${size} is not available in the current hardware cluster. The available sizes in this cluster are: ${settings.clusterSizes.join(', ')}. Read more on VM resizing strategy at https://aka.ms/azure-resizevm.`,
     )
   }
-  if (hasTempDisk(sku) !== hasTempDisk(has)) {
+  // Source: articles/virtual-machines/azure-vms-no-temp-disk.yml in MicrosoftDocs/azure-compute-docs.
+  if (vm.osType === 'Windows' && hasTempDisk(sku) !== hasTempDisk(has)) {
     return notAllowed(
       `Unable to resize the VM '${vm.name}' since changing from resource disk to non-resource disk VM size and vice-versa is not allowed. Please refer to https://aka.ms/AAah4sj for more details.`,
     )

@@ -45,6 +45,8 @@ export interface ArmVm extends ArmNamed {
   readonly ephemeral: boolean
   readonly generation: 'V1' | 'V2'
   readonly diskController: 'SCSI' | 'NVMe'
+  /** Default: Linux. */
+  readonly osType?: 'Linux' | 'Windows'
   readonly networkInterfaces: string[]
   /** `placementGroup`, `availabilitySet` and `hostGroup` are Azure resource ids. */
   placementGroup: string | null

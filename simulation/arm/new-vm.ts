@@ -24,6 +24,7 @@ export interface NewVm {
   readonly priority?: 'Regular' | 'Spot'
   readonly generation?: 'V1' | 'V2'
   readonly diskController?: 'SCSI' | 'NVMe'
+  readonly osType?: 'Linux' | 'Windows'
   /** `placementGroup`, `availabilitySet` and `hostGroup` are Azure resource ids. */
   readonly placementGroup?: string
   readonly availabilitySet?: string
@@ -76,6 +77,7 @@ export function newVm(wanted: NewVm): { vm: ArmVm; disks: ArmDisk[] } {
     etag: 2,
     ephemeral: wanted.ephemeral ?? false,
     diskController: wanted.diskController ?? 'SCSI',
+    ...(wanted.osType && { osType: wanted.osType }),
     networkInterfaces: Array.from({ length: wanted.networkInterfaces ?? 1 }, (_, at) => `${name}-nic-${at + 1}`),
     placementGroup: wanted.placementGroup ?? null,
     availabilitySet: wanted.availabilitySet ?? null,

@@ -69,6 +69,7 @@ function* resizeRefusals(question: Question, has: Size | undefined, wants: Size)
     architecture: has?.architecture,
     generation: vm.instanceView?.hyperVGeneration,
     controller: vm.storageProfile.diskControllerType ?? 'SCSI',
+    osType: vm.storageProfile.osDisk.osType,
     tempDiskAs: allowTempDiskChange ? undefined : has,
     diskTypes,
     dataDisks: vm.storageProfile.dataDisks?.length ?? 0,

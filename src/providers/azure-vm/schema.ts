@@ -15,6 +15,7 @@ export const vmAnswer = z.object({
   storageProfile: z.object({
     diskControllerType: text,
     osDisk: z.object({
+      osType: text,
       diskSizeGB: z.number().nullish(),
       managedDisk,
       diffDiskSettings: z.object({ option: text }).nullish(),

@@ -81,6 +81,8 @@ function needsOf({ machine, instance, scaleSet, sizes, inPlace, allowTempDiskCha
     generation: bootsAlike ? instance.instanceView?.hyperVGeneration : undefined,
     // If the model names no controller, Azure chooses one for each new instance.
     controller: storage?.diskControllerType ?? (inPlace ? 'SCSI' : undefined),
+    isInScaleSet: true,
+    osType: model?.storageProfile?.osDisk?.osType ?? instance.storageProfile?.osDisk?.osType,
     tempDiskAs: allowTempDiskChange ? undefined : before,
     diskTypes: disks.flatMap((disk) => disk?.managedDisk?.storageAccountType ?? []),
     dataDisks: storage?.dataDisks?.length ?? 0,

@@ -21,7 +21,7 @@ const storageProfile = z
       })
       .nullish(),
     osDisk: z
-      .object({ diskSizeGB: z.number().nullish(), diffDiskSettings: z.unknown().optional(), managedDisk })
+      .object({ osType: text, diskSizeGB: z.number().nullish(), diffDiskSettings: z.unknown().optional(), managedDisk })
       .nullish(),
     dataDisks: z.array(z.object({ managedDisk })).nullish(),
     diskControllerType: text,

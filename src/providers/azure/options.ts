@@ -12,7 +12,9 @@ export const azureOptions = z.strictObject({
   allowTempDiskChange: z
     .boolean()
     .default(false)
-    .describe('allow a change between a size with a local temp disk and a size without one'),
+    .describe(
+      'try to add or remove the local temp disk of a Windows VM, which Azure does not support. Linux needs no setting',
+    ),
 })
 
 export type AzureOptions = z.output<typeof azureOptions>

@@ -7,7 +7,9 @@ export interface SizeNeeds {
   readonly architecture: string | undefined
   readonly generation: string | null | undefined
   readonly controller: string | null | undefined
-  /** The new size must have a temp disk exactly if this size has one. */
+  readonly isInScaleSet?: boolean
+  readonly osType: string | null | undefined
+  /** With Windows, the new size must have a temp disk exactly if this size has one. */
   readonly tempDiskAs: Size | undefined
   readonly diskTypes: readonly string[]
   readonly dataDisks: number
@@ -42,10 +44,10 @@ export function* sizeRefusals(needs: SizeNeeds, wants: Size): Generator<string> 
   if (generation && !wants.generations.includes(generation))
     yield `size ${name} cannot boot a generation ${generation.replace('V', '')} VM; choose another size, or move its data and replace the VM`
   if (controller && !wants.diskControllers.includes(controller))
-    yield `size ${name} supports only ${wants.diskControllers.join(' and ')} disk controllers, but the VM uses ${controller}; choose another size, or change the disk controller of the VM first`
-  if (has !== undefined && has.tempDisk !== wants.tempDisk) {
+    yield `size ${name} supports only ${wants.diskControllers.join(' and ')} disk controllers, but the VM uses ${controller}; ${controllerAdvice(needs)}`
+  if (needs.osType === 'Windows' && has !== undefined && has.tempDisk !== wants.tempDisk) {
     const [one, other] = wants.tempDisk ? ['has', 'lacks'] : ['lacks', 'has']
-    yield `size ${name} ${one} a local temp disk, but the current size ${has.name} ${other} one; choose another size, or set machines.allowTempDiskChange if your subscription allows this change`
+    yield `size ${name} ${one} a local temp disk, but the current size ${has.name} ${other} one, and Azure allows this change only for Linux; choose a size that also ${other} one`
   }
   const premium = diskTypes.find((type) => type.startsWith('Premium'))
   if (premium !== undefined && !wants.premiumDisks)
@@ -54,4 +56,11 @@ export function* sizeRefusals(needs: SizeNeeds, wants: Size): Generator<string> 
     yield `size ${name} supports at most ${wants.mostDataDisks} data disks, but the VM has ${disks}; choose a larger size, or detach disks`
   if (interfaces > wants.mostNetworkInterfaces)
     yield `size ${name} supports at most ${wants.mostNetworkInterfaces} network interfaces, but the VM has ${interfaces}; choose a larger size, or remove interfaces`
+}
+
+/** Most sizes have only one kind of controller, so size and controller must change together. */
+function controllerAdvice({ controller, isInScaleSet }: SizeNeeds): string {
+  const fitting = `a size with ${controller}, as most sizes ${controller === 'SCSI' ? 'up to v5' : 'from v6 on'} have`
+  const way = isInScaleSet ? 'a new scale set' : "a new VM, or use Microsoft's conversion (docs/azure.md#limits)"
+  return `noderoll cannot change the controller. Choose ${fitting}. For this size, create ${way}`
 }

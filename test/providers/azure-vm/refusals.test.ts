@@ -7,7 +7,7 @@ import type { MachineWants } from '../../../src/ports/machines.js'
 import type { AzureVmMachines } from '../../../src/providers/azure-vm/machines.js'
 import { addVm, GROUP, machinesOn, REGION, SKUS, startArm } from '../../support/azure/stand-in.js'
 import { aChange } from '../../support/builders.js'
-import { signal, theMachine } from '../machines-contract.js'
+import { ended, signal, theMachine } from '../machines-contract.js'
 
 let arm: ArmCloud
 let machines: AzureVmMachines
@@ -63,20 +63,21 @@ describe('the checks of Azure settings before a rollout', () => {
       says: /cannot boot a generation 2 VM/,
     },
     {
-      why: 'a missing temp disk',
+      why: 'a missing temp disk with Windows',
+      vm: { osType: 'Windows' },
       offering: 'Standard_D2_v5',
       says: /lacks a local temp disk, but the current size Standard_D2s_v3 has one/,
     },
     {
-      why: 'an additional temp disk',
-      vm: { size: 'Standard_D2_v5' },
+      why: 'an additional temp disk with Windows',
+      vm: { osType: 'Windows', size: 'Standard_D2_v5' },
       offering: 'Standard_D2s_v3',
       says: /has a local temp disk, but the current size Standard_D2_v5 lacks one/,
     },
     {
       why: 'another disk controller',
       offering: 'Standard_D2as_v6',
-      says: /only NVMe disk controllers, but the VM uses SCSI/,
+      says: /only NVMe disk controllers, but the VM uses SCSI; noderoll cannot change the controller.*up to v5.*new VM/,
     },
     {
       why: 'a premium OS disk',
@@ -122,7 +123,7 @@ describe('the checks of Azure settings before a rollout', () => {
       [{}, 'Standard_D99', 400, 'InvalidParameter'],
       [{}, 'Standard_D16plds_v5', 400, 'BadRequest'],
       [{}, 'Standard_A0', 400, 'BadRequest'],
-      [{}, 'Standard_D2_v5', 409, 'OperationNotAllowed'],
+      [{ osType: 'Windows' }, 'Standard_D2_v5', 409, 'OperationNotAllowed'],
       [{ osDiskSku: 'Premium_LRS' }, 'Standard_E4d_v5', 400, 'InvalidParameter'],
     ]
     await start()
@@ -135,9 +136,21 @@ describe('the checks of Azure settings before a rollout', () => {
     }
   })
 
+  it.each([
+    ['lose', 'Standard_D2s_v3', 'Standard_D2_v5'],
+    ['gain', 'Standard_D2_v5', 'Standard_D2s_v3'],
+  ])('let a Linux VM %s its temp disk', async (_, size, offering) => {
+    await start()
+    addVm(arm, 'w-1', { size, power: 'deallocated' })
+
+    expect(await refused('w-1', { offering })).toEqual([])
+    await ended(machines, await machines.setOffering('w-1', offering, signal()))
+    expect(arm.vm('w-1').size).toBe(offering)
+  })
+
   it('allow a size without a temp disk if allowTempDiskChange is set', async () => {
     await start({}, { allowTempDiskChange: true })
-    addVm(arm, 'w-1')
+    addVm(arm, 'w-1', { osType: 'Windows' })
 
     expect(await refused('w-1', { offering: 'Standard_D2_v5' })).toEqual([])
   })

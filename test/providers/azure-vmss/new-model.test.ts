@@ -13,6 +13,7 @@ const REIMAGE = { inPlace: 'reimage' }
 const UPDATE = { inPlace: 'update' }
 
 const storage = (storageProfile: object) => ({ properties: { virtualMachineProfile: { storageProfile } } })
+const WINDOWS = storage({ osDisk: { osType: 'Windows' } })
 const EPHEMERAL = storage({ osDisk: { diffDiskSettings: { option: 'Local' } } })
 
 interface Case {
@@ -34,27 +35,25 @@ const ROWS: [what: string, wants: Partial<MachineWants>, given: Case, says: RegE
     null,
   ],
   ['another generation', { offering: 'Standard_A0' }, {}, /cannot boot a generation 2/],
-  [
-    'a size that one zone lacks',
-    { offering: 'Standard_D2as_v6' },
-    { set: { zones: ['2', '1'] }, options: ANY_TEMP_DISK },
-    /in zone 1/,
-  ],
+  ['a size that one zone lacks', { offering: 'Standard_D2as_v6' }, { set: { zones: ['2', '1'] } }, /in zone 1/],
   [
     'another disk controller',
     { offering: 'Standard_D2as_v6' },
-    { set: storage({ diskControllerType: 'SCSI' }), options: ANY_TEMP_DISK },
-    /only NVMe/,
+    { set: storage({ diskControllerType: 'SCSI' }) },
+    /only NVMe.*a new scale set/,
   ],
-  ['no temp disk', { offering: 'Standard_D2_v5' }, {}, /allowTempDiskChange/],
-  ['no temp disk, if allowed', { offering: 'Standard_D2_v5' }, { options: ANY_TEMP_DISK }, null],
+  ['no temp disk', { offering: 'Standard_D2_v5' }, {}, null],
+  ['no temp disk in place', { offering: 'Standard_D2_v5' }, { options: UPDATE }, null],
+  ['no temp disk with Windows', { offering: 'Standard_D2_v5' }, { set: WINDOWS }, /only for Linux/],
+  ['no temp disk, if allowed', { offering: 'Standard_D2_v5' }, { set: WINDOWS, options: ANY_TEMP_DISK }, null],
+  ['another disk controller in place', { offering: 'Standard_D2as_v6' }, { options: UPDATE }, /a new scale set/],
   [
     'no premium disks',
     { offering: 'Standard_E4d_v5' },
     { set: storage({ osDisk: { managedDisk: { storageAccountType: 'Premium_LRS' } } }) },
     /Premium_LRS/,
   ],
-  ['no ephemeral OS disk', { offering: 'Standard_D2_v5' }, { set: EPHEMERAL, options: ANY_TEMP_DISK }, /ephemeral/],
+  ['no ephemeral OS disk', { offering: 'Standard_D2_v5' }, { set: EPHEMERAL }, /ephemeral/],
   [
     'a size in place with ephemeral disks',
     { offering: 'Standard_D4s_v3' },
