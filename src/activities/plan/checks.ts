@@ -12,6 +12,7 @@ import { unknownGroupWarnings } from '../../core/hosts/inventory.js'
 import { scopeRefusals } from '../../core/pools/pool-scope.js'
 import { lastWorkingInPlan } from '../../core/safety/first-preflight.js'
 import { kuredWarnings } from '../../core/safety/kured.js'
+import { managedNodeWarnings } from '../../core/safety/managed-nodes.js'
 import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
 import { datastoreNotes } from '../../core/safety/sql-datastore.js'
 import { canaryNotes, windowRefusals } from '../../core/steering/plan-notes.js'
@@ -82,6 +83,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ facts, step }) => smallNodeWarnings(facts.members, step.world.isInCommand ? 'run' : 'start')),
   at('plan', ({ facts }) => cordonWarnings(facts.members)),
   at('plan', ({ workloads }) => kuredWarnings(workloads.disturbed)),
+  at('plan', ({ works }) => managedNodeWarnings(works.map(({ member }) => member))),
   at('plan', preflightInPlan),
   at('plan', ({ facts, works }) => datastoreNotes(facts, works)),
   at('plan', ({ works, rollout }) => lastWorkingInPlan(works, rollout)),

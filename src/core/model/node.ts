@@ -42,6 +42,8 @@ export interface NodeRecord extends Size {
   /** The allocatable extended resources, such as GPUs, and huge pages. Missing if the node has none. */
   readonly resources?: Readonly<Record<string, number>>
   readonly createdAtMs?: number
+  /** The tool that creates and replaces this node, and the label or annotation that shows it. */
+  readonly managedBy?: { readonly tool: string; readonly sign: string }
   /** Another tool that is taking this node down. Its name comes from taints or annotations. Null if there is none. */
   readonly busyWith: string | null
   /** True if an operator has set the annotation `noderoll.io/exclude`. */

@@ -1,6 +1,7 @@
 import { copyFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
+import type { PlanReport } from '../../../src/api/activities.js'
 import type { Progress } from '../../../src/core/model/progress.js'
 import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { CommandBed } from '../../support/rollout/command.js'
@@ -57,6 +58,20 @@ describeRollout('a rollout through a program', {}, (bed) => {
     const signals = events.map((one) => `${one.workflowExecutionSignaledEventAttributes?.input?.payloads?.[0]?.data}`)
     expect(signals.filter((text) => text.includes('exit code 1'))).toHaveLength(1)
     expect(JSON.stringify([signals, events])).not.toContain('42-secret')
+  })
+
+  it('warns of a node of Cluster API, unless the plan leaves it out', async () => {
+    const program = await start('')
+    const annotations = { 'cluster.x-k8s.io/machine': 'prod-md-0-x7k2p' }
+    await bed.kube.api.ok('PATCH', '/api/v1/nodes/w-1', { metadata: { annotations } })
+    const plan = async (more: Partial<RolloutRequest>): Promise<PlanReport> =>
+      (await bed.startType('planRollout', specOf(program, { nodes: undefined, ...more }))).result()
+
+    expect(await plan({})).toMatchObject({
+      refusals: [],
+      warnings: [expect.stringMatching(/^Cluster API manages w-1 /)],
+    })
+    expect(JSON.stringify(await plan({ skipNodes: ['w-1'] }))).not.toContain('Cluster API')
   })
 
   it('gets its targets from init, but no password', async () => {

@@ -10,6 +10,7 @@ import { METADATA, understood } from '../client/objects.js'
 import { json } from '../records/record-data.js'
 import { isBlank } from './boot-ids.js'
 import { parseMarks } from './mark-data.js'
+import { ownerOfNode } from './node-owners.js'
 import { withNotices } from './notice-data.js'
 import { maintenanceIn, otherToolAt } from './other-tools.js'
 
@@ -73,6 +74,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
   const resources = extendedResourcesIn(status?.allocatable)
   const maxPods = quantity(status?.allocatable?.pods)
   const maintenance = maintenanceIn(status?.conditions ?? [])
+  const managedBy = ownerOfNode(labels, annotations)
   const plain: NodeRecord = {
     name: metadata.name,
     uid: metadata.uid ?? '',
@@ -104,6 +106,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     ...(resources.length > 0 ? { resources: Object.fromEntries(resources) } : {}),
     ...(metadata.creationTimestamp ? { createdAtMs: Date.parse(metadata.creationTimestamp) } : {}),
     ephemeralStorageKiB: kibibytes(status?.capacity?.['ephemeral-storage']),
+    ...(managedBy && { managedBy }),
     busyWith: otherToolAt(taints, annotations),
     // `busyWith` would excuse a broken node. But this maintenance can be the repair of what the change has broken.
     ...(maintenance !== null && { announcedBy: maintenance }),

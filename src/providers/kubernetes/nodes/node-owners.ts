@@ -1,0 +1,34 @@
+import type { NodeRecord } from '../../../core/model/node.js'
+
+type Values = Readonly<Record<string, string>>
+
+interface Sign {
+  readonly tool: string
+  readonly kind: 'label' | 'annotation'
+  readonly key: string
+  readonly value?: RegExp
+}
+
+/** The first match counts, because Karpenter and Cluster API also create nodes for EKS, GKE and AKS. */
+const SIGNS: readonly Sign[] = [
+  { tool: 'Karpenter', kind: 'label', key: 'karpenter.sh/nodepool' },
+  { tool: 'Karpenter', kind: 'label', key: 'karpenter.sh/provisioner-name' },
+  { tool: 'Cluster API', kind: 'annotation', key: 'cluster.x-k8s.io/machine' },
+  { tool: 'EKS', kind: 'label', key: 'eks.amazonaws.com/nodegroup' },
+  // Users manage their own nodes of the type `hybrid`.
+  { tool: 'EKS', kind: 'label', key: 'eks.amazonaws.com/compute-type', value: /^(auto|fargate)$/ },
+  { tool: 'GKE', kind: 'label', key: 'cloud.google.com/gke-nodepool' },
+  { tool: 'AKS', kind: 'label', key: 'kubernetes.azure.com/agentpool' },
+  // AKS Engine also sets this label, but to the user's own resource group.
+  { tool: 'AKS', kind: 'label', key: 'kubernetes.azure.com/cluster', value: /^mc_/i },
+]
+
+/** Returns the tool that creates and replaces this node. */
+export function ownerOfNode(labels: Values, annotations: Values): NodeRecord['managedBy'] {
+  const isOutsideAks = labels['kubernetes.azure.com/managed'] === 'false'
+  const found = SIGNS.find(({ tool, kind, key, value }) => {
+    const text = (kind === 'label' ? labels : annotations)[key]
+    return text !== undefined && (value?.test(text) ?? true) && !(tool === 'AKS' && isOutsideAks)
+  })
+  return found && { tool: found.tool, sign: `${found.kind} ${found.key}` }
+}

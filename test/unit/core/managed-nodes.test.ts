@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest'
+import type { Machine } from '../../../src/core/model/machine.js'
+import { managedNodeWarnings } from '../../../src/core/safety/managed-nodes.js'
+import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js'
+import { aWorker, onHost } from '../../support/builders.js'
+
+const CLUSTER_API = { annotations: { 'cluster.x-k8s.io/machine': 'prod-md-0-x7k2p' } }
+const AKS = { 'kubernetes.azure.com/cluster': 'MC_shop_prod_eastus' }
+
+const member = (name: string, metadata: object, machine: Partial<Machine> = { host: onHost() }) =>
+  aWorker(name, { machine, node: readNode({ metadata: { name, ...metadata } }) })
+
+it.each([
+  ['a node group of EKS', { 'eks.amazonaws.com/nodegroup': 'a' }, ['EKS']],
+  ['Fargate', { 'eks.amazonaws.com/compute-type': 'fargate' }, ['EKS']],
+  ['a pool of GKE', { 'cloud.google.com/gke-nodepool': 'a' }, ['GKE']],
+  ['a pool of AKS', { 'kubernetes.azure.com/agentpool': 'a' }, ['AKS']],
+  ['an older pool of AKS', AKS, ['AKS']],
+  ['Karpenter on AKS', { ...AKS, 'karpenter.sh/nodepool': 'a' }, ['Karpenter']],
+  ['an older Karpenter', { 'karpenter.sh/provisioner-name': 'a' }, ['Karpenter']],
+  ['EKS on own hardware', { 'eks.amazonaws.com/compute-type': 'hybrid' }, []],
+  ['AKS on own hardware', { ...AKS, 'kubernetes.azure.com/managed': 'false' }, []],
+  ['AKS Engine', { 'kubernetes.azure.com/cluster': 'prod', agentpool: 'a' }, []],
+])('knows who manages a host of %s', (_, labels, tools) => {
+  const warnings = managedNodeWarnings([member('w-1', { labels })])
+
+  expect(warnings.map(({ reason }) => reason.split(' manages w-1')[0])).toEqual(tools)
+})
+
+it("names each node once, and leaves out a cloud's machines and noderoll's own annotation", () => {
+  const members = [
+    ...['w-1', 'w-1', 'w-2'].map((name) => member(name, CLUSTER_API)),
+    member('w-3', CLUSTER_API, {}),
+    member('w-4', { annotations: { 'karpenter.sh/do-not-disrupt': 'true' } }),
+  ]
+
+  expect(managedNodeWarnings(members)).toMatchObject([{ level: 'warning', code: 'managedNodes', subject: 'w-1, w-2' }])
+})
