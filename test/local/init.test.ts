@@ -13,8 +13,11 @@ import { AzureBed, D2, D4 } from '../support/azure/azure-bed.js'
 import { useNewImage } from '../support/azure/new-image.js'
 import { ScaleSetBed } from '../support/azure/scale-set-bed.js'
 import { CloudStackBed } from '../support/cloudstack/cloudstack-bed.js'
+import { describeApiServer } from '../support/kubernetes/kubeadm-pods.js'
 import { CommandBed } from '../support/rollout/command.js'
+import { installDriver } from '../support/rollout/own-driver.js'
 import { RolloutBed } from '../support/rollout/rollout-bed.js'
+import { freePort } from '../support/run/ports.js'
 import { waitUntil } from '../support/wait.js'
 
 describe('noderoll init', () => {
@@ -48,6 +51,34 @@ describe('noderoll init', () => {
     expect(spec.pools).toEqual({ worker: { type: 'worker', offering: D2, rootDiskGiB: 64, maxUnavailable: '10%' } })
     expect(spec.slowStart).toBe(true)
     expect(specText(await survey())).toMatch(/# control:.*# etcd:/s)
+  })
+
+  async function surveyControlNodes(control: number, url: string, ...args: string[]) {
+    const { machines } = await bed.startCluster({ control, workers: 0 })
+    for (const { name } of machines) await describeApiServer(bed.kube.api, name, url, ...args)
+    return surveyCluster({ kubeconfig: bed.target().kubernetes.kubeconfig, program: await installDriver(bed) })
+  }
+
+  it('turns the control plane on if the cluster has no other nodes', async () => {
+    const found = await surveyControlNodes(3, bed.kube.url, '--etcd-servers=https://127.0.0.1:2379')
+    await bed.startWorker()
+
+    const spec = parse(specText(found).replace('offering: small', 'offering: large'))
+    const plan: PlanReport = await (await bed.startType('planRollout', spec)).result()
+
+    expect([found.warnings, plan.refusals, plan.nodeCount]).toEqual([[], [], 3])
+  })
+
+  it.each([
+    [1, /acceptApiDowntime: true.*localMembers: true.*on c-1 .*etcd.apiServers/],
+    [2, /add a third.*localMembers: true.*on c-1, c-2 .*etcd.apiServers/],
+  ])('asks in one message for all that %i control nodes lack, and confirms nothing itself', async (count, asks) => {
+    const found = await surveyControlNodes(count, `https://127.0.0.1:${await freePort()}`)
+    const { etcd, acceptApiDowntime } = parse(specText(found))
+
+    expect(found.warnings).toEqual([expect.stringMatching(asks)])
+    expect([etcd, acceptApiDowntime]).toEqual([{ provider: 'etcd-api-server' }, undefined])
+    expect(parse(specText(found).replace('# localMembers', 'localMembers')).etcd.localMembers).toBe(true)
   })
 
   it('writes no spec that validate would reject', async () => {

@@ -9,7 +9,9 @@ import { sayProblems } from '../../spec/say-problems.js'
 import type { Survey, SurveyedPool } from './survey.js'
 
 /** Writes a spec with comments. It describes the machines as they are, so it changes none until the user edits it. */
-export function specText({ cluster, kubernetes, machines, pools, mayStartFirst, hasOneControlNode }: Survey): string {
+export function specText(survey: Survey): string {
+  const { cluster, kubernetes, machines, pools, etcd, mayStartFirst, hasOneControlNode } = survey
+  const hasOnlyControl = pools.length > 0 && pools.every(({ type }) => type !== 'worker')
   const hasPools = pools.some(({ isSuggestion }) => !isSuggestion)
   const sections = [
     [
@@ -21,17 +23,24 @@ export function specText({ cluster, kubernetes, machines, pools, mayStartFirst, 
     ],
     [...comments(machines.advice), ...fields({ machines: { provider: machines.provider, ...machines.options } })],
     pools.length === 0 ? [] : [hasPools ? 'pools:' : '# pools:', ...indented(pools.flatMap(poolLines))],
-    etcdLines(pools.filter(({ type }) => type !== 'worker')),
+    etcdLines(
+      pools.filter(({ type }) => type !== 'worker'),
+      etcd,
+    ),
     hasOneControlNode
       ? comments([
           'Also change the only control node. The API is then down while it restarts.',
           ...fields({ acceptApiDowntime: true }),
         ])
       : [],
-    [
-      ...comments([`Change single nodes until a changed one has run pods. Then speed up to the ${USUAL_LIMIT} above.`]),
-      ...fields({ slowStart: true }),
-    ],
+    hasOnlyControl
+      ? []
+      : [
+          ...comments([
+            `Change single nodes until a changed one has run pods. Then speed up to the ${USUAL_LIMIT} above.`,
+          ]),
+          ...fields({ slowStart: true }),
+        ],
     drainLines(mayStartFirst),
     comments([
       'An outage of any workload stops a rollout. To ignore namespaces, such as those of previews:',
@@ -111,9 +120,17 @@ function drainLines(mayStartFirst: boolean): string[] {
   ]
 }
 
-function etcdLines(pools: readonly SurveyedPool[]): string[] {
-  if (pools.length === 0) return []
-  const lines = fields({ etcd: { provider: pools.some(({ type }) => type === 'etcd') ? 'etcd' : 'etcd-api-server' } })
+function etcdLines(pools: readonly SurveyedPool[], etcd: Survey['etcd']): string[] {
+  if (pools.length === 0 || etcd === undefined) return []
+  const lines =
+    pools.some(({ type }) => type === 'etcd') && etcd.provider !== 'ssh'
+      ? fields({ etcd: { provider: 'etcd' } })
+      : [
+          ...fields({ etcd: { provider: etcd.provider, ...etcd.options } }),
+          ...(etcd.needsConfirmation
+            ? ['  # localMembers: true  # only if each API server uses just its own etcd member']
+            : []),
+        ]
   return [
     ...comments([
       'How noderoll checks the quorum. With provider ssh, it asks on the machines (docs/control-planes.md).',

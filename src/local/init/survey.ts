@@ -10,7 +10,7 @@ import type { KubernetesAccess } from '../../core/model/spec.js'
 import { guessWorkerPools, isWorkerNode } from '../../core/pools/guess-pools.js'
 import { poolsInForce } from '../../core/pools/settings.js'
 import { ACCEPT_DOWNTIME } from '../../core/safety/api-downtime.js'
-import type { Cluster } from '../../ports/cluster.js'
+import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
 import { options } from '../../providers/etcd/addresses.js'
@@ -21,6 +21,8 @@ import { MACHINES } from '../../providers/table.js'
 import { sayProblems } from '../../spec/say-problems.js'
 import { chosenDriver, type DriverOptions } from './chosen-driver.js'
 import { nameForCluster } from './cluster-name.js'
+import { openQuestions, otherEndpoints } from './control-nodes.js'
+import { type EtcdSection, guessEtcdSection } from './etcd-section.js'
 import { readCluster } from './read-cluster.js'
 
 const MOST_WARNINGS = 5
@@ -44,9 +46,15 @@ export interface SurveyedPool extends PoolSelection {
 /** A cluster as it is today. */
 export interface Survey {
   readonly cluster: string
-  readonly kubernetes: { readonly context: string; readonly kubeconfig?: string }
+  readonly kubernetes: {
+    readonly context: string
+    readonly kubeconfig?: string
+    readonly endpoints?: readonly string[]
+  }
   readonly machines: Recognized
   readonly pools: readonly SurveyedPool[]
+  /** Missing for hosts, which need no such section. */
+  readonly etcd?: EtcdSection
   /** True if the user has the permissions for `drain.startFirst` in all namespaces. */
   readonly mayStartFirst: boolean
   /** True if the API is down while a control node restarts. */
@@ -77,7 +85,8 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
     namespace: 'kube-system',
   }
   return readCluster(access, async ({ cluster, records }, signal) => {
-    const { currentContext } = loadKubeConfig(access)
+    const config = loadKubeConfig(access)
+    const { currentContext } = config
     const [nodes, { value: record }] = await Promise.all([cluster.nodes(signal), records.read(signal)])
     if (nodes.length === 0) {
       throw new NoderollError('refused', `the context ${currentContext} has no nodes; choose another with --context`)
@@ -104,19 +113,36 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
     const { machines, failure } = await listMachines(cloud, cluster, signal)
     const stored = poolsInForce([], record)
     const needsGuess = workers.length > 0 && !stored.some(({ type }) => type === 'worker')
+    const needsControl = workers.length === 0 && !stored.some(({ type }) => type === 'control')
     const { pools, warnings } = poolsOf(
-      [...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : [])],
+      [...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : []), ...(needsControl ? [CONTROL] : [])],
       nodes,
       machines,
     )
+    const etcd = guessEtcdSection(nodes, await visibleStaticPods(cluster, signal))
+    const server = config.getCurrentCluster()?.server ?? ''
+    const questions = workers.length === 0 ? await openQuestions(etcd, nodes, cluster, signal) : []
+    const endpoints = workers.length === 0 ? await otherEndpoints(etcd, server, cluster, signal) : []
     return {
       ...named,
+      kubernetes: { ...named.kubernetes, ...(endpoints.length > 0 && { endpoints }) },
       machines: cloud,
       pools,
-      warnings: failure === null ? warnings : [failure],
+      etcd,
+      warnings: [...(failure === null ? warnings : [failure]), ...questions],
       found: { record, nodes, machines },
     }
   })
+}
+
+/** A spec for worker nodes does not need these pods. Without them, `init` asks the user for what they show. */
+async function visibleStaticPods(cluster: Cluster, signal: Deadline): Promise<readonly ControlPlanePod[]> {
+  try {
+    return await cluster.controlPlanePods(signal)
+  } catch (error) {
+    if (error instanceof PortError) return []
+    throw error
+  }
 }
 
 /** Returns the URLs at which the API servers reach an etcd that does not run in static pods. */

@@ -46,7 +46,10 @@ export function apiServerMembers(
   }
 }
 
-function etcdUsedBy({ name }: Address, pods: readonly ControlPlanePod[]): 'own' | 'others' | 'unknown' {
+export function etcdUsedBy(
+  { name }: Pick<Address, 'name'>,
+  pods: readonly ControlPlanePod[],
+): 'own' | 'others' | 'unknown' {
   const pod = pods.find(({ node, component }) => node === name && component === 'kube-apiserver')
   const [url, ...more] = pod === undefined ? [] : options(pod, 'etcd-servers').flatMap((list) => list.split(','))
   if (more.length > 0) return 'others'

@@ -16,16 +16,17 @@ export class Balancer {
     })
   }
 
-  static async start(ports: readonly number[]): Promise<Balancer> {
+  static async start(ports: readonly number[], at = { host: '127.0.0.1', port: 0 }): Promise<Balancer> {
     const balancer = new Balancer(ports)
-    balancer.#server.listen(0, '127.0.0.1')
+    balancer.#server.listen(at)
     await once(balancer.#server, 'listening')
     balancer.#server.unref()
     return balancer
   }
 
   get url(): string {
-    return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
+    const { address, port } = this.#server.address() as AddressInfo
+    return `https://${address}:${port}`
   }
 
   async close(): Promise<void> {

@@ -40,6 +40,12 @@ export class FakeProxmox {
     return JSON.parse((await this.#answers.next()).value)
   }
 
+  /** Returns the status and the size of each VM by its name, such as `running 2-4096`. */
+  async states(): Promise<Record<string, string>> {
+    this.#server.stdin.write('states\n')
+    return JSON.parse((await this.#answers.next()).value)
+  }
+
   async stop(): Promise<void> {
     this.#server?.kill()
     await rm(this.#folder, { recursive: true, force: true })

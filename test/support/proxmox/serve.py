@@ -16,6 +16,10 @@ class Proxmox(FakePve):
 
     free_mib = 6144
 
+    def add_vm(self, vmid, name, config=None, **more):
+        """A copied config must not bring the name of its VM along."""
+        return super().add_vm(vmid, name, config={**(config or {}), 'name': name}, **more)
+
     def _node_stats(self, online):
         return {**super()._node_stats(online), 'mem': self.used_mib << 20} if online else {}
 
@@ -67,6 +71,10 @@ async def main():
     scope['reset'] = reset
     await pve.start(*sys.argv[1:])
     while line := await asyncio.to_thread(sys.stdin.readline):
+        if line == 'states\n':
+            states = {vm.name: f"{vm.status} {vm.config['cores']}-{vm.config['memory']}" for vm in pve.vms}
+            print(json.dumps(states), flush=True)
+            continue
         exec(line, scope)
         print(json.dumps({'url': pve.url, 'status': scope['vm'].status, **scope['vm'].config}), flush=True)
     await pve.stop()

@@ -1,0 +1,44 @@
+import { isPlainAddress } from '../../core/access/address.js'
+import { isDedicatedEtcd, labelsEtcdMembers } from '../../core/cluster/quorum.js'
+import { hostEntryOf } from '../../core/hosts/host-entry.js'
+import type { NodeRecord } from '../../core/model/node.js'
+import type { ControlPlanePod } from '../../ports/cluster.js'
+import { type Address, apiServerUrl, options } from '../../providers/etcd/addresses.js'
+import { etcdUsedBy } from '../../providers/etcd/api-server-members.js'
+
+const USUAL_PORT = '6443'
+
+export interface EtcdSection {
+  readonly provider: 'etcd-api-server' | 'ssh'
+  readonly options: { readonly apiServers?: readonly string[]; readonly localMembers?: true }
+  /** True if only the user knows whether `localMembers` holds. A wrong guess would count a dead member as healthy. */
+  readonly needsConfirmation: boolean
+  readonly servers: readonly Address[]
+}
+
+/** Chooses how noderoll checks the quorum. It prefers the API servers, because they need only the kubeconfig. */
+export function guessEtcdSection(nodes: readonly NodeRecord[], pods: readonly ControlPlanePod[]): EtcdSection {
+  const control = nodes.filter(({ controlPlane }) => controlPlane)
+  const servers = control.map((node) => apiServerOn(node, pods))
+  const members = control.filter((node) => node.etcdRole || !labelsEtcdMembers(node))
+  if (nodes.some(isDedicatedEtcd) || members.some((node) => etcdUsedBy(node, pods) === 'others'))
+    return { provider: 'ssh', options: {}, needsConfirmation: false, servers }
+
+  const unproven = members.filter((node) => etcdUsedBy(node, pods) === 'unknown')
+  // k3s gives its API server only the member on the loopback address (k3s: pkg/etcd/etcd.go).
+  const needsConfirmation = !unproven.every(labelsEtcdMembers)
+  const listed = servers.some(({ isGuess }) => isGuess) && {
+    apiServers: servers.map(({ name, url }) => `${name}=${url}`),
+  }
+  const confirmed = unproven.length > 0 && !needsConfirmation && { localMembers: true as const }
+  return { provider: 'etcd-api-server', options: { ...listed, ...confirmed }, needsConfirmation, servers }
+}
+
+/** Never takes the port of the kubeconfig, because a load balancer on each node may have that port. */
+function apiServerOn(node: NodeRecord, pods: readonly ControlPlanePod[]): Address & { readonly isGuess: boolean } {
+  const { name } = node
+  const pod = pods.find((one) => one.node === name && one.component === 'kube-apiserver')
+  if (pod && isPlainAddress(apiServerUrl(pod))) return { name, url: apiServerUrl(pod), isGuess: false }
+  const port = (pod && options(pod, 'secure-port').at(-1)) ?? USUAL_PORT
+  return { name, url: `https://${hostEntryOf(node).split('=').at(-1)}:${port}`, isGuess: true }
+}

@@ -1,0 +1,40 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { RolloutBed } from '../rollout/rollout-bed.js'
+import type { FakeProxmox } from './fake-proxmox.js'
+
+/** The options for a simulated cluster whose sizes have the names of `FakeProxmox.states`. */
+export const PROXMOX_SIZES = {
+  offerings: [
+    { name: '2-2048', cpu: 2, memoryMiB: 2048 },
+    { name: '4-4096', cpu: 4, memoryMiB: 4096 },
+  ],
+  machine: { offering: '2-2048', rootDiskGiB: 32 },
+}
+
+/** Gives each node a VM on a host of its own. Its simulated machine follows that VM until you call the result. */
+export async function putNodesOnProxmox({ kube, cluster }: RolloutBed, pve: FakeProxmox): Promise<() => Promise<void>> {
+  for (const [at, { metadata, status }] of (await kube.api.list('/api/v1/nodes')).entries()) {
+    const config = `{**vm.config, 'ide2': 'none,media=cdrom', 'smbios1': 'uuid=${status.nodeInfo.systemUUID}'}`
+    await pve.vmAfter(
+      `pve.add_vm(${200 + at}, '${metadata.name}', node='pve${at + 1}', status='running', config=${config})`,
+    )
+  }
+  const ended = new AbortController()
+  const following = follow(cluster, pve, ended.signal)
+  return () => {
+    ended.abort()
+    return following
+  }
+}
+
+async function follow({ cloud, machines }: RolloutBed['cluster'], pve: FakeProxmox, ended: AbortSignal): Promise<void> {
+  for (; !ended.aborted; await sleep(100)) {
+    const states = await pve.states()
+    for (const { name, power, offering, operation } of machines) {
+      const [status, size = ''] = states[name]?.split(' ') ?? []
+      if (operation !== null || (status === power && size === offering)) continue
+      if (power === 'running') cloud.act(name, { kind: 'stop' })
+      else cloud.act(name, size === offering ? { kind: 'start' } : { kind: 'setOffering', offering: size })
+    }
+  }
+}
