@@ -4,7 +4,7 @@ import { onTestFinished, vi } from 'vitest'
 import type { ArmFaultEffect } from '../../../simulation/arm/arm-faults.js'
 import { folderWith } from '../ssh/folder-with.js'
 
-export const MFA_CLAIMS = btoa(JSON.stringify({ access_token: { acrs: { essential: true, values: ['p1'] } } }))
+const MFA_CLAIMS = btoa(JSON.stringify({ access_token: { acrs: { essential: true, values: ['p1'] } } }))
 export const MFA_LOGIN = `az login --claims-challenge ${MFA_CLAIMS} --scope https://management.azure.com/.default`
 
 /** Azure lets a login without MFA read, and challenges its changes (https://github.com/Azure/azure-dev/issues/5425). */
