@@ -40,7 +40,7 @@ describe('noderoll completion', () => {
 
   it.each<[string, string[], string[]]>([
     ['commands', ['st'], ['start', 'status']],
-    ['commands after a global option', ['--env', 'start', 're'], ['resume', 'report', 'release']],
+    ['commands after a global option', ['--env', 'start', 're'], ['resume', 'report', 'release', 'rehearse']],
     ['options of a command', ['start', '--w'], ['--watch', '--workflow-id']],
     ['global options after a command', ['watch', 'prod', '--en'], ['--env', '--env-file']],
     ['no options that belong to another command', ['watch', 'prod', '--no'], []],
