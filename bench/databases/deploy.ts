@@ -1,5 +1,3 @@
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { DATABASE_UID, ensureDatabaseImage } from '../../scripts/programs/database-image.mjs'
 import { type Cluster, isReady, PATIENTLY } from '../../test/support/cluster/cluster.js'
 import { waitUntil } from '../../test/support/wait.js'
@@ -10,12 +8,8 @@ import { serverOf } from './servers.js'
 const PODS = '/api/v1/namespaces/default/pods'
 
 export async function deployDatabases(cluster: Cluster): Promise<void> {
-  const image = await readFile(join(await ensureDatabaseImage(), 'image.tar'))
-  for (const host of cluster.nodes) {
-    await host.write('/srv/image.tar', image)
-    await host.run('ctr --namespace k8s.io images import /srv/image.tar && rm /srv/image.tar')
-    await host.run(`install -d -o ${DATABASE_UID} ${DATABASES.map(folderOf).join(' ')}`)
-  }
+  await cluster.importImage(await ensureDatabaseImage())
+  for (const host of cluster.nodes) await host.run(`install -d -o ${DATABASE_UID} ${DATABASES.map(folderOf).join(' ')}`)
   await cluster.kubectl(
     'create',
     'role',

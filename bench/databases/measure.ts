@@ -1,8 +1,8 @@
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
+import { installClient, type Seen, startWriting } from '../../test/support/cluster/database-client.js'
 import { MEMORY_MIB } from '../../test/support/cluster/host-cloud.js'
 import { RealCluster } from '../../test/support/cluster/real-cluster.js'
 import { figure } from '../figure.js'
-import { installClient, type Seen, startWriting } from './client.js'
 import { brokenInstances, deployDatabases, describeDatabases } from './deploy.js'
 import { DATABASES, RESIZED } from './scenario.js'
 

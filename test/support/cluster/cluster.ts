@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { run } from '../../../scripts/cache.mjs'
 import type { SimulatedHost, SimulatedHosts } from '../../../simulation/hosts/simulated-hosts.js'
@@ -62,6 +62,15 @@ export abstract class Cluster {
 
   podsOf({ name }: Workload): Promise<KubeObject[]> {
     return this.api.list(`/api/v1/namespaces/default/pods?labelSelector=app=${name}`)
+  }
+
+  /** Gives each node the `image.tar` of this folder. */
+  async importImage(folder: string): Promise<void> {
+    const image = await readFile(join(folder, 'image.tar'))
+    for (const host of this.nodes) {
+      await host.write('/srv/image.tar', image)
+      await host.run('ctr --namespace k8s.io images import /srv/image.tar && rm /srv/image.tar')
+    }
   }
 
   /** Creates workloads for which no method waits, such as broken ones. */

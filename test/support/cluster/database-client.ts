@@ -1,12 +1,17 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ensureDatabaseImage } from '../../scripts/programs/database-image.mjs'
-import { type Cluster, PATIENTLY } from '../../test/support/cluster/cluster.js'
-import { lostWrites, outagesInSeconds, type Write } from '../../test/support/cluster/writes.js'
-import { waitUntil } from '../../test/support/wait.js'
-import type { Database } from './scenario.js'
+import { ensureDatabaseImage } from '../../../scripts/programs/database-image.mjs'
+import { waitUntil } from '../wait.js'
+import { type Cluster, PATIENTLY } from './cluster.js'
+import { lostWrites, outagesInSeconds, type Write } from './writes.js'
 
 const ROOT = '/srv/client'
+
+interface Database {
+  /** The name of its Service. */
+  readonly name: string
+  readonly kind: 'postgres' | 'etcd'
+}
 
 export interface Seen {
   readonly database: Database
@@ -19,7 +24,7 @@ export interface Seen {
 /** The client's host runs no containers, so it gets the files of the image. */
 export async function installClient({ client }: Cluster): Promise<void> {
   await client.write(`${ROOT}/layer.tar`, await readFile(join(await ensureDatabaseImage(), 'layer.tar')))
-  await client.write(`${ROOT}/client.py`, await readFile(new URL('client.py', import.meta.url)))
+  await client.write(`${ROOT}/client.py`, await readFile(new URL('database-client.py', import.meta.url)))
   await client.run(`cd ${ROOT} && tar -xf layer.tar && rm layer.tar`)
 }
 

@@ -1,4 +1,4 @@
-"""client.py write|read postgres|etcd ADDRESS
+"""database-client.py write|read postgres|etcd ADDRESS
 
 write: writes 0, 1, 2 and so on until SIGTERM, and prints a line of JSON for each attempt. It repeats no number.
 read: prints the stored numbers.
