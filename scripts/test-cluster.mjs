@@ -3,10 +3,11 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { DISRUPTIVE_UPGRADE, UPGRADE } from './programs/cluster-programs.mjs'
+import { DISRUPTIVE_UPGRADE, ensureDnsmasq, UPGRADE } from './programs/cluster-programs.mjs'
 import { installPackage } from './programs/installed-package.mjs'
 import { ensureKubeadmPrograms, NEWEST_UPGRADE } from './programs/kubeadm/programs.mjs'
 import { ensureLibvirt, ensureNodeDisk } from './programs/libvirt/libvirt.mjs'
+import { ensureOperatorImage, ensurePostgresImage } from './programs/postgres-images.mjs'
 import { runIsolated } from './real-cluster.mjs'
 
 const DEFAULT_FILES = ['test/cluster/upgrade.test.ts', 'test/cluster/bad-kubelet.test.ts']
@@ -15,6 +16,10 @@ const KUBEADM_UPGRADES = {
   'test/cluster/kubeadm-resize.test.ts': UPGRADE,
   'test/cluster/kubeadm-settings.test.ts': UPGRADE,
   'test/cluster/kubeadm-newest.test.ts': NEWEST_UPGRADE,
+}
+const DATABASE_PROGRAMS = {
+  'test/cluster/cloudnative-pg.test.ts': [ensureOperatorImage, ensureDnsmasq],
+  'test/cluster/shared-volume.test.ts': [ensurePostgresImage],
 }
 const LIBVIRT_FILE = 'test/cluster/libvirt.test.ts'
 const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
@@ -25,10 +30,15 @@ const folder = await mkdtemp(join(tmpdir(), 'noderoll-installed-'))
 try {
   process.exitCode = await runIsolated(
     ['scripts/test.mjs', ...OPTIONS, ...(named.length > 0 ? [] : DEFAULT_FILES), ...args],
-    named.every((file) => [...DEFAULT_FILES, LIBVIRT_FILE].includes(file) || file in KUBEADM_UPGRADES)
+    named.every(
+      (file) =>
+        [...DEFAULT_FILES, LIBVIRT_FILE].includes(file) || file in KUBEADM_UPGRADES || file in DATABASE_PROGRAMS,
+    )
       ? [UPGRADE]
       : [UPGRADE, DISRUPTIVE_UPGRADE],
     async () => {
+      for (const [file, installers] of Object.entries(DATABASE_PROGRAMS))
+        if (named.some((path) => file.startsWith(path))) for (const install of installers) await install()
       const chosen = Object.entries(KUBEADM_UPGRADES).filter(([file]) => named.some((path) => file.startsWith(path)))
       const needsVms = named.some((path) => LIBVIRT_FILE.startsWith(path))
       if (needsVms) await ensureLibvirt().then(ensureNodeDisk)

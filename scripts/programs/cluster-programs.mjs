@@ -54,6 +54,11 @@ export function ensureHaproxy() {
   return cached('haproxy', (folder) => unpackPackages(['haproxy'], folder, log))
 }
 
+/** Returns the folder with the files of dnsmasq, and of the libraries that this machine lacks. */
+export function ensureDnsmasq() {
+  return cached('dnsmasq', (folder) => unpackPackages(['dnsmasq-base'], folder, log))
+}
+
 /** @param {readonly string[]} more further Debian packages */
 export function ensureHostPrograms(more) {
   const packages = [...PACKAGES, ...more]

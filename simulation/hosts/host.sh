@@ -166,6 +166,9 @@ prepare-for-kubelet() {
     mkdir -p "$at/$name" "var/lib/$name"
     mount --bind "$at/$name" "var/lib/$name"
   done
+  # All hosts have this folder, as if they mounted it from an NFS server.
+  mkdir -p "$FOLDER/shared" srv/shared
+  mount --bind "$FOLDER/shared" srv/shared
   ln -s null dev/kmsg
   mount --bind -o ro "$at/meminfo" proc/meminfo
   # The kubelet demands these values (setupKernelTunables in pkg/kubelet/cm/container_manager_linux.go).

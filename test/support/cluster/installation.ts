@@ -88,16 +88,23 @@ export class Installation {
   }
 
   /** Runs `noderoll start --watch` until it exits. */
-  async roll(spec: Spec): Promise<RolloutEnd> {
+  roll(spec: Spec): Promise<RolloutEnd> {
+    return this.run(['start', '--watch'], spec)
+  }
+
+  /** Runs a command that takes a spec, until it exits. */
+  async run(words: readonly string[], spec: Spec): Promise<RolloutEnd & { readonly stdout: string }> {
     const whole = { cluster: CLUSTER, kubernetes: { context: 'test' }, rollout: true, ...spec }
-    const args = [this.#main, 'start', '--watch', '--file', await this.#file('spec.json', JSON.stringify(whole))]
+    const args = [this.#main, ...words, '--file', await this.#file('spec.json', JSON.stringify(whole))]
     const command = spawn(process.execPath, args, { cwd: this.#processes.folder, env: this.#environment })
     const output: Buffer[] = []
     const errors: Buffer[] = []
+    const stdout: Buffer[] = []
     for (const stream of [command.stdout, command.stderr]) stream.on('data', (chunk) => output.push(chunk))
     command.stderr.on('data', (chunk) => errors.push(chunk))
+    command.stdout.on('data', (chunk) => stdout.push(chunk))
     const [code] = await once(command, 'close')
-    return { code, output: output.join(''), errors: errors.join('') }
+    return { code, output: output.join(''), errors: errors.join(''), stdout: stdout.join('') }
   }
 
   async close(): Promise<void> {
