@@ -11,6 +11,7 @@ import type { ChangeDescription } from '../../core/model/description.js'
 import { accessEntryOf } from '../../core/model/task.js'
 import { printableIn, printableLine } from '../../core/text/printable.js'
 import type { Unfinished } from '../../local/local-client.js'
+import { stayAwake } from '../../local/stay-awake.js'
 import { parseRollout } from '../../spec/parse.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { agrees, asksWithoutStdout } from '../input/agree.js'
@@ -116,6 +117,7 @@ async function roll(
   { noderoll, client, settings, output, interrupts }: LocalSession,
   lock: LockDialog,
 ): Promise<ExitCode> {
+  stayAwake()
   const name = recordedName(options)
   const by = name === null ? {} : { by: name }
   const view = await openView(output)
