@@ -21,8 +21,7 @@ const CHECKSUMS: Checksums = {
 const PLATFORM = `${process.platform}_${process.arch === 'x64' ? 'amd64' : process.arch}`
 const RELEASES = 'https://github.com/temporalio/cli/releases/download'
 const SILENCE_MS = 30_000
-/** @public The installer of the demo imports it by its path. */
-export const HOW_TO_INSTALL =
+const HOW_TO_INSTALL =
   'install it with "brew install temporal" or from https://temporal.io/setup, or set TEMPORAL_CLI to its path'
 
 /** Returns the path of the Temporal CLI. If it is missing and the user agrees, downloads it to the state folder. */
