@@ -87,6 +87,13 @@ it('the image has an OpenSSH client that starts for its user', async () => {
   expect(ssh).toMatchObject({ code: 0, stdout: expect.stringContaining('user noderoll') })
 })
 
+it('the image has the driver for Proxmox', async () => {
+  const target = ['--target', `https://127.0.0.1:${await freePort()}`]
+  const command = ['noderoll', 'rehearse', 'proxmox', ...target, '--id', '101', '--offering', '4cpu-4gib']
+
+  expect((await startContainer(image, { command }).ended).stdout).toContain('the program proxmox reports')
+})
+
 it('the version is the same in the package, the chart and the kustomization', async () => {
   const chart = parse(await readFile(join(DEPLOY, 'Chart.yaml'), 'utf8'))
   const { images } = parse(await readFile(join(DEPLOY, 'kustomization.yaml'), 'utf8'))
