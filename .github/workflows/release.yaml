@@ -1,4 +1,4 @@
-# Builds the package, the image and the chart of a tag, as an artifact of the run. It publishes nothing.
+# Builds the package, the image, the chart and the archives of a tag, as artifacts of the run. It publishes nothing.
 name: Release
 
 on:
@@ -47,4 +47,38 @@ jobs:
         with:
           name: noderoll-${{ github.ref_name }}
           path: ${{ runner.temp }}/release
+          if-no-files-found: error
+
+  archive:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { platform: linux-x64, runner: ubuntu-24.04 }
+          - { platform: linux-arm64, runner: ubuntu-24.04-arm }
+          - { platform: darwin-x64, runner: macos-15-intel }
+          - { platform: darwin-arm64, runner: macos-15 }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - name: Build the archive and its checksum
+        run: npm run archive -- --official
+      - name: Resize a simulated cluster with it
+        env:
+          PLATFORM: ${{ matrix.platform }}
+        run: |
+          export NODEROLL_TEST_ARCHIVE="$PWD/archives/noderoll-${GITHUB_REF_NAME#v}-$PLATFORM.tar.gz"
+          npm test -- test/archive/unpacked.test.ts
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: noderoll-${{ github.ref_name }}-${{ matrix.platform }}
+          path: archives
           if-no-files-found: error

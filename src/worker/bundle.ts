@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { bundleWorkflowCode, DefaultLogger, type WorkerOptions, type WorkflowBundle } from '@temporalio/worker'
 
@@ -24,5 +24,5 @@ function bundleWorkflows(): Promise<WorkflowBundle> {
 
 /** Writes the workflow code to a file. A worker can load this file with `NODEROLL_WORKFLOW_BUNDLE`. */
 export async function writeBundle(path: string): Promise<void> {
-  await writeFile(path, (await bundleWorkflows()).code)
+  await writeFile(path, existsSync(BUILT) ? await readFile(BUILT) : (await bundleWorkflows()).code)
 }

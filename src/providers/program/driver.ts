@@ -82,7 +82,10 @@ export class Driver {
   /** Prints no command for `stop` and `resize`, because the node may be in service again when a person pastes it. */
   #howToDebug(verb: Verb, about: About): string {
     const request = requestOf(this.#targets.map(withoutPassword), about)
-    const command = `echo ${inShell(request)} | ${[...commandOf(this.#program), verb].map(inShell).join(' ')}`
+    // The user's shell lacks the Node.js that the archive gives to a driver.
+    const bin = process.env.NODEROLL_ARCHIVE_BIN
+    const path = bin ? `PATH=${inShell(bin)}:"$PATH" ` : ''
+    const command = `echo ${inShell(request)} | ${path}${[...commandOf(this.#program), verb].map(inShell).join(' ')}`
     if (verb === 'describe') return `To see its output, run: ${command}`
     if (verb === 'start') return `To start the machine and see the output, run: ${command}`
     return `Its verb ${verb} got the request ${request}. To see its output, rehearse it on a spare VM (docs/drivers.md#rehearse-it)`

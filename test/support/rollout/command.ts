@@ -92,6 +92,10 @@ export class CommandBed {
     return command.ended
   }
 
+  startProgram(program: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): CommandProcess {
+    return this.#spawn(program, args, env)
+  }
+
   #spawn(program: string, args: readonly string[], env: Readonly<Record<string, string>>): CommandProcess {
     const child = spawn(program, args, { cwd: this.folder, env: this.#environment(env) })
     const command = new CommandProcess(child)

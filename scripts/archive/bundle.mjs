@@ -1,0 +1,114 @@
+// @ts-check
+// Bundles noderoll's programs with their npm packages, for this platform (docs/adr/0046-one-archive.md).
+import { cp, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
+import { createRequire } from 'node:module'
+import { dirname, join, relative } from 'node:path'
+import { build } from 'esbuild'
+import { run } from '../cache.mjs'
+import { ROOT } from '../install.mjs'
+
+const require = createRequire(import.meta.url)
+const SRC = join(ROOT, 'src')
+
+/** The bundled CommonJS packages use these names, which ES modules lack. */
+const COMMON_JS = `import { createRequire as requireFrom } from 'node:module'
+const require = requireFrom(import.meta.url), __dirname = import.meta.dirname, __filename = import.meta.filename;`
+
+/**
+ * @param {string} dist an absolute path
+ * @returns {Promise<string[]>} the files whose code the result contains, relative to the checkout
+ */
+export async function bundlePrograms(dist) {
+  const outdir = join(dist, 'bundle')
+  const drivers = (await readdir(join(SRC, 'drivers'), { recursive: true })).filter((file) => file.endsWith('/main.ts'))
+  const programs = ['cli', 'local/rehearsal', ...drivers.map((file) => `drivers/${dirname(file)}`)]
+  const nameOf = (/** @type {string} */ program) => program.replaceAll('/', '-')
+  const { metafile } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: [
+      ...programs.map((program) => ({ in: `src/${program}/main.ts`, out: nameOf(program) })),
+      { in: require.resolve('@temporalio/worker/lib/workflow/workflow-worker-thread'), out: 'workflow-worker-thread' },
+    ],
+    outdir,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node24',
+    minifyWhitespace: true,
+    // After a crash, Node.js prints the whole line.
+    lineLimit: 200,
+    // Errors get their names from their classes.
+    keepNames: true,
+    // noderoll uses only the class KubeConfig of this package.
+    alias: { '@kubernetes/client-node': '@kubernetes/client-node/dist/config.js' },
+    banner: { js: COMMON_JS },
+    plugins: [{ name: 'noderoll', setup: adaptModules }],
+    metafile: true,
+    logLevel: 'error',
+  })
+  requireNamedExports(metafile)
+  // Each program starts from the same path as in the npm package.
+  for (const program of programs) {
+    const folder = join(dist, program)
+    await mkdir(folder, { recursive: true })
+    await writeFile(join(folder, 'main.js'), `import '${relative(folder, outdir)}/${nameOf(program)}.js'\n`)
+  }
+  await addFilesOfTemporal(outdir)
+  const bundled = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs))
+  return [...bundled, ...(await bundleWorkflows(join(dist, 'workflow-bundle.js')))]
+}
+
+/** @param {import('esbuild').PluginBuild} bundler */
+function adaptModules(bundler) {
+  /** @param {string} path @param {string} contents */
+  const replaced = (path, contents) => ({ path, namespace: 'replaced', pluginData: contents })
+  bundler.onLoad({ filter: /./, namespace: 'replaced' }, ({ pluginData }) => ({
+    contents: pluginData,
+    resolveDir: ROOT,
+  }))
+  // Temporal's SDK needs webpack only to bundle the workflows, which the build has done.
+  bundler.onResolve({ filter: /^\.\/(workflow\/)?bundler\.js$/ }, ({ path }) => replaced(path, 'export {}'))
+  bundler.onResolve({ filter: /^undici$/ }, ({ path, kind }) =>
+    kind === 'dynamic-import' ? replaced(path, `export { ${Object.keys(require(path))} } from '${path}'`) : null,
+  )
+  bundler.onResolve({ filter: /^\.\/releases\/.*\.node$/ }, () => ({ path: './core-bridge.node', external: true }))
+  // Some sources find other files from their own place. They keep the place that they have in the npm package.
+  bundler.onLoad({ filter: /\.ts$/ }, async ({ path }) => {
+    const place = `new URL('../${relative(SRC, path).replace(/ts$/, 'js')}', import.meta.url).href`
+    return { loader: 'ts', contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', place) }
+  })
+}
+
+/**
+ * After the split, `import()` of a CommonJS package gives only a default export. The fault would show only at its use.
+ * @param {import('esbuild').Metafile} metafile
+ */
+export function requireNamedExports({ inputs }) {
+  for (const [file, { imports }] of Object.entries(inputs)) {
+    const lost = imports.find(({ kind, path }) => kind === 'dynamic-import' && inputs[path]?.format === 'cjs')
+    if (lost)
+      throw new Error(`${file} loads ${lost.path} with import(); treat it like undici in scripts/archive/bundle.mjs`)
+  }
+}
+
+/**
+ * Temporal's SDK looks for these files beside its code.
+ * @param {string} outdir
+ */
+async function addFilesOfTemporal(outdir) {
+  const fromSdk = createRequire(require.resolve('@temporalio/worker'))
+  await cp(fromSdk('@temporalio/core-bridge/common.js').getPrebuiltPath(), join(outdir, 'core-bridge.node'))
+  await cp(fromSdk.resolve('source-map/lib/mappings.wasm'), join(outdir, 'mappings.wasm'))
+  // The SDK resolves this path when it loads, but reads the file only to bundle workflows.
+  await writeFile(join(outdir, 'workflow-log-interceptor.js'), '')
+}
+
+/**
+ * @param {string} file
+ * @returns {Promise<string[]>} the files of npm packages in it
+ */
+async function bundleWorkflows(file) {
+  await run(process.execPath, ['--import', 'tsx', 'src/cli/main.ts', 'worker', '--write-bundle', file], { cwd: ROOT })
+  return (await readFile(file, 'utf8')).match(/(?<=^\/\*\*\*\/ "\.\/)node_modules\/[^"]+/gm) ?? []
+}

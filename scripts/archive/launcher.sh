@@ -1,0 +1,29 @@
+#!/bin/sh
+# Starts noderoll with the Node.js of its archive.
+self=$0
+if [ -L "$self" ]; then
+  self=$(PATH=/usr/bin:/bin:$PATH readlink -f -- "$self") || exit 2
+fi
+case $self in
+  */*) ;;
+  *) self=./$self ;;
+esac
+root=$(CDPATH='' cd -P -- "${self%/*}/" && pwd) || exit 2
+main=$root/dist/cli/main.js
+
+if [ ! -f "$main" ]; then
+  echo "noderoll: $self needs the other files of its archive; leave it in the unpacked folder, and link to it with ln -s" >&2
+  exit 2
+fi
+case $root in
+  *:*)
+    echo "noderoll: cannot run from $root, because a folder on the PATH cannot contain a colon; move the folder" >&2
+    exit 2
+    ;;
+esac
+
+# Drivers find node on the PATH, and the local server finds temporal there.
+export NODEROLL_ARCHIVE_BIN="$root/bin"
+export PATH="$root/bin${PATH:+:$PATH}"
+# Without the "--", Node.js would take noderoll's option --env-file for itself.
+exec "$root/bin/node" -- "$main" "$@"
