@@ -48,7 +48,7 @@ describeRollout('the archive, without node and temporal on the PATH', {}, (bed) 
     const [old] = await bed.nodes()
     useNewImage(azure)
 
-    await archive.roll(azure.spec(), variablesOf(azure))
+    await archive.roll(azure.spec({ pools: { worker: {} } }), variablesOf(azure))
 
     expect((await bed.nodes()).map(({ metadata }) => metadata.name === old?.metadata.name)).toEqual([false])
   })
