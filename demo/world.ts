@@ -73,7 +73,7 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
   const machines = await start({ ...size, kubernetes: api.access, folder }, cleanup)
   const client = new KubeApi(api.access)
   cleanup.add(() => client.close())
-  await createWorkloads({ kubernetes: api.access, gracePeriodSeconds: 1 })
+  await createWorkloads({ kubernetes: api.access, gracePeriodSeconds: 1, memoryMiB: 128 })
   await workloadsReady(client)
   if (fail === 'drain') {
     const never = { spec: { maxUnavailable: 0 } }

@@ -9,6 +9,8 @@ export interface WorkloadsOptions {
   readonly scale?: number
   /** Grace period of each pod, in seconds. Default: 2. */
   readonly gracePeriodSeconds?: number
+  /** The memory that each pod requests. Default: none. */
+  readonly memoryMiB?: number
 }
 
 interface Workload {
@@ -62,7 +64,8 @@ async function createOnce(api: KubeApi, path: string, object: unknown): Promise<
 }
 
 function workloadObject({ kind, name, replicas }: Workload, options: WorkloadsOptions): unknown {
-  const { scale = 1, gracePeriodSeconds = 2 } = options
+  const { scale = 1, gracePeriodSeconds = 2, memoryMiB } = options
+  const requests = { cpu: '100m', ...(memoryMiB !== undefined && { memory: `${memoryMiB}Mi` }) }
   const labels = { app: name }
   return {
     apiVersion: 'apps/v1',
@@ -78,7 +81,7 @@ function workloadObject({ kind, name, replicas }: Workload, options: WorkloadsOp
           terminationGracePeriodSeconds: gracePeriodSeconds,
           // The log agent must run on every node, including control-plane nodes.
           ...(kind === 'DaemonSet' ? { tolerations: [{ operator: 'Exists' }] } : {}),
-          containers: [{ name, image: `registry.example/${name}:1`, resources: { requests: { cpu: '100m' } } }],
+          containers: [{ name, image: `registry.example/${name}:1`, resources: { requests } }],
         },
       },
     },
