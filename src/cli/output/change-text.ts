@@ -45,9 +45,12 @@ export function withoutItsNodes(open: OpenChange): OpenChange {
 
 /** A plan and a result name only the nodes of their own change. */
 export function besideRollout(open: OpenChange, change: ChangeDescription | undefined): OpenChange {
-  const isOwn =
-    open.kind === 'settings' ? !isBeside(change, open) : change?.actions.some(({ kind }) => kind === open.kind)
-  return isOwn ? withoutItsNodes(open) : open
+  return isOwnKind(open, change) ? withoutItsNodes(open) : open
+}
+
+export function isOwnKind(open: OpenChange, change: ChangeDescription | undefined): boolean {
+  if (open.kind === 'settings') return !isBeside(change, open)
+  return change?.actions.some(({ kind }) => kind === open.kind) === true
 }
 
 /** Lists the ways on for a cluster that no rollout holds. */

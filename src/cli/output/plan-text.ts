@@ -8,15 +8,17 @@ import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { accountLines } from './account-text.js'
 import { capped, cappedByKind, type KindedLine } from './capped.js'
-import { besideRollout, changeLines, otherWays } from './change-text.js'
+import { besideRollout, changeLines, isOwnKind, otherWays } from './change-text.js'
 import { paragraphs } from './layout.js'
 import { actionLines, irreversibleLines, orderLines } from './plan-actions.js'
 import { attentionOf, notesOf } from './plan-attention.js'
+import { splitOffPermissions } from './plan-permissions.js'
 import { planHeadline, sayWork } from './plan-summary.js'
 import { poolLines } from './progress-text.js'
 
 const REPAIR = 'Unless you have fixed its cause, the failure stops this rollout too'
 const CONTINUE = 'The next rollout of the pool continues this change'
+const NOT_ALLOWED = 'refused: a rollout needs more permissions; grant them (deploy/rbac.yaml)'
 const FEW_NOTES = 3
 const FEW_CHANGES = 3
 
@@ -26,7 +28,8 @@ interface View {
 }
 
 /** No paragraph depends on the length of another one. Without `verbose`, each long list ends with a count. */
-export function planText(plan: PlanReport, { verbose = false, knownSpec = ANY_NODEROLL_USER }: View = {}): string {
+export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_NODEROLL_USER }: View = {}): string {
+  const { plan, missingPermissions } = splitOffPermissions(report)
   const { findings = [], predictedFailures = [], account } = plan
   const alarm = (title: string): string => styleText('bold', styleText('red', title))
   const byText = new Map(findings.map((one) => [sayFinding(one), one]))
@@ -56,6 +59,7 @@ export function planText(plan: PlanReport, { verbose = false, knownSpec = ANY_NO
     itemLines('Notes', '-', verbose ? notes : capped(notes, FEW_NOTES, (count) => `and ${count} more`)),
     verbose && plan.change !== undefined ? orderLines(plan) : [],
     verbose ? poolLines(plan.pools, account) : [],
+    itemLines(styleText('red', NOT_ALLOWED), '-', missingPermissions),
   ).join('\n')
 }
 
@@ -71,13 +75,18 @@ function itemLines(title: string, bullet: string, items: readonly string[]): str
   return items.length === 0 ? [] : [title, ...items.map((item) => `  ${bullet} ${item}`)]
 }
 
+/** True if the planned rollout continues this change, and the rest of the plan shows all that is still open. */
+function simplyContinues({ change, refusals, onlyStores }: PlanReport, open: OpenChange): boolean {
+  if (change === undefined || onlyStores || refusals.length > 0) return false
+  if (open.failure || open.accepted?.length || open.isUndone !== (change.isUndo ?? false)) return false
+  const isRolled = change.pools.some(({ pool }) => pool === open.pool)
+  return isRolled && isOwnKind(open, change) && besideRollout(open, change).lacks.length === 0
+}
+
 /** An undo takes over the open change, so it neither finishes that change nor waits for a repair. */
-function openChangeLines(
-  { cluster, openChanges = [], change }: PlanReport,
-  isVerbose: boolean,
-  reader: Reader,
-): string[] {
-  if (openChanges.length === 0) return []
+function openChangeLines(plan: PlanReport, isVerbose: boolean, reader: Reader): string[] {
+  const { cluster, openChanges = [], change } = plan
+  if (openChanges.every((open) => !isVerbose && simplyContinues(plan, open))) return []
   const shown = openChanges.map((one) =>
     change?.isUndo && !one.isUndone ? { ...one, lacks: [] } : besideRollout(one, change),
   )

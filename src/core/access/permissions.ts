@@ -21,6 +21,8 @@ export interface NeededPermission {
 
 export const EVICT: Permission = { verb: 'create', group: '', resource: 'pods', subresource: 'eviction' }
 
+export const GRANT_PERMISSION = 'grant this permission (deploy/rbac.yaml)'
+
 const RECORDS: Readonly<Record<RecordKind, Pick<Permission, 'group' | 'resource'>>> = {
   ConfigMap: { group: '', resource: 'configmaps' },
   Lease: { group: 'coordination.k8s.io', resource: 'leases' },
@@ -68,6 +70,6 @@ export function missingPermission({
     'missingPermission',
     what,
     `noderoll may not ${what}${where}${otherwise ? `, so ${otherwise}` : ''}`,
-    'grant this permission (deploy/rbac.yaml)',
+    GRANT_PERMISSION,
   )
 }

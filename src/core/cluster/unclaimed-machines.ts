@@ -1,4 +1,4 @@
-import { attention, type Finding, warning } from '../findings/finding.js'
+import { attention, type Finding, note, warning } from '../findings/finding.js'
 import type { Machine } from '../model/machine.js'
 import { sayNames } from '../text/lists.js'
 
@@ -31,7 +31,7 @@ export function unclaimedNotes(unclaimed: readonly Machine[]): Finding[] {
   if (running.length === 0) return notes
   return [
     ...notes,
-    attention(
+    note(
       'machineWithoutNode',
       namesOf(running),
       `noderoll does not change these machines, because they have no Node: ${namesOf(running)}`,

@@ -33,12 +33,12 @@ describeRollout('Azure clusters as their users have built them', { keepsWorker: 
     const stopped = expect.stringMatching(/stopped machines.*old-database.*machines.tag/)
     const running = expect.stringMatching(/bastion.*machines.tag/)
 
-    const { refusals, warnings, importantNotes } = await plan(bed.spec({ machines, ...LARGER }))
+    const { refusals, warnings, notes } = await plan(bed.spec({ machines, ...LARGER }))
     const end = await bed.roll({ machines, ...LARGER })
 
     expect(refusals).toEqual([])
     expect([found.warnings, warnings]).toEqual([[stopped], [stopped]])
-    expect(importantNotes).toContainEqual(running)
+    expect(notes).toContainEqual(running)
     expect(end).toMatchObject({ result: { outcome: 'done', warnings: [stopped] } })
     expect(azure.acts()).toEqual(['deallocate w-1', 'updateVm w-1', 'start w-1'])
   })

@@ -5,9 +5,10 @@ import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
 import { foldLines } from '../../../src/cli/output/layout.js'
 import { planQuestion } from '../../../src/cli/output/plan-summary.js'
 import { planText } from '../../../src/cli/output/plan-text.js'
+import { EVICT, missingPermission } from '../../../src/core/access/permissions.js'
 import { ONLY_STORED } from '../../../src/core/choice/plan.js'
 import { sayChange } from '../../../src/core/description/say.js'
-import { type Finding, impact, note, sayFinding, warning } from '../../../src/core/findings/finding.js'
+import { type Finding, impact, note, refusal, sayFinding, warning } from '../../../src/core/findings/finding.js'
 import { listsOf } from '../../../src/core/findings/lists.js'
 import type { PredictedFailure } from '../../../src/core/findings/predicted-failure.js'
 import type { HostFacts } from '../../../src/core/model/machine.js'
@@ -396,6 +397,38 @@ describe('the plan and the question at 80 columns', () => {
       'the drains of w-1, w-2 may wait for each other: they share disruption budgets shop/api, shop/db, which each allow 1 eviction at a time',
       findings[1]?.reason,
     ])
+  })
+
+  it('with missing permissions ends with them, and keeps another refusal in its place', () => {
+    const findings = [missingPermission({ permission: EVICT }), refusal('quota', 'cluster', 'the quota is full')]
+
+    expect(screen({ ...planFor(RESIZE), ...listsOf(findings) })).toMatch(
+      /^prod: cannot resize.*refused: the quota is full.*more permissions.*may not create pods\/eviction$/s,
+    )
+  })
+
+  it('only warns of a permission that a rollout can do without', () => {
+    const findings = [missingPermission({ permission: EVICT, otherwise: 'a drain can fail' })]
+    const text = screen({ ...planFor(RESIZE), ...listsOf(findings) })
+
+    expect(text).toContain('Attention\n  - noderoll may not')
+    expect(text).not.toContain('refused')
+  })
+
+  it('of a retry names the change that it continues only with --verbose', () => {
+    const retry = { ...planFor(RESIZE), openChanges: [OPEN_CHANGE] }
+
+    expect(screen(retry)).toBe(screen(planFor(RESIZE)))
+    expect(planText(retry, { verbose: true })).toContain('open change of pool worker')
+  })
+
+  it.each<[string, Partial<typeof OPEN_CHANGE>]>([
+    ['of another pool', { pool: 'db' }],
+    ['of another kind', { kind: 'reboot' }],
+    ['that is being undone', { isUndone: true }],
+    ['that lacks more than nodes', { otherLacks: ['an approval'] }],
+  ])('shows an open change %s', (_, other) => {
+    expect(screen({ ...planFor(RESIZE), openChanges: [{ ...OPEN_CHANGE, ...other }] })).toMatch(/^open \w+ of pool/m)
   })
 
   it('of a retry after a failure', () => {

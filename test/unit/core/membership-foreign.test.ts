@@ -48,6 +48,7 @@ describe('a machine without a Node that may not belong to the cluster', () => {
       expect.stringContaining('machine parked is stopped'),
       expect.stringMatching(/Node: jump\. .*kubelet.*machines.tag/),
     ])
+    expect(unclaimedNotes(unclaimed).map(({ level }) => level)).toEqual(['attention', 'note'])
   })
 
   it('names machines.scaleSets if its whole scale set has no Node', () => {

@@ -1,0 +1,32 @@
+import type { PlanReport } from '../../api/activities.js'
+import { GRANT_PERMISSION } from '../../core/access/permissions.js'
+import { type Finding, isRefusal, sayFinding } from '../../core/findings/finding.js'
+
+const CODES = ['missingPermission', 'missingRecord']
+
+interface SplitPlan {
+  /** The plan without its findings on permissions. */
+  readonly plan: PlanReport
+  readonly missingPermissions: readonly string[]
+}
+
+/** A read-only kubeconfig lacks many permissions. They must not bury the findings on the cluster. */
+export function splitOffPermissions(plan: PlanReport): SplitPlan {
+  const { findings = [], refusals, warnings } = plan
+  const missing = findings.filter(({ code }) => CODES.includes(code))
+  if (!missing.some(isRefusal)) return { plan, missingPermissions: [] }
+  const sentences = new Set(missing.map(sayFinding))
+  return {
+    plan: {
+      ...plan,
+      findings: findings.filter((one) => !missing.includes(one)),
+      refusals: refusals.filter((one) => !sentences.has(one)),
+      warnings: warnings.filter((one) => !sentences.has(one)),
+    },
+    missingPermissions: [...new Set(missing.map(withoutUsualRemedy))],
+  }
+}
+
+function withoutUsualRemedy(finding: Finding): string {
+  return finding.remedy === GRANT_PERMISSION ? finding.reason : sayFinding(finding)
+}

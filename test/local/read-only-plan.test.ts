@@ -1,0 +1,78 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { createWorkloads } from '../../simulation/workloads.js'
+import type { PlanReport } from '../../src/api/activities.js'
+import { SIMULATED_LABELS } from '../../src/providers/simulated/recognize.js'
+import { BUDGETS, grantNoderoll, NODES, rbacDocuments } from '../support/kubernetes/bed.js'
+import { CommandBed } from '../support/rollout/command.js'
+import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { temporalCli } from '../support/rollout/local-commands.js'
+import { writesSince } from '../support/rollout/story-world.js'
+import { freePort } from '../support/run/ports.js'
+import { workflowBundle } from '../support/temporal/bundle.js'
+import { withDefaultPortAt } from '../support/temporal/default-port.js'
+import { waitUntil } from '../support/wait.js'
+
+const RECORDS = [
+  '/api/v1/namespaces/kube-system/configmaps/noderoll',
+  '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/noderoll',
+]
+
+describeRollout('a read-only kubeconfig', {}, (bed) => {
+  /** Leaves only `get` and `list` of deploy/rbac.yaml, in a cluster that noderoll has never changed. */
+  async function allowOnlyReads(): Promise<void> {
+    onTestFinished(() => grantNoderoll(bed.kube))
+    for (const path of RECORDS) await bed.kube.api.ok('DELETE', path)
+    for (const { metadata, rules } of await rbacDocuments()) {
+      if (rules === undefined) continue
+      const reads = rules.flatMap((rule: { verbs: string[] }) => {
+        const verbs = rule.verbs.filter((verb) => verb === 'get' || verb === 'list')
+        return verbs.length === 0 ? [] : { ...rule, verbs }
+      })
+      const roles = metadata.namespace ? `namespaces/${metadata.namespace}/roles` : 'clusterroles'
+      await bed.kube.api.ok('PATCH', `/apis/rbac.authorization.k8s.io/v1/${roles}/${metadata.name}`, { rules: reads })
+    }
+  }
+
+  async function startClusterWithBlockingBudget(): Promise<void> {
+    const { api } = bed.kube
+    const { machines, access } = await bed.startCluster({ workers: 2 })
+    const labels = { [SIMULATED_LABELS.port]: new URL(access.url).port, [SIMULATED_LABELS.cluster]: access.cluster }
+    for (const { name } of machines) await api.ok('PATCH', `${NODES}/${name}`, { metadata: { labels } })
+    await createWorkloads({ kubernetes: bed.kube.accessOf('admin'), namespace: 'default', memoryMiB: 128 })
+    await api.ok('PATCH', `${BUDGETS}/web`, { spec: { maxUnavailable: 0 } })
+    const blocks = async (): Promise<boolean> => {
+      const { status } = await api.ok('GET', `${BUDGETS}/web`)
+      return status?.currentHealthy === 4 && status.desiredHealthy === 4
+    }
+    await waitUntil(blocks, { for: 'the budget to block' })
+  }
+
+  it('is enough for init and for a plan, which shows its findings before the missing permissions', async () => {
+    await startClusterWithBlockingBudget()
+    await allowOnlyReads()
+    const commands = await CommandBed.open({
+      ...withDefaultPortAt(await freePort()),
+      KUBECONFIG: bed.target().kubernetes.kubeconfig ?? '',
+      TEMPORAL_CLI: await temporalCli(),
+      NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+    })
+    onTestFinished(() => commands.close())
+    const start = await bed.kube.audit.mark()
+
+    const init = await commands.run(['init', '--file', '-'])
+    expect(init).toMatchObject({ code: 0 })
+    await commands.file('rollout.yaml', init.stdout.replace('offering: small', 'offering: large'))
+    const text = await commands.run(['plan'])
+    const json = await commands.run(['plan', '-o', 'json'])
+
+    const [findings, permissions] = text.stdout.split('refused: a rollout needs more permissions')
+    expect([text.code, json.code]).toEqual([3, 3])
+    expect(findings).toMatch(/: resize .*pods request [\d.]+ CPUs?, 1\.\d GiB.*EXPECTED TO FAIL.*default\/web/s)
+    expect(findings).not.toMatch(/refused|may not|permission/)
+    expect(permissions).toMatch(/records\.yaml.*patch nodes.*create pods\/eviction/s)
+    const plan: PlanReport = JSON.parse(json.stdout)
+    expect(plan.refusals).toContainEqual(expect.stringContaining('may not patch nodes'))
+    expect(plan.predictedFailures).toMatchObject([{ kind: 'budget' }])
+    expect([await writesSince(bed, start), bed.acts()]).toEqual([[], []])
+  })
+})
