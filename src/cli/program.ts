@@ -12,24 +12,25 @@ import { addList } from './list.js'
 import { LAST_HELP } from './output/exit-codes.js'
 import { KnownSpec } from './output/known-spec.js'
 import { foldLines, terminalWidth } from './output/layout.js'
+import { helpWithCommandsFirst } from './output/main-help.js'
 import { addPlan } from './plan.js'
 import { addRehearse } from './rehearse.js'
 import { addRelease } from './release.js'
 import { addReport } from './report/command.js'
 import { addRun } from './run.js'
 import { addSchema } from './schema.js'
-import { addStart } from './start.js'
+import { addStart, addUndo } from './start.js'
 import { addStatus } from './status.js'
 import { addValidate } from './validate.js'
 import { addWorker } from './worker.js'
 
 /** The headings of `--help`, with their commands. */
 const COMMANDS: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
-  'Change nodes:': [addInit, addPlan, addRun, addStart],
+  'Change nodes:': [addInit, addPlan, addRun, addStatus, addUndo],
   'Follow and steer a running rollout:': [addControls],
-  'See the state and the past:': [addStatus, addList, addReport],
+  'See past rollouts:': [addList, addReport],
   'Go on after a failure:': [addAccept, addRelease],
-  'Run as a service:': [addWorker, addAgent],
+  'Run as a service:': [addWorker, addStart, addAgent],
   'Other commands:': [addValidate, addRehearse, addSchema, addCompletion],
 }
 
@@ -39,12 +40,13 @@ const WITH_SUDO = ['run', 'plan', 'undo', 'status', 'accept', 'release']
 export function createProgram(knownSpec: KnownSpec = new KnownSpec()): Command {
   const { version } = createRequire(import.meta.url)('../../package.json') as { version: string }
   const program = new Command('noderoll')
-    .description('Roll the nodes of Kubernetes clusters with Temporal workflows')
+    .description('Resize, replace, reboot, patch and upgrade Kubernetes nodes, a few at a time')
     .version(version, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Show this help')
     .exitOverride()
     .configureHelp({
       showGlobalOptions: true,
+      formatHelp: helpWithCommandsFirst,
       subcommandTerm: (command) => command.name(),
       // Each description already contains the choices and the default value. Do not print them twice.
       optionDescription: ({ description }) => description,

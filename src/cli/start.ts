@@ -40,8 +40,11 @@ interface StartOptions extends RolloutOptions, JobOptions, FileOption, EndOption
 
 export function addStart(program: Command): void {
   addJobOptions(startingCommand(program, 'start', {}))
-    .description('Start a rollout and wait until its preflight checks have passed')
+    .description('Start a rollout on shared workers (noderoll worker)')
     .addHelpText('after', SPEC)
+}
+
+export function addUndo(program: Command): void {
   addSelectionOptions(
     startingCommand(program, 'undo', { undo: true }).addOption(yesOption()).addOption(verboseOption()),
   ).description('Roll the nodes back to the settings before the last change')

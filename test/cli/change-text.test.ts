@@ -15,7 +15,7 @@ const status = (changes: Partial<ClusterStatus> = {}): ClusterStatus => ({
 describe('the printed open change', () => {
   it('follows the state in the status, with its failure first and the three ways on', () => {
     expect(statusText(status()).split('\n')).toEqual([
-      'prod: needs attention',
+      'prod: a rollout failed; the cluster needs attention',
       '',
       'open change of pool worker, since 2026-01-02 03:00:00Z',
       '  failure 5f3a9c1e (WorkloadsUnhealthy): shop/web has 1 of 2 pods Ready',

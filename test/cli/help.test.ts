@@ -46,6 +46,13 @@ describe('the help of noderoll', () => {
     },
   )
 
+  it('begins with the five commands that everyone needs, and has the options after all commands', () => {
+    const help = helpOf(program())
+
+    expect(help.split('\n\n')[2]?.match(/(?<=^ {2})\S+/gm)).toEqual(['init', 'plan', 'run', 'status', 'undo'])
+    expect(help).toMatch(/\n {2}completion .*\nOptions:\n.*--address/s)
+  })
+
   it('has each command in a group, and shows how to patch', () => {
     const help = helpOf(program())
 

@@ -239,12 +239,33 @@ describe('a terminal with 80 columns', () => {
   it.each<[string, Partial<Parameters<typeof statusText>[0]>]>([
     ['healthy, no rollout running', { pools: [{ ...pool, settings }] }],
     ['1 node unavailable, no rollout running', { pools: [{ ...pool, settings, unavailable: 1 }] }],
-    ['needs attention: w-2', { state: 'Alert', marked: [failed], lastError: 'w-2: the disk is full' }],
+    ['the last rollout failed; the cluster is healthy', { lastError: 'could not drain w-2' }],
+    [
+      'the last rollout failed; 1 node unavailable',
+      { lastError: 'could not drain w-2', pools: [{ ...pool, settings, unavailable: 1 }] },
+    ],
+    ['healthy, no rollout running', { lastError: 'cancelled by ada at 2026-01-02T03:00:00Z' }],
+    ['healthy, no rollout running', { lastError: 'skipped: c-1 (the only control node)' }],
+    ['needs attention: w-2', { state: 'Alert', marked: [failed], lastError: 'still in quarantine: w-2' }],
+    [
+      'the last rollout failed; the cluster needs attention: w-2',
+      { state: 'Alert', marked: [failed], lastError: 'w-2: the disk is full' },
+    ],
   ])('shows the status "%s", with each error once and without settings of hosts', (words, now) => {
-    const text = shown(statusText({ ...LOCKED, holder: null, state: 'Running', openChanges: [], marked: [], ...now }))
+    const text = shown(
+      statusText({ ...LOCKED, holder: null, state: 'Running', openChanges: [], marked: [], pools: [], ...now }),
+    )
 
     expect(text[0]).toBe(`prod-eu: ${words}`)
     expect(text.join()).not.toMatch(/offering host|disk is full.*disk is full/)
+  })
+
+  it('shows the memory in GiB, and no empty list of affinity groups', () => {
+    const pools = [{ ...pool, settings: { offerings: ['large'], rootDiskGiB: null, affinityGroups: [] } }]
+    const text = shown(statusText({ ...LOCKED, pools, capacity: { machines: 7, cpu: 14, memoryMiB: 57_344 } }))
+
+    expect(text).toContain('settings of worker: offering large')
+    expect(text).toContain('capacity: 7 machines, 14 CPU, 56 GiB memory')
   })
 
   it('lists the run id and the change of each rollout, also for an older version', () => {

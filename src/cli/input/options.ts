@@ -31,7 +31,7 @@ export function addGlobalOptions(program: Command, knownSpec: KnownSpec): void {
     .option('--address <host:port>', 'Use this Temporal server (TEMPORAL_ADDRESS)')
     .option('--namespace <name>', 'Use this Temporal namespace (TEMPORAL_NAMESPACE)')
     .option('--task-queue <name>', 'Use this task queue (NODEROLL_TASK_QUEUE)')
-    .option('--local', 'Bring a worker and a server, as the command run does')
+    .option('--local', 'Work without shared workers, as noderoll run does')
     .hook('preAction', (_, command) => knownSpec.useOptions(personalOptions(command.optsWithGlobals())))
     .addOption(
       new Option('-o, --output <format>', 'Output format: text, json or yaml (default: text)')

@@ -35,7 +35,8 @@ Exit codes:
        or Temporal returned an error
   5    the rollout was cancelled
   6    the rollout does not exist or has ended
-  7    with --strict: a predicted failure or an unknown group; nothing changed
+  7    with --strict: the plan expects a failure, or leaves out a node
+       because of its Ansible group; nothing changed
   8    with --require-all: done, but a node is out of date or not checked
   130  the command was interrupted with Ctrl-C; the rollout continues`
 

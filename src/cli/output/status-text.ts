@@ -9,7 +9,7 @@ import { sayMoment } from '../../core/model/hold.js'
 import { parseHolder, shortRunId } from '../../core/model/holder.js'
 import { HOST_OFFERING } from '../../core/model/machine.js'
 import { sayState } from '../../core/monitoring/cluster-state.js'
-import { failureIn } from '../../core/remedies/older-sentences.js'
+import { failureIn, isFailure } from '../../core/remedies/older-sentences.js'
 import { causesOf, repeats, sayCause } from '../../core/remedies/stop.js'
 import { hasFailure } from '../../core/remedies/ways-out.js'
 import { counted } from '../../core/text/lists.js'
@@ -47,7 +47,7 @@ export function statusText(status: ClusterStatus & HolderNow, reader?: Reader): 
       ...status.pools.map(settingsLine),
       ...scopeLines(status),
       capacity !== null &&
-        `capacity: ${counted(capacity.machines, 'machine')}, ${capacity.cpu} CPU, ${capacity.memoryMiB} MiB memory`,
+        `capacity: ${counted(capacity.machines, 'machine')}, ${capacity.cpu} CPU, ${Number((capacity.memoryMiB / 1024).toFixed(1))} GiB memory`,
     ],
     [
       ...markedLines(status, errors).map((line) => styleText('yellow', line)),
@@ -62,6 +62,7 @@ function sayNow({
   holder,
   holderState,
   interruption,
+  lastError,
   marked,
   problems,
   pools,
@@ -71,13 +72,19 @@ function sayNow({
   if (holder !== null && holderState !== 'ended')
     return holderState === 'running' ? 'a rollout is running' : 'locked by a rollout'
   if (holder === null && state === null) return 'no rollout yet'
-  if (holder !== null || state !== 'Running' || marked.length + problems.length > 0 || hasFailure(openChanges))
-    return sayState(
-      'Alert',
-      marked.map(({ name }) => name),
-    )
+  const alert = sayState(
+    'Alert',
+    marked.map(({ name }) => name),
+  )
+  if (holder !== null) return alert
+  // The failure of an open change outlasts later rollouts of other pools.
+  if (hasFailure(openChanges)) return `a rollout failed; the cluster ${alert}`
+  const failed = lastError !== null && isFailure(lastError) && 'the last rollout failed'
+  if (state !== 'Running' || marked.length + problems.length > 0)
+    return failed ? `${failed}; the cluster ${alert}` : alert
   const unavailable = pools.reduce((sum, pool) => sum + pool.unavailable, 0)
-  return `${unavailable === 0 ? 'healthy' : `${counted(unavailable, 'node')} unavailable`}, no rollout running`
+  const down = unavailable > 0 && `${counted(unavailable, 'node')} unavailable`
+  return failed ? `${failed}; ${down || 'the cluster is healthy'}` : `${down || 'healthy'}, no rollout running`
 }
 
 /** Leaves out the failed nodes whose reason an error above already gives. The first line names them. */
@@ -132,6 +139,7 @@ function holderLines(holder: string, status: ClusterStatus & HolderNow): (string
 }
 
 function settingsLine({ pool, settings }: PoolStatus): string | false {
-  const text = settings === null || settings.offerings?.join() === HOST_OFFERING ? '' : saySettings(settings)
+  if (settings === null || settings.offerings?.join() === HOST_OFFERING) return false
+  const text = saySettings(settings.affinityGroups?.length === 0 ? { ...settings, affinityGroups: null } : settings)
   return text !== '' && `settings of ${pool}: ${text}`
 }

@@ -103,7 +103,7 @@ async function showPlan(
   output.unsaid(plan.warnings.filter((one) => shown.includes(one)))
   if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(shown))
   const code = exitCodeOfPlan(plan, options)
-  const fault = plan.predictedFailures?.length ? 'expects a failure' : 'leaves out an unknown group'
+  const fault = plan.predictedFailures?.length ? 'expects a failure' : 'leaves out an unknown inventory group'
   if (code === EXIT.predictedFailure)
     output.note(`noderoll: the rollout did not start, because the plan ${fault} (--strict). Nothing was changed`)
   if (code !== EXIT.done) return code

@@ -24,6 +24,11 @@ export function isCancel(lastError: string): boolean {
   return lastError.startsWith('cancelled by ')
 }
 
+/** `lastError` also stores a cancel, and the nodes that a finished rollout has left out. A failure stands first. */
+export function isFailure(lastError: string): boolean {
+  return !isCancel(lastError) && !/^(skipped|still in quarantine): /.test(lastError)
+}
+
 /** Like `passedBudgets`, for a plan up to version 0.4.0. Returns the other warnings. */
 export function withoutPassedBudgets(warnings: readonly string[]): string[] {
   return warnings.filter((warning) => {

@@ -46,10 +46,7 @@ export function specText(survey: Survey): string {
       'An outage of any workload stops a rollout. To ignore namespaces, such as those of previews:',
       ...fields({ workloads: { skip: [{ namespace: 'pr-*' }] } }),
     ]),
-    [
-      ...comments(['With false, and without maxUnavailable, noderoll only stores the settings.']),
-      ...fields({ rollout: true }),
-    ],
+    fields({ rollout: true }),
   ]
   const texts = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'))
   return validated(`${texts.join('\n\n')}\n`)
