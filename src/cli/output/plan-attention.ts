@@ -30,7 +30,9 @@ export function attentionOf(plan: PlanReport, isVerbose: boolean): string[] {
 /** Returns the notes that no other part of the plan shows. */
 export function notesOf(plan: PlanReport, isVerbose: boolean): string[] {
   const { notMeasured = [] } = plan
-  const notes = findingsOf(plan).filter(({ level, code }) => level === 'note' && !SHOWN_ELSEWHERE.includes(code))
+  // Most pods stop long before the end of their grace period.
+  const hidden = isVerbose ? SHOWN_ELSEWHERE : [...SHOWN_ELSEWHERE, 'longGracePeriod']
+  const notes = findingsOf(plan).filter(({ level, code }) => level === 'note' && !hidden.includes(code))
   const guess = `the duration is only a guess, because noderoll has not rolled pool ${sayNames(notMeasured)} yet`
   return [
     ...withJoinedBudgets(notes).map(sayFinding),

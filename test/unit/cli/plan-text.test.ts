@@ -564,3 +564,9 @@ describe('the plan', () => {
 function predicted(kind: PredictedFailure['kind'], reasons: readonly string[]): PredictedFailure[] {
   return reasons.map((why) => ({ kind, why }))
 }
+
+it.each([true, false])('shows a long grace period only if verbose is on: %s', (verbose) => {
+  const plan = { ...EMPTY_PLAN, ...listsOf([note('longGracePeriod', 'shop/db-1', 'db-1 may need longer')]) }
+
+  expect(screen(plan, verbose).includes('db-1 may need longer')).toBe(verbose)
+})
