@@ -253,8 +253,15 @@ module.exports = {
       name: 'no-cycles',
       comment: 'Files must not import each other in a circle. Merge them, or move the shared code to a new file.',
       severity: 'error',
-      from: {},
+      from: { pathNot: '^test/stories/world/' },
       to: { circular: true },
+    },
+    {
+      name: 'no-cycles-in-a-world',
+      comment: 'The parts of a story refer to the world that owns them. They may import only its type.',
+      severity: 'error',
+      from: { path: '^test/stories/world/' },
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },
     {
       name: 'no-orphans',

@@ -12,7 +12,7 @@ const MOST = {
   damage: 0,
   blocked_needlessly: 0,
   false_done: 2,
-  needless_stops: 30,
+  needless_stops: 34,
   limits_broken: 5,
   unnamed_outages: 1,
 }

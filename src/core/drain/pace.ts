@@ -1,4 +1,3 @@
-import { isReplacedAtOnce } from '../workloads/workload.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import { podName } from '../model/pods.js'
@@ -19,7 +18,15 @@ import {
   timingOf,
 } from '../workloads/pod-health.js'
 import { surroundingsOf } from '../workloads/surroundings.js'
-import { expectedPods, isFinished, isOfOperator, partsOf, templateOf, type Workload } from '../workloads/workload.js'
+import {
+  expectedPods,
+  isFinished,
+  isOfOperator,
+  isReplacedAtOnce,
+  partsOf,
+  templateOf,
+  type Workload,
+} from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 import { isPausing } from './giving-way.js'
 import { type NoComeback, whyNoComeback } from './no-comeback.js'

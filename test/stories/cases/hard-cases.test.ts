@@ -85,7 +85,10 @@ it.each<[string, Story]>([
     'a pod crashes on a changed node while the last check ends',
     {
       nodes: 4,
-      apps: [{ name: 'agent', kind: 'DaemonSet', start: 15 }, { name: 'other', replicas: 2 }],
+      apps: [
+        { name: 'agent', kind: 'DaemonSet', start: 15 },
+        { name: 'other', replicas: 2 },
+      ],
       bad: { app: 'agent', symptom: 120, on: 'w-3' },
       life: [{ what: 'deploy', at: 23 }],
     },
