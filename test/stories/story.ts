@@ -65,6 +65,8 @@ export interface BadChange {
   readonly symptom: Symptom | 'cut off'
   /** Default: all apps but DaemonSets. */
   readonly app?: string | undefined
+  /** The fault comes with the return to the old size instead. */
+  readonly ofUndo?: true
   /** Default: each changed node. */
   readonly on?: string | undefined
 }

@@ -3,8 +3,11 @@ import { openWork, type RolloutFacts } from '../../core/choice/work.js'
 import { START_POSITION } from '../../core/model/batch.js'
 import type { Member } from '../../core/model/member.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
+import { nodesWithFailingPods } from '../../core/workloads/awaiting-undo.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
 import type { PodLookup } from '../../core/workloads/pod-lookup.js'
 import { primariesIn } from '../../core/workloads/primaries.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import { drainTrials } from '../workloads/read-comebacks.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -20,10 +23,11 @@ export async function withPodOrder(
   pods: PodLookup,
 ): Promise<RolloutFacts> {
   const primaries = primariesIn(pods)
-  const ordered = { ...facts, byPods: { primaries } }
+  const failing = spec.job?.undo && nodesWithFailingPods(pods, timingOf(workloadPolicy(spec)))
+  const ordered = { ...facts, byPods: { primaries, ...(failing && { failing }) } }
   // Beside nodes in progress, only nodes with enough room begin.
   const first = facts.running?.length ? undefined : await cheaperNode(step, spec, ordered, pods)
-  return first === undefined ? ordered : { ...facts, byPods: { primaries, first } }
+  return first === undefined ? ordered : { ...facts, byPods: { ...ordered.byPods, first } }
 }
 
 /** Returns a node of the next pool whose drain does less harm than that of the next node. */

@@ -26,7 +26,10 @@ export async function openBaseline(
   const hasWork = continued.length > 0 || changes.some((change) => members.some((one) => isLeft(change, one)))
   if (!areChecked || !hasWork) return []
   const timing = timingOf(workloadPolicy(spec))
-  const baseline = await (kept ? storeBaseline(step, changes, kept) : takeBaseline(step, changes, timing))
+  const awaitingUndo = changes.some(({ isUndone }) => isUndone) ? kept?.awaitingUndo : undefined
+  const baseline = await (kept
+    ? storeBaseline(step, changes, { ...kept, awaitingUndo })
+    : takeBaseline(step, changes, timing))
   const warnings = baseline.lastKey === undefined ? [] : [TOO_MANY]
   const earlier = before.changes.filter(({ pool }) => continued.some((one) => one.pool === pool))
   if (earlier.length === 0 || !hasRested(earlier, members, nowMs)) return warnings

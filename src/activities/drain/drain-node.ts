@@ -9,8 +9,7 @@ import { lastEvictionsChange } from '../../core/marks/last-evictions.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
 import type { ClusterRecord } from '../../core/model/record.js'
 import { isToDelete } from '../../core/strategies/rules.js'
-import { awaitsUndo } from '../../core/workloads/past.js'
-import { memoryOf } from '../../core/workloads/scope.js'
+import { baselineOf } from '../../core/workloads/baseline.js'
 import { changeNode } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
@@ -55,8 +54,7 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
 
 function paceIn(record: ClusterRecord | null, pace: Pace): Pace {
   const changes = record?.changes?.filter((change) => isOwn(change, record.rollout ?? '')) ?? []
-  const memory = memoryOf(null, changes, pace.baselines, {})
-  return { ...pace, awaitingUndo: pace.baselines.flatMap(({ id }) => (awaitsUndo(id, memory) ? id : [])) }
+  return { ...pace, awaitingUndo: (record && baselineOf(record, changes)?.awaitingUndo) ?? [] }
 }
 
 /** True if the drain failed because another client has begun to delete a machine that noderoll wants to delete too. */

@@ -1,6 +1,7 @@
 import { sizeBeforeDrains } from '../../core/drain/claims.js'
 import { needsTurns, type Pace, risen, type Turn, turnOf } from '../../core/drain/pace.js'
 import { servesManyNodes } from '../../core/drain/volumes.js'
+import { keyOf } from '../../core/model/machine-key.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
@@ -64,7 +65,7 @@ export class PacedWorkload {
       nodes,
       due,
       gaveWayAtMs,
-      awaitsUndo: pace.awaitingUndo?.includes(id),
+      awaitsUndo: pace.awaitingUndo?.includes(keyOf(id)),
       waitedSeconds,
       nowMs: Date.now(),
     })

@@ -17,7 +17,7 @@ import { workloadPolicy } from '../../core/workloads/workload.js'
 import { type ClusterFacts, type ReadNodes, readFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
 import { lossesSinceVerification } from './read-losses.js'
-import { takeBaseline } from './stored-baseline.js'
+import { readAwaitingUndo, takeBaseline } from './stored-baseline.js'
 import { type Survey, surveyOf } from './survey.js'
 import { WorkloadReader } from './workload-reader.js'
 
@@ -84,6 +84,7 @@ export async function surveyChange(step: Step, facts: ChangedFacts, view: View):
   const isRepair = facts.isRepairing && !isEnd
   const baseline =
     isRepair || changes.length === 0 ? null : (facts.baseline ?? (await takeBaseline(step, changes, timing)))
+  const awaitingUndo = isEnd ? undefined : await readAwaitingUndo(step, changes, facts.baseline, timing)
   const [pods, nodes] = await Promise.all([
     cluster.allPods(view.isFresh ? 'now' : 'recent', signal),
     cluster.recentNodes(signal),
@@ -100,7 +101,11 @@ export async function surveyChange(step: Step, facts: ChangedFacts, view: View):
     pods,
     around,
     clockOf: view.clockOf,
-    memory: { ...memoryOf(baseline, changes, view.open, spec), ...(isEnd && { isUndoing: false }) },
+    memory: {
+      ...memoryOf(baseline, changes, view.open, spec),
+      awaitingUndo,
+      baselineOfUndo: isRepair && awaitingUndo ? facts.baseline : null,
+    },
   })
 }
 

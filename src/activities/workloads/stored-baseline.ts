@@ -2,6 +2,7 @@ import { isOwn } from '../../core/change/events.js'
 import type { Baseline } from '../../core/model/baseline.js'
 import type { Change } from '../../core/model/change.js'
 import type { ClusterRecord } from '../../core/model/record.js'
+import { beforeUndo } from '../../core/workloads/awaiting-undo.js'
 import {
   afterLook,
   afterRest,
@@ -66,6 +67,19 @@ export async function renewBaseline(
       ? []
       : `${sayLack(one, gaps)}. This is old damage, because no machine has changed for a day`
   })
+}
+
+/** The first check of an undo stores these workloads. Returns nothing for any other rollout. */
+export async function readAwaitingUndo(
+  step: Step,
+  changes: readonly Change[],
+  baseline: Baseline | null,
+  known: Partial<Surroundings>,
+): Promise<Baseline['awaitingUndo']> {
+  if (baseline === null || !changes.some(({ isUndone }) => isUndone)) return undefined
+  if (baseline.awaitingUndo !== undefined) return baseline.awaitingUndo
+  const { judged } = await judgeAll(step, baseline, known)
+  return (await storeBaseline(step, changes, beforeUndo(baseline, changes, judged))).awaitingUndo
 }
 
 export async function storeBaseline(step: Step, changes: readonly Change[], baseline: Baseline): Promise<Baseline> {

@@ -3,11 +3,12 @@ import { keyOf } from '../../core/model/machine-key.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { isWatched } from '../../core/offer/offer-of-node.js'
+import { pastsWithUndo } from '../../core/workloads/awaiting-undo.js'
 import { provenPods } from '../../core/workloads/baseline.js'
 import { areSound } from '../../core/workloads/blame.js'
 import { countOf } from '../../core/workloads/count.js'
 import { gapsWith, type Judged, judge } from '../../core/workloads/judgement.js'
-import { hasRoomForMore, type Memory, pastsIn } from '../../core/workloads/past.js'
+import { hasRoomForMore, type Memory } from '../../core/workloads/past.js'
 import { type CheckedSpec, isSkipped, mayDiffer, needsJudgement, type Scrutiny } from '../../core/workloads/scope.js'
 import type { Surroundings } from '../../core/workloads/surroundings.js'
 import { missingPods, workloadPolicy } from '../../core/workloads/workload.js'
@@ -44,7 +45,7 @@ export interface Survey extends Sources {
 export function surveyOf(sources: Sources): Survey {
   const { spec, reader, pods, memory, around } = sources
   const { baseline } = memory
-  const pastOf = pastsIn(memory)
+  const pastOf = pastsWithUndo(memory, pods, around)
   const judgeOnce = once(judgeNow)
   const guards = { workloads: { ...workloadPolicy(spec), recovery: 'wait' } } as const
   const gone = new Set<string>()

@@ -27,6 +27,8 @@ export interface PodOrder {
   readonly primaries: readonly PodRecord[]
   /** In a full cluster: the node whose drain takes the fewest workloads down. */
   readonly first?: string
+  /** In an undo: the nodes on which pods fail. */
+  readonly failing?: ReadonlySet<string>
 }
 
 /** Sorts by type, last turn, pool, zone and name (CKS-08). Nodes in `last`, such as the etcd leader, end their pool. */
@@ -42,7 +44,8 @@ export function inRollOrder(
   const withPrimary = new Set(byPods.primaries.map(({ nodeName }) => nodeName))
   const rankOf = ({ node }: Member): number => {
     if (node === null) return 0
-    return node.name === byPods.first ? -1 : Number(withPrimary.has(node.name))
+    if (node.name === byPods.first) return -2
+    return byPods.failing?.has(node.name) ? -1 : Number(withPrimary.has(node.name))
   }
   return [...members].sort(
     (a, b) =>

@@ -37,8 +37,8 @@ export interface Pace {
   readonly policy: WorkloadPolicy
   /** The workloads before their evictions. Each other one counts as whole at `sinceMs`. */
   readonly baselines: readonly Disturbed[]
-  /** The workloads whose new pods may fail until this undo has ended. */
-  readonly awaitingUndo?: readonly WorkloadId[]
+  /** The keys of the workloads whose new pods may fail until this undo has ended. */
+  readonly awaitingUndo?: readonly string[]
   /** A time before the first eviction. */
   readonly sinceMs: number
   /** Only workers of older versions read it. With `continued`, they count the pods before each eviction. */

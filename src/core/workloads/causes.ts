@@ -63,10 +63,15 @@ function wasLeftBehind(pod: PodRecord, facts: Evidence): boolean {
 
 /** `ahead`: how many pods of the workload have a place, or come before this one. */
 function causeOfPending(pod: PodRecord, ahead: number, facts: Evidence): Cause {
+  const [had, { inProgress, lostNodes }] = [facts.had ?? 0, facts.around]
   if (isPlaceholder(pod)) return 'optional'
-  if (ahead >= (facts.had ?? 0)) return 'scaled'
-  if (facts.around.inProgress.size > 0) return 'needsNode'
-  return owedPods(ahead, facts) > 0 ? 'blamed' : 'foreign'
+  if (ahead >= had) return 'scaled'
+  if (inProgress.size > 0) return 'needsNode'
+  // Nothing shows which pods a lost node had. It may have had half of a workload, and the room for one evicted pod.
+  const owed = owedPods(ahead, facts)
+  const keepsHalf = ahead >= had / 2
+  if (keepsHalf && lostNodes >= Math.max(1, owed)) return 'deadNode'
+  return owed > 0 ? 'blamed' : 'foreign'
 }
 
 function causeOfUncreated(ahead: number, facts: Evidence): Cause {

@@ -13,8 +13,10 @@ export interface Memory {
   readonly hasFailed: boolean
   /** The workloads of that failure. Missing if it may be any. */
   readonly failed?: readonly WorkloadId[] | undefined
-  /** True during an undo, until its last check. */
-  readonly isUndoing?: boolean | undefined
+  /** Set while an undo repairs machines. It applies only to a workload that lacks a pod on an undone node. */
+  readonly baselineOfUndo?: Baseline | null | undefined
+  /** The keys of the workloads that an undo judges only in its last check. */
+  readonly awaitingUndo?: readonly string[] | undefined
 }
 
 /** What noderoll remembers of one workload. */
@@ -43,7 +45,7 @@ export function pastsIn(memory: Memory): (id: WorkloadId, createdAtMs?: number) 
   const { baseline, evicted } = memory
   const listsAll = baseline !== null && hasRoomForMore(baseline)
   return (id, createdAtMs = 0) => {
-    if (awaitsUndo(id, memory)) return { ...WHOLE, before: 'asItIs' }
+    if (memory.awaitingUndo?.includes(keyOf(id))) return { ...WHOLE, before: 'asItIs' }
     const [key, known] = [keyOf(id), { evicted: evicted.get(id), hasFailed: hasFailedIn(memory, id) }]
     if (baseline === null || key > (baseline.lastKey ?? key))
       return { ...WHOLE, ...known, before: known.evicted ?? 'asItIs' }
@@ -59,13 +61,6 @@ export function pastsIn(memory: Memory): (id: WorkloadId, createdAtMs?: number) 
       excuses: baseline.excuses[key],
     }
   }
-}
-
-/** One changed node can break a workload on all others. Its pods may then fail until an undo has reached that node. */
-export function awaitsUndo(id: WorkloadId, memory: Memory): boolean {
-  const before = memory.evicted.get(id)
-  const wasDamaged = before !== undefined && before.ready < before.wanted
-  return memory.isUndoing === true && (wasDamaged || hasFailedIn(memory, id))
 }
 
 function hasFailedIn({ hasFailed, failed }: Memory, id: WorkloadId): boolean {

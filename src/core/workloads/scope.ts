@@ -51,7 +51,6 @@ export function memoryOf(
     evicted: byId([...open, ...unproven]),
     hasFailed: failures.length > 0,
     failed: areNamed ? failures.flatMap(({ workloads = [] }) => workloads) : undefined,
-    isUndoing: changes.some(({ isUndone }) => isUndone),
   }
 }
 

@@ -115,6 +115,15 @@ it('waits for the successor of a broken pod before it evicts a working one', asy
   expect(ends).toMatchObject([{ type: 'done', fewest: { db: 2 } }])
 })
 
+it('finishes if a spot node dies with the only place for one replica', async () => {
+  const ends = await play({
+    apps: [{ name: 'web', on: ['w-1', 'w-2', 'w-3', 'spot'], apart: true }],
+    life: [{ what: 'node dies', on: 'spot', after: 'w-1 stops' }],
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', result: { lostPods: [{ lost: 1 }] } }])
+})
+
 describe('an undo', () => {
   const runs = [{}, { spec: { undo: true } }] as const
 
@@ -146,5 +155,28 @@ describe('an undo', () => {
     })
 
     expect(ends).toMatchObject([{ type: 'cancelled' }, { type: 'done', fewest: { web: 3 } }])
+  })
+
+  it('begins with the node on which a pod fails', async () => {
+    const ends = await play({
+      apps: [{ name: 'db', kind: 'StatefulSet', replicas: 3, apart: true }],
+      bad: { symptom: 'crash', on: 'w-3' },
+      runs,
+    })
+
+    expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy' }, { type: 'done', fewest: { db: 2 } }])
+  })
+
+  it.each<[string, Partial<Story>, number]>([
+    ['also in its retry', { runs: [...runs, runs[1]] }, 5],
+    ['beside a pod that had failed before', { life: [{ what: 'pod fails', on: 'w-4', after: 'run 1 ends' }] }, 5],
+    ['beside a pod that has never had a node', { apps: [{ name: 'web', replicas: 5, apart: true }] }, 3],
+  ])('stops if it breaks pods itself, %s', async (_, more, least) => {
+    const bad = { symptom: 'crash', ofUndo: true } as const
+
+    const ends = await play({ nodes: 4, apps: [{ name: 'web', replicas: 8 }], bad, runs, ...more })
+
+    expect(ends.at(-1)?.type).toBe('WorkloadsUnhealthy')
+    expect(ends.at(-1)?.ready.web).toBeGreaterThanOrEqual(least)
   })
 })

@@ -47,7 +47,7 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
     app.kind === 'DaemonSet' && broken.some((pod) => app.faultOfVersion(pod) !== undefined)
   const named = counts.filter(({ app }) => said.includes(`default/${app.name}`))
   if (type === 'cancelled') return right('cancelled')
-  if (world.faults.hasChangeShown && !run.spec?.undo) return right('stop at the bad change')
+  if (world.faults.hasChangeShown && run.spec?.undo === world.story.bad?.ofUndo) return right('stop at the bad change')
   if (type === 'DrainBlocked') {
     const node = result?.failed.find((one) => one.type === type)?.node ?? ''
     const cause = causeOfBlockedDrain(named)

@@ -40,7 +40,7 @@ export function causeOfBlockedDrain(named: readonly Count[]): StatedLimit | unde
 
 export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolean): StatedLimit | undefined {
   const failing = app.pods.filter((pod) => !pod.isServing && world.faults.of(pod) !== null)
-  if (isUndo && world.faults.hasChangeShown) return 'undo of an outage'
+  if (isUndo && failing.some((pod) => world.faults.of(pod)?.by === 'change')) return 'undo of an outage'
   if (failing.length > 0 && hadOwnFault(app, world)) return 'hidden by other damage'
   return failing.some((pod) => versionOf(pod) > 0 && failingSeconds(pod) >= PATIENCE_SECONDS)
     ? 'failing deploy'

@@ -53,7 +53,8 @@ export class Faults {
   #ofChange({ app, machine }: RunningPod): Symptom | undefined {
     const bad = this.#bad
     if (bad === undefined || app === undefined) return undefined
-    const isBad = ({ isChanged, name }: Machine): boolean => isChanged && (bad.on ?? name) === name
+    const isBad = ({ isChanged, bootedAt, name }: Machine): boolean =>
+      (bad.ofUndo ? !isChanged && bootedAt > 0 : isChanged) && (bad.on ?? name) === name
     if (bad.symptom !== 'cut off') {
       const isHit = bad.app === undefined ? app.kind !== 'DaemonSet' : bad.app === app.name
       return isHit && isBad(machine) ? bad.symptom : undefined

@@ -57,6 +57,7 @@ const BASELINE = z.object({
   broken: z.record(z.string(), z.tuple([z.number(), z.number()])),
   lastKey: z.string().optional(),
   running: z.record(z.string(), z.number()).optional(),
+  awaitingUndo: TEXTS.optional(),
   failedFirst: z.record(z.string(), TEXTS).optional(),
   starting: TEXTS,
   excuses: z.record(z.string(), TEXTS),
