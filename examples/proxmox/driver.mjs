@@ -161,7 +161,7 @@ function sizeOf({ config: { sockets = 1, cores = 1, vcpus = sockets * cores, mem
 
 /**
  * The first disk in the boot order.
- * @param {Vm} vm
+ * @param {Pick<Vm, 'config'>} vm
  */
 function rootDiskOf({ config }) {
   const order = /order=([^,]+)/.exec(config.boot ?? '')?.[1].split(';') ?? [config.bootdisk]
@@ -181,6 +181,7 @@ async function refusalsOf({ vmid, node, path, status, config: current }) {
   const { maxcpu, maxmem } = await readHost(node)
   const isTuned = Object.keys(config).some((key) => /^(numa\d+|affinity)$/.test(key))
   const reasons = [
+    ...(await checkRights({ vmid, config })).map(({ refusal }) => refusal),
     !maxcpu && `runs on ${node}, whose size is unknown; give the token the right Sys.Audit`,
     cpu + spareCpus > maxcpu && `would not start, because ${node} has only ${maxcpu} CPUs; choose fewer`,
     memoryMiB * 2 ** 20 > maxmem && `would have more memory than ${node}; choose less`,
@@ -191,6 +192,38 @@ async function refusalsOf({ vmid, node, path, status, config: current }) {
     ...(await Promise.all(Object.values(config).map((value) => whyIsoIsMissing(node, value)))),
   ]
   return reasons.filter(Boolean).map((reason) => `VM ${vmid} ${reason}`)
+}
+
+/**
+ * Checks the rights for the change. Proxmox checks each field of a request, also one that keeps its value.
+ * @param {Pick<Vm, 'vmid' | 'config'>} vm
+ */
+function checkRights({ vmid, config }) {
+  const { cpu, rootDiskGiB } = change ?? {}
+  const onVm = ['VM.PowerMgmt', ...(cpu ? ['VM.Config.CPU', 'VM.Config.Memory'] : []), ...(rootDiskGiB ? ['VM.Config.Disk'] : [])]
+  const storage = rootDiskGiB && /^(?:file=)?([\w.-]+):/.exec(config[rootDiskOf({ config })?.disk] ?? '')?.[1]
+  return Promise.all([
+    checkRightsOn(`/vms/${vmid}`, onVm, 'NoderollResize'),
+    storage ? checkRightsOn(`/storage/${storage}`, ['Datastore.AllocateSpace'], 'PVEDatastoreUser') : {},
+  ])
+}
+
+/**
+ * @param {string} path
+ * @param {string[]} needed
+ * @param {string} role which has these rights
+ * @returns {Promise<{ refusal?: string, warning?: string }>}
+ */
+async function checkRightsOn(path, needed, role) {
+  const held = (await api('GET', '/access/permissions', { path }).catch(() => null))?.[path]
+  if (!held) return { warning: `could not read the token's rights on ${path}; check that it has ${needed.join(', ')}` }
+  // The value 0 only means that a right does not propagate.
+  const missing = needed.filter((right) => !(right in held))
+  if (missing.length === 0) return {}
+  const [, user, name] = /^(\S+)!([^=]+)=/.exec(token.trim())
+  const fix = `run "pveum acl modify ${path} --users ${user} --roles ${role}" on a Proxmox host (docs/proxmox.md)`
+  const ifSeparated = `With privilege separation, add --tokens '${user}!${name}'`
+  return { refusal: `cannot be changed, because the token lacks ${missing.join(', ')} on ${path}; ${fix}. ${ifSeparated}` }
 }
 
 /**
@@ -212,9 +245,10 @@ async function whyIsoIsMissing(node, value) {
 }
 
 /** @param {Vm} vm */
-async function warningsOf({ vmid, path, status }) {
+async function warningsOf({ vmid, path, status, config }) {
   const pending = (await api('GET', `${path}/pending`)).filter((row) => 'pending' in row || row.delete)
   return [
+    ...(await checkRights({ vmid, config })).map(({ warning }) => warning),
     pending.length > 0 && `the start of VM ${vmid} also applies its pending changes (${pending.map(({ key }) => key).join(', ')})`,
     status.ha?.managed && `HA cuts the power of a guest that has not shut down after ${SHUTDOWN_SECONDS} s`,
   ].filter(Boolean)

@@ -10,6 +10,7 @@ import { FakeProxmox, PROXMOX_DRIVER } from '../../support/proxmox/fake-proxmox.
 
 const ID = '101@7b1c0f52-3a9e-4d61-8c27-5e0a4b9d1f36'
 const STOPPED = "vm.status = vm.qmpstatus = 'stopped'"
+const READ_ONLY = "pve.acl = {}; pve.grant('noderoll@pve', '/', 'VM.Audit', 'Sys.Audit', 'Datastore.Audit')"
 
 const pve = new FakeProxmox()
 let machines: ProgramMachines
@@ -99,6 +100,29 @@ it.each([
   const change = aChange(await theMachine(machines, ID), { offering })
 
   expect(await machines.refusals(change, signal())).toEqual([expect.stringContaining(why)])
+})
+
+it.each([
+  ['', {}, /VM.PowerMgmt on \/vms\/101.*"pveum acl modify \/vms\/101 --users noderoll@pve --roles NoderollResize"/],
+  ['', { offering: '2cpu-4gib' }, /lacks VM.PowerMgmt, VM.Config.CPU, VM.Config.Memory on/],
+  ['VM.PowerMgmt Datastore.AllocateSpace', { rootDiskGiB: 40 }, /lacks VM.Config.Disk on.*'noderoll@pve!roll'$/],
+  ['VM.PowerMgmt VM.Config.Disk', { rootDiskGiB: 40 }, /AllocateSpace on \/storage\/local-lvm.*PVEDatastoreUser/],
+  ['VM.PowerMgmt VM.Config.CPU VM.Config.Memory', { offering: '2cpu-4gib' }, null],
+])('judges in the plan whether the rights "%s" allow %j', async (rights, wants, why) => {
+  await pve.vmAfter(`${READ_ONLY}; pve.grant('noderoll@pve', '/', *'${rights}'.split())`)
+
+  const refusals = await machines.refusals(aChange(await theMachine(machines, ID), wants), signal())
+
+  expect(refusals).toEqual(why === null ? [] : [expect.stringMatching(why)])
+  expect(refusals.join()).not.toContain('42-secret')
+})
+
+it('only warns if it cannot read the rights', async () => {
+  await pve.vmAfter('pve.hides_rights = True')
+  const change = aChange(await theMachine(machines, ID), { offering: '2cpu-4gib' })
+
+  expect(await machines.refusals(change, signal())).toEqual([])
+  expect((await machines.together([change], signal())).warnings.join()).toContain('rights on /vms/101')
 })
 
 it.each([

@@ -5,8 +5,9 @@ import re
 import sys
 
 from fakepve import FakePve
-from fakepve.model import TaskError
+from fakepve.model import PveError, TaskError
 from fakepve.server import ok
+from fakepve.shapes import PRIVILEGES
 
 RIGHTS = 'VM.Audit VM.PowerMgmt VM.Config.CPU VM.Config.Memory VM.Config.Disk Datastore.AllocateSpace Sys.Audit'
 
@@ -22,6 +23,13 @@ class Proxmox(FakePve):
 
     def _node_stats(self, online):
         return {**super()._node_stats(online), 'mem': self.used_mib << 20} if online else {}
+
+    async def _permissions(self, values, user):
+        """After API2/AccessControl.pm. The value 0 only means that a right does not propagate."""
+        if self.hides_rights:
+            raise PveError(403, 'Forbidden')
+        path = values['path']
+        return {path: {right: 0 for right in PRIVILEGES if self.allowed(user, path, right)}}
 
     async def _config_get(self, request):
         config = json.loads((await super()._config_get(request)).text)['data']
@@ -59,7 +67,7 @@ async def main():
 
     def reset():
         pve.vms, pve.tasklog, pve.acl, pve.quorate, pve.time_scale = [], [], {}, True, 0
-        pve.cts, pve.used_mib = [], 2048
+        pve.cts, pve.used_mib, pve.hides_rights = [], 2048, False
         pve.add_node('pve1')
         pve.storages['local']['files'] = {'a.iso'}
         pve.grant('noderoll@pve', '/', *RIGHTS.split())
