@@ -15,7 +15,7 @@ import { AtOnce } from './at-once.js'
 import type { AzureEnvironment } from './environment.js'
 import { asPortError, secondsOf } from './errors.js'
 import { workerCredential } from './identity.js'
-import { mfaClaims, mfaClaimsIn, mfaError } from './mfa.js'
+import { mfaClaims, mfaClaimsIn, mfaError, tenantOf } from './mfa.js'
 import { operationStateOf } from './operation.js'
 import { OperationPolls } from './operation-polls.js'
 import type { AzureOptions } from './options.js'
@@ -64,6 +64,7 @@ export class AzureClient {
   readonly #isBeforeChange = new AsyncLocalStorage<true>()
   readonly #polls: OperationPolls
   readonly #reads = new AtOnce(READS_AT_ONCE)
+  #tenant: string | undefined
 
   constructor({ subscriptionId, resourceGroup }: AzureOptions, environment: AzureEnvironment) {
     const { endpoint, scope, ca, requestsPerSecond } = environment
@@ -171,7 +172,13 @@ export class AzureClient {
       // Calls share one request for a token, so the challenge of another call can keep this one from being sent.
       const claims = call.mfaClaims ?? mfaClaims(String(error))
       if (claims !== undefined && call.changes !== undefined)
-        throw mfaError({ what: call.what, claims, scope: this.#scope, isStart: call.isStart === true })
+        throw mfaError({
+          what: call.what,
+          claims,
+          scope: this.#scope,
+          tenant: this.#tenant,
+          isStart: call.isStart === true,
+        })
       if (error instanceof DeadlineError)
         throw new PortError('unreachable', `the Azure request "${call.what}" failed: ${error.message}`)
       throw asPortError(call.what, error, call.response?.bodyAsText)
@@ -180,6 +187,7 @@ export class AzureClient {
 
   /** After a challenge, the SDK drops Azure's response. It throws the error of its credential, or sends again. */
   async #noteMfa(request: PipelineRequest, next: SendRequest): Promise<PipelineResponse> {
+    this.#tenant = tenantOf(request)
     if (request.method === 'GET') return next(request)
     const call = this.#calls.getStore() as Call
     call.mfaClaims = undefined

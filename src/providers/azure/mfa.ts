@@ -1,4 +1,4 @@
-import type { PipelineResponse } from '@azure/core-rest-pipeline'
+import type { PipelineRequest, PipelineResponse } from '@azure/core-rest-pipeline'
 import { PortError } from '../../ports/errors.js'
 
 /** Azure's mandatory MFA asks for these claims. */
@@ -17,16 +17,24 @@ export function mfaClaims(text: string): string | undefined {
   return /"(acrs|amr)"/.test(Buffer.from(claims, 'base64').toString()) ? claims : undefined
 }
 
+/** Reads the tenant from the access token, which need not be readable. Only an id may become part of a command. */
+export function tenantOf({ headers }: PipelineRequest): string | undefined {
+  const payload = headers.get('authorization')?.split('.')[1] ?? ''
+  return /"tid":\s*"([\da-f-]{36})"/i.exec(Buffer.from(payload, 'base64url').toString())?.[1]
+}
+
 interface Demand {
   readonly what: string
   readonly claims: string
   readonly scope: string
+  /** MFA in one tenant does not count in another. */
+  readonly tenant: string | undefined
   readonly isStart: boolean
 }
 
 /** Azure has not acted. Only a start waits for the login, because its failure would leave the VM off. */
-export function mfaError({ what, claims, scope, isStart }: Demand): PortError {
-  const login = `az login --claims-challenge ${claims} --scope ${scope}`
+export function mfaError({ what, claims, scope, tenant, isStart }: Demand): PortError {
+  const login = `az login${tenant === undefined ? '' : ` --tenant ${tenant}`} --claims-challenge ${claims} --scope ${scope}`
   const message = `Azure needs a login with MFA to ${what}; run "${login}"`
   return isStart ? new PortError('throttled', message) : new PortError('refused', message, { notAllowed: true })
 }

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { ArmCloud } from '../../../simulation/arm/arm-cloud.js'
-import { challenge, MFA_LOGIN, useAzLogin } from '../../support/azure/az-login.js'
+import { challenge, MFA_LOGIN, tokenWith, useAzLogin } from '../../support/azure/az-login.js'
 import { addScaleSet, addVm, machinesOn, scaleSetsOn, startArm } from '../../support/azure/stand-in.js'
 import { ended, signal } from '../machines-contract.js'
 
@@ -23,6 +23,16 @@ it.each([
 
   await expect(machinesOn(arm).stop('w-1', signal())).rejects.toMatchObject(error)
 })
+
+it.each(['opaque', tokenWith({}), tokenWith({ tid: 'not an id' })])(
+  'names no tenant for the token %s',
+  async (token) => {
+    await useAzLogin(token)
+    arm.faults.add({ call: 'deallocate', count: null, effect: challenge() })
+
+    await expect(machinesOn(arm).stop('w-1', signal())).rejects.toThrow('run "az login --claims-challenge ')
+  },
+)
 
 it('continues if the credential can answer the challenge', async () => {
   arm.faults.add({ call: 'deallocate', count: 1, effect: challenge() })
