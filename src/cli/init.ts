@@ -49,7 +49,7 @@ async function init({ file, force, kubeconfig, ...options }: InitOptions): Promi
   ])
   const output = createOutput(options.output)
   const survey = await surveyCluster({ ...options, kubeconfig: kubeconfig && resolve(kubeconfig) })
-  const { cluster, machines } = survey
+  const { cluster, machines, lacksSettings } = survey
   const text = specText(survey)
   const warnings = [...survey.warnings, ...dueWarnings(survey, text)]
   for (const warning of warnings) output.note(`noderoll: ${warning}`)
@@ -60,5 +60,7 @@ async function init({ file, force, kubeconfig, ...options }: InitOptions): Promi
     })
   })
   const pools = survey.pools.filter(({ isSuggestion }) => !isSuggestion).map(({ name }) => name)
-  output.answer({ file, cluster, provider: machines.provider, pools, warnings }, initText)
+  output.answer({ file, cluster, provider: machines.provider, pools, warnings }, (written) =>
+    initText({ ...written, lacksSettings }),
+  )
 }

@@ -156,6 +156,19 @@ describe('noderoll init', () => {
     expect((await unchangedSpec()).drain).toEqual({ startFirst: 'auto' })
   })
 
+  it('ends with the advice to repeat it if the provider did not list the machines', async () => {
+    await bed.startCluster({ workers: 1 })
+    const KUBECONFIG = bed.target().kubernetes.kubeconfig ?? ''
+    const commands = await CommandBed.open({ KUBECONFIG, NODEROLL_PROGRAM_PVE_TOKEN: 'incomplete' })
+    onTestFinished(() => commands.close())
+
+    const { code, stdout, stderr } = await commands.run(['init', '--proxmox', `https://127.0.0.1:${await freePort()}`])
+
+    expect([code, stderr]).toEqual([0, expect.stringContaining('the token is missing or incomplete')])
+    expect(stdout).toMatch(/noderoll init --force.*\n$/)
+    expect(stdout).not.toMatch(/noderoll (plan|run)/)
+  })
+
   it('lists other nodes as SSH hosts, and replaces no file', async () => {
     await bed.startCluster({ control: 1, workers: 1 })
     const commands = await CommandBed.open({ KUBECONFIG: bed.target().kubernetes.kubeconfig ?? '' })

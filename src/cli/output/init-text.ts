@@ -4,10 +4,14 @@ interface WrittenSpec {
   readonly file: string
   readonly cluster: string
   readonly provider: string
+  readonly lacksSettings?: boolean
 }
 
 /** Says what `init` has written, and what to run next. Its spec for hosts has no setting to change. */
-export function initText({ file, cluster, provider }: WrittenSpec): string {
+export function initText({ file, cluster, provider, lacksSettings }: WrittenSpec): string {
+  const wrote = `wrote ${file} for the cluster ${cluster} (provider ${provider})`
+  if (lacksSettings)
+    return `${wrote}\nThe spec is incomplete. Fix the error above, then repeat "noderoll init --force" with your other options`
   const named = file === DEFAULT_SPEC ? '' : ` --file ${file}`
   const next =
     provider === 'ssh'
@@ -19,5 +23,5 @@ export function initText({ file, cluster, provider }: WrittenSpec): string {
           `Change a setting in this file, then run: noderoll plan${named}`,
           `To roll the nodes, run: noderoll run${named}`,
         ]
-  return [`wrote ${file} for the cluster ${cluster} (provider ${provider})`, ...next].join('\n')
+  return [wrote, ...next].join('\n')
 }

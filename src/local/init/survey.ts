@@ -59,6 +59,8 @@ export interface Survey {
   readonly mayStartFirst: boolean
   /** True if the API is down while a control node restarts. */
   readonly hasOneControlNode: boolean
+  /** True if the provider did not list the machines. */
+  readonly lacksSettings: boolean
   readonly warnings: readonly string[]
   /** Missing for hosts, because `init` does not log in to them. */
   readonly found?: {
@@ -107,7 +109,7 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
     if (cloud === null) {
       const machines = asSshHosts(nodes, await etcdServers(cluster, signal))
       const all = [...(ssh ? [] : [NO_CLOUD]), ...(named.hasOneControlNode ? [ONE_CONTROL_NODE] : [])]
-      return { ...named, machines, pools: [], warnings: all }
+      return { ...named, machines, pools: [], lacksSettings: false, warnings: all }
     }
 
     const { machines, failure } = await listMachines(cloud, cluster, signal)
@@ -129,6 +131,7 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
       machines: cloud,
       pools,
       etcd,
+      lacksSettings: failure !== null,
       warnings: [...(failure === null ? warnings : [failure]), ...questions],
       found: { record, nodes, machines },
     }
@@ -170,7 +173,7 @@ async function listMachines(
     return { machines: (await open?.(cloud, cluster).list(signal))?.machines ?? [], failure: null }
   } catch (error) {
     if (!(error instanceof PortError)) throw error
-    return { machines: [], failure: `the spec lacks today's settings: ${error.message}. Fix this, then add --force` }
+    return { machines: [], failure: `the spec lacks today's settings: ${error.message}` }
   }
 }
 
