@@ -42,7 +42,7 @@ ssh:
   secret: ''
 
 # Content of the access file: what specs may use besides the worker's own cluster, such as other kubeconfigs
-# (docs/access.md). With `rbac`, the chart also grants get and list for each entry of `gateResources`.
+# (docs/operating.md). With `rbac`, the chart also grants get and list for each entry of `gateResources`.
 access: {}
 
 # Names of Secrets with kubeconfigs or certificates. The chart mounts each Secret at /etc/noderoll/NAME.

@@ -6,10 +6,10 @@ import { blocksOf, readPage } from '../support/recipes/page.js'
 import { waitUntil } from '../support/wait.js'
 
 const README = await readFile(new URL('../../README.md', import.meta.url), 'utf8')
-/** The first block has `npm run demo` and `npm test`, which CI runs itself. */
-const [, SPEC = '', PLAN = '', PLANNED = '', RUN = '', SERVERS = '', STEERING = '', PROGRAM = '', ...REST] = blocksOf(
-  README,
-).map(({ text }) => text.trim())
+/** first-screen.test.ts checks the first block. The second has `npm run demo` and `npm test`, which CI runs itself. */
+const [, , SPEC = '', RUN = '', SERVERS = '', STEERING = '', PROGRAM = '', ...REST] = blocksOf(README).map(({ text }) =>
+  text.trim(),
+)
 const SHORT_WAITS = '\nverify: { settle: 0 }\nworkloads: { timeout: 20s }\n'
 const PODS = '/api/v1/namespaces/default/pods'
 
@@ -29,9 +29,6 @@ it('the README ends with the commands of the recipe for patches, whose test has 
 
 async function resizeWithNoderoll(user: Newcomer): Promise<void> {
   await user.save('rollout.yaml', SPEC + SHORT_WAITS)
-  const plan = await type(user, PLAN)
-  const forTwoNodes = PLANNED.replace('6 nodes', '2 nodes').replace(', w-3, w-4 and 2 more', '')
-  expect(plan).toContain(forTwoNodes.replaceAll('\n', '\n  '))
 
   await addBarePod(user, 'w-2', 'Always')
   expect(await failureOf(user, `${RUN} --yes`)).toMatch(/default\/debug.*noderoll\s+run/s)

@@ -3,7 +3,7 @@ import { DemoBed } from '../support/recipes/demo-bed.js'
 import { readPage } from '../support/recipes/page.js'
 
 it('the recipe resizes the VMs of the demo, whose terminal reaches no other cluster', async () => {
-  const page = readPage('resize')
+  const page = readPage('../getting-started', 'Resize')
   const bed = await DemoBed.open(page.demo)
 
   await bed.follow(page.blocks)

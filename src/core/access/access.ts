@@ -4,7 +4,7 @@ import type { Target } from '../model/spec.js'
 import { isSameAddress } from './address.js'
 import type { NamedEndpoints } from './endpoints.js'
 
-/** Files, addresses and Azure subscriptions that a spec may use, from the worker's access file (docs/access.md). */
+/** Files, addresses and Azure subscriptions that a spec may use, from the worker's access file (docs/operating.md). */
 export interface Access {
   /** Kubeconfig files, or folders that contain them. */
   readonly kubeconfigs?: readonly string[] | undefined

@@ -12,7 +12,7 @@ const source = readdirSync(new URL('src', ROOT), { recursive: true, encoding: 'u
   .map((path) => textOf(`src/${path}`))
   .join('\n')
 
-const messages = [...(page + textOf('docs/failures.md')).matchAll(/^\| message.*\n((?:\|.*\n)+)/gm)]
+const messages = [...page.matchAll(/^\| message.*\n((?:\|.*\n)+)/gm)]
   .flatMap(([, rows = '']) => rows.split('\n').map((row) => row.split('|')[1] ?? ''))
   .flatMap((cell) => [...cell.matchAll(/`([^`]+)`/g)].map(([, message = '']) => message))
 
