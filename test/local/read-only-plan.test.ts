@@ -61,8 +61,9 @@ describeRollout('a read-only kubeconfig', {}, (bed) => {
 
     const init = await commands.run(['init', '--file', '-'])
     expect(init).toMatchObject({ code: 0 })
+    await commands.file('rollout.yaml', init.stdout)
+    const text = await commands.run(['plan', '--reboot'])
     await commands.file('rollout.yaml', init.stdout.replace('offering: small', 'offering: large'))
-    const text = await commands.run(['plan'])
     const json = await commands.run(['plan', '-o', 'json'])
 
     const [findings, permissions] = text.stdout.split('refused: a rollout needs more permissions')

@@ -9,7 +9,7 @@ import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
 import { Witness } from './judge/witness.js'
 import type { End, Played, Run, Story } from './story.js'
-import { resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
+import { later, resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
 import { asPayload, Execution, type StoryWorker } from './virtual/execution.js'
 import { CancellationScope } from './virtual/sdk.js'
 import { startWorker } from './worker/worker.js'
@@ -18,6 +18,8 @@ import { START_SECONDS, World } from './world/world.js'
 
 /** Damage from this long before the first rollout is old. */
 const OLD_SECONDS = 100
+/** A rollout has noted the old damage by then, and has evicted nothing. */
+const FIRST_LOOK_MS = 300
 /** In a longer pause, the kubelets report only at its ends. */
 const REPORTED_SECONDS = 900
 const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
@@ -57,6 +59,9 @@ class User implements Controls {
     await sleep((START_SECONDS - OLD_SECONDS - seconds()) * 1000)
     const before = censusOf(world)
     await sleep(OLD_SECONDS * 1000)
+    later(() => {
+      for (const app of world.apps.values()) app.lackedPodAtStart = app.ready < app.replicas
+    }, FIRST_LOOK_MS)
     const ends: End[] = []
     for (const run of world.story.runs ?? [{}]) {
       const last = ends.at(-1)

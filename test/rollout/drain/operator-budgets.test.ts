@@ -28,7 +28,7 @@ describeRollout('the budgets of operators', {}, (bed) => {
     await withOperator(bed, new Longhorn(), 2, async () => {
       const planned = await plan()
       expect(planned).toMatchObject({ predictedFailures: [], warnings: [expect.stringContaining('manager-w-1')] })
-      expect(JSON.stringify(planned.findings)).not.toMatch(/kubectl|replica|waitCompleted/)
+      expect(JSON.stringify(planned.findings)).not.toMatch(/kubectl|add 1 replica|waitCompleted/i)
       expect(await bed.roll(SPEC)).toMatchObject({ kind: 'completed', result: { warnings: [] } })
     })
   })

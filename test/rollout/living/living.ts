@@ -11,6 +11,8 @@ type Kind = 'Deployment' | 'StatefulSet' | 'DaemonSet'
 export const BED = { keepsWorker: true, judgesItself: true }
 export const RESIZE = { pools: { worker: { offering: 'large' } } }
 export const REBOOT = { pools: { worker: {} }, reboot: true }
+/** @public for reproductions */
+export const RESTART = { 'kubectl.kubernetes.io/restartedAt': '2026-12-28T07:00:00Z' }
 export const CRASHES = { [NEVER_READY]: 'true' }
 /** A healthy step never reaches these limits. Set `bed.expiresAt` to the wait that must time out. */
 const LIMITS = {

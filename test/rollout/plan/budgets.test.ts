@@ -36,6 +36,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     expect(end).toMatchObject({ kind: 'completed', result: { done: { count: 5 }, state: 'Running' } })
     expect((await handle.query<PlanReport>('plan')).notes).toEqual([
       'the drains of w-1, w-2, w-3 may wait for each other: they share disruption budget default/web, which allows 1 eviction at a time',
+      expect.stringContaining('short workloads.timeout'),
     ])
     const batches = await batchesOf(handle)
     expect(batches[0]).toMatchObject({
@@ -99,7 +100,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     const end = await bed.roll(spec)
 
     const remedy =
-      'Lower the budget, so that it keeps no pod Ready: ' +
+      'Lower the budget, so that it keeps no pod Ready. If Helm or a GitOps tool manages it, change it there. If not: ' +
       `kubectl patch pdb only-on-w-2 -n default --type=merge -p '{"spec":{"minAvailable":0}}'. ` +
       'Or add {"namespace":"default","matchLabels":{"app":"only-on-w-2"}} to drain.skip, so that these pods stop and start with their node'
     const warning =

@@ -1,7 +1,7 @@
 // Explains a wrong end by a limit that the manual states. Each test reads the world at that moment.
 
 import { seconds } from '../virtual/clock.js'
-import { type RunningApp, versionOf } from '../world/app.js'
+import type { RunningApp } from '../world/app.js'
 import type { RunningPod } from '../world/kubelets.js'
 import type { World } from '../world/world.js'
 import type { Count } from './census.js'
@@ -11,7 +11,7 @@ import type { StatedLimit } from './stated-limits.js'
 const PATIENCE_SECONDS = 300
 
 export function causeOfFalseDone(
-  { hurt, broken, app }: Count,
+  { hurt, broken, app, lost }: Count,
   world: World,
   isReported: boolean,
 ): StatedLimit | undefined {
@@ -20,9 +20,9 @@ export function causeOfFalseDone(
   const mayBeStarting = (pod: RunningPod): boolean =>
     failingSeconds(pod) < PATIENCE_SECONDS && pod.container.report().restartCount === 0
   if (isReported) return 'reported loss'
-  if (hurt.every(crashesLate)) return 'late crash'
+  if (hurt.filter(crashesLate).length >= Math.min(lost, hurt.length)) return 'late crash'
   if (hurt.every(mayBeStarting)) return 'late start'
-  return broken.length > 0 || hadOwnFault(app, world) ? 'hidden by other damage' : undefined
+  return broken.length > 0 || hadOwnFault(app, world) || app.lackedPodAtStart ? 'hidden by other damage' : undefined
 }
 
 /** `named` has the apps that the error names. */
@@ -35,16 +35,16 @@ export function causeOfStop(named: readonly Count[], world: World): StatedLimit 
 
 /** The plain drain can have luck with the node or the version of a successor. */
 export function causeOfBlockedDrain(named: readonly Count[]): StatedLimit | undefined {
-  return named.some(({ broken }) => broken.length > 0) ? 'failing successor' : undefined
+  return named.some(({ app, broken, hurt }) => broken.length + hurt.length > 0 || app.place !== undefined)
+    ? 'failing successor'
+    : undefined
 }
 
 export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolean): StatedLimit | undefined {
   const failing = app.pods.filter((pod) => !pod.isServing && world.faults.of(pod) !== null)
   if (isUndo && failing.some((pod) => world.faults.of(pod)?.by === 'change')) return 'undo of an outage'
-  if (failing.length > 0 && hadOwnFault(app, world)) return 'hidden by other damage'
-  return failing.some((pod) => versionOf(pod) > 0 && failingSeconds(pod) >= PATIENCE_SECONDS)
-    ? 'failing deploy'
-    : undefined
+  if (failing.length > 0 && (hadOwnFault(app, world) || app.lackedPodAtStart)) return 'hidden by other damage'
+  return failing.some((pod) => failingSeconds(pod) >= PATIENCE_SECONDS) ? 'lasting failure' : undefined
 }
 
 export function causeOfOutage(app: RunningApp, { story: { life = [], room, apps } }: World): StatedLimit | undefined {

@@ -8,8 +8,8 @@ export const STATED_LIMITS = {
   'fault beside the change': 'Pods do not show why they fail',
   'failing successor': 'It evicts the next when a new pod has been Ready',
   'room taken': 'they can take the capacity that evicted pods need to return',
-  'undo of an outage': 'belongs to a damaged workload, and fails during an undo',
-  'failing deploy': 'fails, and replaces no pod of this drain',
+  'undo of an outage': 'fails during an undo, and the change has harmed its workload',
+  'lasting failure': 'fails, and replaces no pod of this drain',
   'changed after the plan': 'It cannot foresee pods that fail, heal or scale later',
 } as const
 

@@ -19,6 +19,8 @@ export class RunningApp {
   readonly sizes: number[]
   /** The fault of each pod template. Pods have its index as the label `version`. */
   readonly versions: (Symptom | undefined)[] = [undefined]
+  /** True if the first rollout has found it with fewer Ready pods than it wants. */
+  lackedPodAtStart = false
   outage: Symptom | undefined
   /** It fails on this node. In a StatefulSet, the last pod fails instead, as with a broken volume. */
   place: { readonly on: string | undefined; readonly symptom: Symptom } | undefined
@@ -141,7 +143,7 @@ export class RunningApp {
   }
 }
 
-export function versionOf({ object }: RunningPod): number {
+function versionOf({ object }: RunningPod): number {
   return Number(object.metadata.labels?.version ?? 0)
 }
 
