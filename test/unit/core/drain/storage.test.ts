@@ -1,13 +1,17 @@
 import { expect, it } from 'vitest'
+import { brokenWorkloads } from '../../../../src/activities/workloads/broken-recovery.js'
 import { budgetObstacle } from '../../../../src/core/drain/budget-obstacle.js'
+import { podVerdict } from '../../../../src/core/drain/filters.js'
 import { placeSeconds } from '../../../../src/core/drain/giving-way.js'
 import { lonePrimaryObstacle } from '../../../../src/core/drain/lone-primary.js'
+import { forEndingPods } from '../../../../src/core/drain/slow-pods.js'
 import type { Standing } from '../../../../src/core/drain/standing.js'
 import { whySecondWriter } from '../../../../src/core/drain/start-first.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
 import { primariesIn } from '../../../../src/core/workloads/primaries.js'
-import { aPod } from '../../../support/builders.js'
+import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
+import { DB, EVICTED, judged, LATE, PENDING } from '../workloads/situations.js'
 import { budgetOf } from './full-nodes.js'
 
 const ROLE = 'cnpg.io/instanceRole'
@@ -85,4 +89,42 @@ it.each([
   const broken = [aPod({ nodeName, ready: false })]
 
   expect(budgetObstacle({ budget, pods: [aPod()], tied: 1, broken })?.code).toBe(code)
+})
+
+const KEPT = {
+  phase: 'Succeeded',
+  ready: false,
+  terminating: true,
+  finalizers: ['example.com/cleanup'],
+  overdueSeconds: 900,
+}
+
+it.each<[string, Partial<PodRecord>, string]>([
+  ['has finished, and has a finalizer', {}, 'skip'],
+  ['has only just finished', { overdueSeconds: 1 }, 'wait'],
+  ['may still run', { phase: 'Running' }, 'wait'],
+  ['waits for its kubelet', { finalizers: [] }, 'wait'],
+])('the drain of an overdue pod that %s', (_, more, kind) => {
+  expect(podVerdict(aPod({ ...KEPT, ...more }), DRAIN_POLICY, { daemonSets: new Set(), silentSeconds: 0 }).kind).toBe(
+    kind,
+  )
+})
+
+it('names the way past a pod that does not end', () => {
+  const remedies = forEndingPods([aPod({ ...KEPT, phase: 'Running' })], { ...DRAIN_POLICY, timeoutSeconds: 900 })
+
+  expect(remedies.at(-1)?.spec).toEqual({ drain: { skipWaitForDelete: '300s' } })
+})
+
+it('names the finalizer that keeps a StatefulSet from creating its pod', () => {
+  expect(judged([KEPT], { id: DB, wanted: 1, past: EVICTED, around: LATE }).why).toContain('example.com/cleanup')
+})
+
+it.each([
+  [[], /^add a node/],
+  [['data'], /^make room on a node that suits/],
+])('the advice for a pod without room that has the claims %j', (claims, advice) => {
+  const pod = { ...PENDING, claims, whyNotReady: 'Unschedulable: 0/3 nodes are available: 1 Insufficient memory' }
+
+  expect(brokenWorkloads([judged([pod], { past: EVICTED })], 600, null).remedies?.[0]?.text).toMatch(advice)
 })
