@@ -62,9 +62,9 @@ describeRollout('a read-only kubeconfig', {}, (bed) => {
     const init = await commands.run(['init', '--file', '-'])
     expect(init).toMatchObject({ code: 0 })
     await commands.file('rollout.yaml', init.stdout)
-    const text = await commands.run(['plan', '--reboot'])
+    const json = await commands.run(['plan', '--reboot', '-o', 'json'])
     await commands.file('rollout.yaml', init.stdout.replace('offering: small', 'offering: large'))
-    const json = await commands.run(['plan', '-o', 'json'])
+    const text = await commands.run(['plan'])
 
     const [findings, permissions] = text.stdout.split('refused: a rollout needs more permissions')
     expect([text.code, json.code]).toEqual([3, 3])

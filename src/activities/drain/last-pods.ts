@@ -86,7 +86,9 @@ export class LastPods {
     const tied = this.#pods.filter((pod) => this.isTied(pod) && !pod.terminating)
     const users = tied.filter((pod) => blocking.every((server) => mayStoreFor(server, pod)))
     // If a budget never lets one of them go, the others would be down in vain.
-    const guarded = users.length === 0 ? [] : await this.refused(tied)
+    const refused = users.length === 0 ? [] : await this.refused(tied)
+    const isStorage = ({ uid }: PodRecord): boolean => !this.#freed.has(uid) && blocking.some((one) => one.uid === uid)
+    const guarded = refused.filter((pod) => !isStorage(pod))
     const mayTakeRoom = (pod: PodRecord): boolean => {
       const comeback = this.#found.byUid.get(pod.uid)
       const lacksRoom = comeback?.kind === 'onlyHere' && comeback.lacks === 'room'
