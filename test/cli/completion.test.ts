@@ -39,7 +39,7 @@ describe('noderoll completion', () => {
   }
 
   it.each<[string, string[], string[]]>([
-    ['commands', ['st'], ['start', 'status']],
+    ['commands', ['st'], ['status', 'start']],
     ['commands after a global option', ['--env', 'start', 're'], ['resume', 'report', 'release', 'rehearse']],
     ['options of a command', ['start', '--w'], ['--watch', '--workflow-id']],
     ['global options after a command', ['watch', 'prod', '--en'], ['--env', '--env-file']],
