@@ -12,8 +12,8 @@ const MOST = {
   damage: 0,
   blocked_needlessly: 0,
   false_done: 2,
-  needless_stops: 34,
-  limits_broken: 5,
+  needless_stops: 33,
+  limits_broken: 2,
   unnamed_outages: 1,
 }
 
