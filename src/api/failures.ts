@@ -72,6 +72,8 @@ export interface Failed {
   readonly cause?: string
   /** Set if a drain was blocked because pods fail on changed nodes. */
   readonly harm?: string
+  /** The workloads of those pods. Older workers do not name them. */
+  readonly failing?: readonly string[]
   /** The sentence of the message that names the workloads which a drain has left down. */
   readonly outage?: string
 }
@@ -81,7 +83,10 @@ export function failedOf(error: unknown, step: string): Failed {
   const root = rootOf(error)
   const type = 'OutcomeUnknown'
   if (root instanceof ApplicationFailure) {
-    const { refused, remedies, cause, harm, outage }: Partial<Failed> = Object.assign({}, ...(root.details ?? []))
+    const { refused, remedies, cause, harm, failing, outage }: Partial<Failed> = Object.assign(
+      {},
+      ...(root.details ?? []),
+    )
     const known = FAILURE_TYPES.find((one) => one === root.type)
     return {
       type: known ?? type,
@@ -90,6 +95,7 @@ export function failedOf(error: unknown, step: string): Failed {
       ...(remedies && { remedies }),
       ...(cause && { cause }),
       ...(harm && { harm }),
+      ...(failing && { failing }),
       ...(outage && { outage }),
     }
   }

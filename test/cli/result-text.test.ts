@@ -31,6 +31,7 @@ describe('the printed result of a rollout', () => {
 
     expect(first).toMatch(/prod: done, .*, but Deployment shop\/api has lost 1 pod/)
     expect(first).not.toContain('healthy')
+    expect(resultText(result({ outcome: 'done', state: 'Alert', lostPods }))).toContain('lost 1 pod; the cluster')
   })
 
   it('says of a failed undo that its finished nodes stay rolled back', () => {

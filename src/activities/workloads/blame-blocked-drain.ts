@@ -1,7 +1,7 @@
 import { failedOf, failure } from '../../api/failures.js'
 import type { Pace } from '../../core/drain/pace.js'
 import { sayReasons } from '../../core/text/lists.js'
-import { failsOnChanged } from '../../core/workloads/judgement.js'
+import { failsOnChanged, type Judged } from '../../core/workloads/judgement.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import type { Step } from '../run/define-step.js'
 import { readChanged, surveyChange } from './changed-facts.js'
@@ -18,16 +18,17 @@ export async function withBlame(
   const { type, message, remedies, outage } = failedOf(error, 'drain')
   if (type !== 'DrainBlocked' || pace === undefined) return error
   // This read only explains the blocked drain, so its failure must not hide it.
-  const why = await harmOf(step, pace, limitSeconds).catch(() => [])
-  if (why.length === 0) return error
-  return failure(type, message, { remedies, harm: [sayReasons(why), outage].filter(Boolean).join('. ') })
+  const harmed = await harmOf(step, pace, limitSeconds).catch(() => [])
+  if (harmed.length === 0) return error
+  const harm = [sayReasons(harmed.map(({ why }) => why)), outage].filter(Boolean).join('. ')
+  return failure(type, message, { remedies, harm, failing: harmed.map(({ id }) => id) })
 }
 
-async function harmOf(step: Step, { policy, baselines }: Pace, limitSeconds: number): Promise<string[]> {
+async function harmOf(step: Step, { policy, baselines }: Pace, limitSeconds: number): Promise<Judged[]> {
   if (baselines.length === 0) return []
   const spec = { pools: [], workloads: policy }
   const timing = timingOf({ timeoutSeconds: Math.min(limitSeconds, policy.timeoutSeconds) })
   const facts = await readChanged(step, spec, { nodes: [] }, 'recent')
   const survey = await surveyChange(step, facts, { spec, open: baselines, inProgress: [], timing })
-  return (await survey.of(baselines.map(({ id }) => id))).filter(failsOnChanged).map(({ why }) => why)
+  return (await survey.of(baselines.map(({ id }) => id))).filter(failsOnChanged)
 }

@@ -86,9 +86,11 @@ function headline(result: RolloutResult): string {
   const { cluster, outcome, state, undone } = result
   const back = undone === undefined ? sayTotal(result) : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
-  if (result.lostPods !== undefined) return styleText('yellow', `${cluster}: ${what}${butLostPods(result.lostPods)}`)
-  const color = outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' ? 'yellow' : 'green'
+  const but = butLostPods(result.lostPods)
+  const color =
+    outcome === 'failed' ? 'red' : outcome === 'cancelled' || state === 'Alert' || but !== '' ? 'yellow' : 'green'
   // The stored state is about the nodes. An application can be down on healthy ones.
   const shown = state === 'Running' && hasFailure(result.openChanges ?? []) ? 'Alert' : state
-  return styleText(color, `${cluster}: ${what}${shown === null ? '' : `; the cluster ${sayState(shown)}`}`)
+  const omitsState = shown === null || (shown === 'Running' && but !== '')
+  return styleText(color, `${cluster}: ${what}${but}${omitsState ? '' : `; the cluster ${sayState(shown)}`}`)
 }

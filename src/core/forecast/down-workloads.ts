@@ -57,7 +57,7 @@ export function* downWorkloads(facts: ImpactFacts, rooms: readonly Room[], trial
     if (serving.some((pod) => startsFirst(pod, facts.policy)) || isGuarded(exposed, facts, outage === undefined))
       continue
     if (outage !== undefined) {
-      yield impact('workloadDown', id, sayOutage(exposed, outage))
+      yield impact('workloadDown', id, sayOutage(exposed, outage), adviceForWriter(exposed))
       continue
     }
     const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`

@@ -62,7 +62,7 @@ export async function explainBlockedDrain(
   if (failed.type !== 'DrainBlocked' || evicted.length === 0) return failed
   const isUnfit = change.known.ledger.pools[pool] === 'changed' && (await noteUnfitNodes(rollout, name, pool, evicted))
   if (!isUnfit && failed.harm === undefined) return failed
-  workloads.foundFailing(evicted.map(({ id }) => id))
+  workloads.foundFailing(failed.failing ?? evicted.map(({ id }) => id))
   const message = failed.harm
     ? `could not drain ${name}, because its pods fail on changed nodes: ${failed.harm}`
     : failed.message

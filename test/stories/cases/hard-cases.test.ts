@@ -124,6 +124,46 @@ it('finishes if a spot node dies with the only place for one replica', async () 
   expect(ends).toMatchObject([{ type: 'done', result: { lostPods: [{ lost: 1 }] } }])
 })
 
+it('finishes a repaired change that had blocked a drain, beside the bad deploy of another app of that node', async () => {
+  const ends = await play({
+    apps: [
+      { name: 'api', on: ['w-2', 'w-2'], budget: true },
+      { name: 'web', on: ['w-2', 'w-3', 'w-3', 'w-3'] },
+    ],
+    bad: { app: 'api', symptom: 'crash' },
+    life: [{ what: 'deploy', app: 'web', symptom: 'crash', after: 'run 1 ends' }],
+    runs: [{}, { first: 'repair' }],
+  })
+
+  expect(ends).toMatchObject([{ said: expect.stringContaining('could not drain w-2') }, { type: 'done' }])
+})
+
+it('drains a Deployment with a budget while it has two ReplicaSets', async () => {
+  const ends = await play({
+    apps: [{ name: 'web', on: ['w-1', 'w-2'], budget: true }],
+    life: [{ what: 'deploy', symptom: 'crash', at: -1500 }],
+    spec: { nodes: ['w-1'] },
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', fewest: { web: 1 } }])
+})
+
+it('warns of two writers also if the new pod may lack room', async () => {
+  const [end] = await play({
+    nodes: 2,
+    room: 2,
+    apps: [
+      { name: 'db', on: ['w-1'], volume: 'ReadWriteMany' },
+      { name: 'wiki', on: ['w-1'], volume: 'ReadWriteMany' },
+      { name: 'web', on: ['w-2'] },
+    ],
+    spec: { nodes: ['w-1'] },
+  })
+
+  const warned = { remedy: expect.stringContaining('still stopping') }
+  expect(end?.plan?.findings?.filter(({ code }) => code === 'workloadDown')).toMatchObject([warned, warned])
+})
+
 describe('an undo', () => {
   const runs = [{}, { spec: { undo: true } }] as const
 
