@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
@@ -6,6 +7,8 @@ import type { Certificate } from './kubernetes/certificate.js'
 export type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>
 
 const BODY_LIMIT = 1_000_000
+/** noderoll keeps its rate limits by endpoint. A cloud on the port of a closed one would inherit them. */
+const usedPorts = new Set<number>()
 
 /** An HTTP server on a free port of 127.0.0.1, or an HTTPS server if it has a certificate. */
 export class LocalServer {
@@ -28,11 +31,14 @@ export class LocalServer {
 
   /** Starts the server and returns its URL. */
   async start(): Promise<string> {
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject)
-      this.#server.listen(0, '127.0.0.1', resolve)
-    })
-    return `${this.#scheme}://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
+    await once(this.#server.listen(0, '127.0.0.1'), 'listening')
+    const { port } = this.#server.address() as AddressInfo
+    if (usedPorts.has(port)) {
+      await once(this.#server.close(), 'close')
+      return this.start()
+    }
+    usedPorts.add(port)
+    return `${this.#scheme}://127.0.0.1:${port}`
   }
 
   /** Stops the server and closes all open connections. */
