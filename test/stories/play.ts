@@ -139,13 +139,14 @@ class User implements Controls {
     return { ...told, ...state, ...(await judge({ ...told, world, run, counts, witness })) }
   }
 
-  async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'result' | 'remedies'>> {
+  async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'progress' | 'result' | 'remedies'>> {
     const execution = new Execution(() => this.#worker, this.#world.trace)
     const plan = () => execution.send('plan') as End['plan']
     this.execution = execution
     try {
       const result = asPayload(await CancellationScope.nonCancellable(() => currentRollout(asPayload(spec))))
-      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), result, remedies: [] }
+      const progress = execution.send('progress') as End['progress']
+      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), progress, result, remedies: [] }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       const result = asPayload(error.details?.[0] as RolloutResult | undefined)

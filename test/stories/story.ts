@@ -3,6 +3,7 @@
 import type { Activities, PlanReport } from '../../src/api/activities.js'
 import type { RolloutResult } from '../../src/api/results.js'
 import type { Remedy } from '../../src/core/findings/remedy.js'
+import type { Progress } from '../../src/core/model/progress.js'
 
 export interface Story {
   /** The worker nodes w-1, w-2 and so on. Default: 3. */
@@ -160,6 +161,8 @@ export interface End {
   readonly fewest: Readonly<Record<string, number>>
   readonly seconds: number
   readonly plan: PlanReport | null
+  /** Missing after a failure. */
+  readonly progress?: Progress | undefined
   readonly result: RolloutResult | undefined
 }
 

@@ -1,6 +1,7 @@
 import type { FleetView, PoolCounts, Skip } from './batch.js'
 import type { ChangeDescription } from './description.js'
 import type { Hold } from './hold.js'
+import type { LostPods } from './lost-pods.js'
 
 export type NodeStep =
   | 'waiting'
@@ -83,6 +84,8 @@ export interface Progress {
   readonly phase: Phase
   /** Set in the phase `ended`. Missing for older noderoll versions. */
   readonly outcome?: 'done' | 'stored' | 'cancelled' | 'failed' | undefined
+  /** Only if a "done" includes a small loss. */
+  readonly lostPods?: readonly LostPods[] | undefined
   readonly paused: boolean
   readonly cancelRequested: 'no' | 'betweenBatches' | 'now'
   /** The most recently started batch. */

@@ -1,4 +1,5 @@
 import { leftToRoll, type PoolCounts } from '../model/batch.js'
+import { butLostPods } from '../model/lost-pods.js'
 import { isEnded, type Progress } from '../model/progress.js'
 import { counted } from '../text/lists.js'
 
@@ -8,7 +9,7 @@ export function headline(progress: Progress, hasBars = false): string {
   const isEnding = phase === 'releasing' || phase === 'ended'
   const running = isEnding ? 0 : nodes.filter(({ step }) => !isEnded(step)).length
   const where = batch === null || phase !== 'rolling' ? '' : ` ${batch.pool}${batch.recovery ? ' (recovery)' : ''}`
-  return [
+  const parts = [
     `${progress.outcome ?? sayPhase(progress)}${where}`,
     ...(running === 0 ? [] : [`${counted(running, 'node')} in progress`]),
     // The bars also count the nodes of earlier attempts, so a second number would contradict them.
@@ -18,7 +19,8 @@ export function headline(progress: Progress, hasBars = false): string {
       : [isEnding || cancelRequested !== 'no' ? sayOutOfDate(pools) : sayToGo(progress, running)]),
     ...(paused && phase !== 'paused' && !isEnding ? ['pause requested'] : []),
     ...(cancelRequested === 'no' || progress.outcome ? [] : ['cancel requested']),
-  ].join(', ')
+  ]
+  return `${parts.join(', ')}${butLostPods(progress.lostPods)}`
 }
 
 /** True if the rollout changes no further node. The estimated end counts only nodes, so it then says nothing. */

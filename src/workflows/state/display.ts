@@ -233,6 +233,7 @@ export class Display {
       ...(change && { change }),
       phase: this.phase,
       ...(this.outcome && { outcome: this.outcome }),
+      ...(this.outcome === 'done' && this.lostPods.length > 0 && { lostPods: this.lostPods }),
       paused,
       cancelRequested: cancel.kind,
       batch: batch && { number: batchNumber, pool: batch.pool, recovery: batch.recovery },

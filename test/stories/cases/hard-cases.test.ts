@@ -68,7 +68,7 @@ it.each<[string, number, unknown]>([
     spec: { nodes: ['w-1'] },
   })
 
-  expect([end?.type, end?.result?.lostPods]).toEqual(['done', lostPods])
+  expect([end?.type, end?.result?.lostPods, end?.progress?.lostPods]).toEqual(['done', lostPods, lostPods])
 })
 
 it.each([

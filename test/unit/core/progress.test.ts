@@ -37,6 +37,14 @@ function linesOf(overrides: Partial<Progress>): string[] {
 }
 
 describe('the progress page in Markdown', () => {
+  it('names the lost pods of a "done" in its first line', () => {
+    const lostPods = [{ workload: 'Deployment shop/web', lost: 1, ready: 3, wanted: 4 }]
+
+    expect(linesOf({ phase: 'ended', outcome: 'done', lostPods })[0]).toContain(
+      'but Deployment shop/web has lost 1 pod',
+    )
+  })
+
   it('CKS-12 shows what the rollout waits for, then nodes, pools, skipped nodes and notes', () => {
     const text = progressMarkdown({
       ...QUIET,
