@@ -43,4 +43,6 @@ export interface World {
   readonly ownLock?: OwnLock | undefined
   /** True if the worker runs inside a user's command, such as `plan` or `run`. */
   readonly isInCommand?: true
+  /** The boot id of the computer to which this worker is tied. */
+  readonly bootId?: string | null
 }

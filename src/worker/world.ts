@@ -18,6 +18,7 @@ import { providerProblems } from '../spec/provider-problems.js'
 import { sayProblems } from '../spec/say-problems.js'
 import { notAllowed, taskNotAllowed, withListedProgram } from './allowed.js'
 import { NO_MACHINES, noMachines } from './no-machines.js'
+import { ownBootId } from './own-boot-id.js'
 
 /** The clients for one Kubernetes cluster. Targets with the same `kubernetes` field share them. */
 type Kubernetes = ReturnType<typeof connectKubernetes>
@@ -37,6 +38,7 @@ export function createWorld(executions: Executions, access: Access, rights: Righ
   let azureTokens: Promise<AzureTokens> | undefined
   return {
     executions,
+    bootId: ownBootId(),
     endpoints: httpEndpoints(access.namedEndpoints, process.env, async (scope, signal) => {
       azureTokens ??= import('../providers/azure/identity.js').then(({ AzureTokens }) => new AzureTokens())
       return (await azureTokens).get(scope, signal)

@@ -29,7 +29,7 @@ import { startFirstRefusals, startFirstWarnings } from './check-start-first.js'
 import { dataRefusals, dataWarnings } from './data-in-plan.js'
 import { keptPodsInPlan } from './kept-pods-in-plan.js'
 import { lockRefusals } from './lease-in-plan.js'
-import { lockOutRefusals, lockOutWarnings } from './lock-out-in-plan.js'
+import { lockOutRefusals, lockOutWarnings, ownMachineInPlan } from './lock-out-in-plan.js'
 import { planObjectGates } from './plan-object-gates.js'
 import { preflightInPlan } from './preflight-in-plan.js'
 import { selfHostingRefusals } from './self-hosting-in-plan.js'
@@ -67,6 +67,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('start', ({ spec, facts }) => (spec.rollout ? cannotProve({ ...facts, only: spec.only }) : [])),
   at('start', selfHostingRefusals),
   at('start', lockOutRefusals),
+  at('start', ownMachineInPlan),
   at('start', dataRefusals),
   at('start', startFirstRefusals),
   at('start', hostRefusals),

@@ -3,8 +3,10 @@ import type { Work } from '../../core/choice/work.js'
 import { asReturned } from '../../core/drain/ties.js'
 import { attention, type Finding } from '../../core/findings/finding.js'
 import { START_POSITION, takesDown } from '../../core/model/batch.js'
+import type { Member } from '../../core/model/member.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { lockingPods, lockOutRefusal, spareFor, temporalInsideWarning } from '../../core/safety/lock-out.js'
+import { ownMachineFinding } from '../../core/safety/own-machine.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import type { Pausable } from '../../core/time/pausable.js'
 import { type ReadFacts, readLifelines, readLockOutFacts } from '../preflight/lock-out.js'
@@ -12,19 +14,27 @@ import { withPauses } from '../run/with-pauses.js'
 import type { PlanInput, StartInput } from './check-input.js'
 
 /** Refuses the nodes whose drain would take Temporal or all workers down until the uncordon. */
-export async function lockOutRefusals({
-  step,
-  spec,
-  facts,
-  verdict: { skippedPools },
-}: StartInput): Promise<Finding[]> {
-  const { rollout, only, startStopped } = spec
-  const read = rollout && (await readLockOutFacts(step, spec, facts))
+export async function lockOutRefusals(input: StartInput): Promise<Finding[]> {
+  const { step, spec, facts } = input
+  const read = spec.rollout && (await readLockOutFacts(step, spec, facts))
   if (!read) return []
-  const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
-  const works = groups.flatMap((group) => group.works).filter(takesDown)
-  const locking = await withPauses(step.attempt, lockingInTurn(read, works))
+  const locking = await withPauses(step.attempt, lockingInTurn(read, takenDown(input)))
   return locking.length === 0 ? [] : [lockOutRefusal(locking)]
+}
+
+/** Finds the node on whose machine noderoll itself runs, if no other worker could continue. */
+export async function ownMachineInPlan(input: StartInput): Promise<Finding[]> {
+  const { bootId, isInCommand, executions } = input.step.world
+  const isOwn = ({ node }: Member): boolean => Boolean(bootId) && node?.bootId === bootId
+  if (!input.spec.rollout || !input.facts.members.some(isOwn)) return []
+  const own = takenDown(input).find(({ member }) => isOwn(member))
+  const isOnlyWorker = isInCommand || (await executions.workers()).length <= 1
+  return own && isOnlyWorker ? [ownMachineFinding(own.member)] : []
+}
+
+function takenDown({ spec: { only, startStopped }, facts, verdict: { skippedPools } }: StartInput): Work[] {
+  const { groups } = planRollout({ ...facts, only, startStopped, skippedPools, goLast: [] }, START_POSITION)
+  return groups.flatMap((group) => group.works).filter(takesDown)
 }
 
 function* lockingInTurn(read: ReadFacts, works: readonly Work[]): Pausable<PodRecord[]> {

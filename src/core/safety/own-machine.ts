@@ -1,0 +1,17 @@
+import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
+import { type Member, nameOf } from '../model/member.js'
+import { skip } from '../remedies/for-nodes.js'
+
+/** For the machine on which the only worker runs, outside a pod. An SSH host comes back by itself, and a VM does not. */
+export function ownMachineFinding(own: Member): Finding {
+  const name = nameOf(own)
+  if (own.machine.host) {
+    const reason = `noderoll runs on ${name}. If this host reboots, its node stays cordoned until you start noderoll again`
+    return warning('runsOnOwnHost', name, reason, 'Run noderoll on a computer outside the cluster')
+  }
+  const reason = `noderoll runs on ${name}, and could not continue after it has stopped this machine`
+  return withRemedies(refusal('stopsOwnMachine', name, reason), [
+    { kind: 'repair', text: 'run noderoll on a computer outside the cluster' },
+    skip([name]),
+  ])
+}

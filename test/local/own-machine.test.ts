@@ -1,0 +1,68 @@
+import { readFile } from 'node:fs/promises'
+import { expect, it, onTestFinished } from 'vitest'
+import { Changes } from '../../simulation/changes.js'
+import { CommandBed } from '../support/rollout/command.js'
+import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { temporalCli } from '../support/rollout/local-commands.js'
+import { freePort } from '../support/run/ports.js'
+import { workflowBundle } from '../support/temporal/bundle.js'
+import { withDefaultPortAt } from '../support/temporal/default-port.js'
+
+const POOLS = { worker: { offering: 'large' } }
+const REFUSAL = 'noderoll runs on w-2, and could not continue after it has stopped this machine'
+const onLinux = it.runIf(process.platform === 'linux')
+
+describeRollout('noderoll on one of the nodes', {}, (bed) => {
+  async function startWithThisComputerAs(name: string) {
+    const { cloud, kubelets } = await bed.startCluster({ workers: 2 })
+    const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
+    const { systemUuid, ip: address } = cloud.machine(name)
+    const ids = { bootId, machineId: 'a1', systemUuid: systemUuid ?? '', address }
+    await kubelets.runOn([{ name, ids, booted: new Changes() }])
+  }
+
+  async function commandsWith(env: Record<string, string>) {
+    const commands = await CommandBed.open({
+      ...withDefaultPortAt(await freePort()),
+      TEMPORAL_CLI: await temporalCli(),
+      NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+      ...env,
+    })
+    onTestFinished(() => commands.close())
+    await commands.file('rollout.yaml', bed.spec({ pools: POOLS }))
+    return commands
+  }
+
+  onLinux('refuses to stop its own VM, and resizes the others with the printed option', async () => {
+    await startWithThisComputerAs('w-2')
+    const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '' })
+
+    const refused = await commands.run(['run', '--yes'])
+    const said = (refused.stdout + refused.stderr).replace(/\s+/g, ' ')
+    expect([refused.code, bed.acts()]).toEqual([3, []])
+    expect(said).toContain(REFUSAL)
+    expect(said).toContain('--skip-node w-2')
+
+    expect(await commands.run(['run', '--yes', '--skip-node', 'w-2'])).toMatchObject({ code: 0 })
+    expect(['w-1', 'w-2'].map((name) => bed.cluster.cloud.machine(name).offering)).toEqual(['large', 'small'])
+  })
+
+  onLinux('refuses it as the only shared worker, but not beside another one', async () => {
+    await startWithThisComputerAs('w-2')
+    delete process.env.KUBERNETES_SERVICE_HOST
+    await bed.startWorker()
+    const plan = async () => (await bed.startType('planRollout', bed.spec({ pools: POOLS }))).result()
+
+    expect(await plan()).toMatchObject({ refusals: [expect.stringContaining(REFUSAL)] })
+
+    await bed.startWorkerProcess()
+    await expect.poll(plan, { timeout: 60_000 }).toMatchObject({ refusals: [] })
+  })
+
+  onLinux('refuses nothing in a pod, which the drain moves away', async () => {
+    await startWithThisComputerAs('w-2')
+    const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '127.0.0.1' })
+
+    expect(await commands.run(['plan'])).toMatchObject({ code: 0 })
+  })
+})

@@ -1,0 +1,10 @@
+import { expect, it } from 'vitest'
+import { ownMachineFinding } from '../../../src/core/safety/own-machine.js'
+import { aWorker, onHost } from '../../support/builders.js'
+
+it.each([
+  ['a VM', 'refusal', {}],
+  ['an SSH host', 'warning', { host: onHost() }],
+])('if noderoll would take down %s on which it runs, the plan has a %s', (_, level, machine) => {
+  expect(ownMachineFinding(aWorker('w-1', { machine }))).toMatchObject({ level, subject: 'w-1' })
+})
