@@ -74,13 +74,14 @@ export const poolSchema = z.strictObject({
     .optional()
     .describe(
       'how many nodes of the pool may be unavailable at the same time: a number such as 2, or a percentage such as ' +
-        '"25%", rounded down. Only for worker pools. Default: 1, or 0 if noderoll replaces the machines',
+        '"25%", rounded down. If other nodes use it up, one more still restarts. Only for worker pools. Default: 1, ' +
+        'or 0 if noderoll replaces the machines',
     ),
   minAvailable: minAvailable
     .optional()
     .describe(
-      'how many nodes of the pool must stay available: a number such as 8, or a percentage such as "75%", rounded up. ' +
-        'The other way to write maxUnavailable',
+      'the other way to write maxUnavailable: the size of the pool minus that limit. A number such as 8, or a ' +
+        'percentage such as "75%", rounded up',
     ),
   stages: poolStages,
 })

@@ -1,4 +1,5 @@
 import { smallNodeWarnings } from '../../core/account/small-nodes.js'
+import { alreadyUnavailable } from '../../core/choice/already-unavailable.js'
 import { cordonWarnings } from '../../core/choice/foreign-cordon.js'
 import { drainedNodes, ONLY_STORED } from '../../core/choice/plan.js'
 import { unclaimedNotes, unclaimedWarnings } from '../../core/cluster/unclaimed-machines.js'
@@ -83,6 +84,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ facts }) => unclaimedNotes(facts.unclaimed)),
   at('plan', ({ facts, step }) => smallNodeWarnings(facts.members, step.world.isInCommand ? 'run' : 'start')),
   at('plan', ({ facts }) => cordonWarnings(facts.members)),
+  at('plan', ({ plan, facts }) => alreadyUnavailable(plan.groups, facts.members)),
   at('plan', ({ workloads }) => kuredWarnings(workloads.disturbed)),
   at('plan', ({ works }) => managedNodeWarnings(works.map(({ member }) => member))),
   at('plan', preflightInPlan),

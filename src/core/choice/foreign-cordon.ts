@@ -12,10 +12,14 @@ import { isWatched } from '../offer/offer-of-node.js'
 import { isToDelete } from '../strategies/rules.js'
 import { isServing, workloadPolicy } from '../workloads/workload.js'
 
+export function hasForeignCordon({ node }: Member): boolean {
+  return node?.ready === 'ready' && node.unschedulable && !isMarked(node.marks) && !node.announcedBy
+}
+
 /** True if the rollout would drain this node, and then leave it with the cordon of another client. */
 export function staysCordoned(member: Member, only: RolloutSpec['only']): boolean {
-  const { node, need } = member
-  if (node?.ready !== 'ready' || !node.unschedulable || isMarked(node.marks) || node.announcedBy) return false
+  const { need } = member
+  if (!hasForeignCordon(member)) return false
   return isIncluded(only, member) && isOutOfDate(member) && need.drains && !isToDelete({ ...need, how: 'roll' })
 }
 

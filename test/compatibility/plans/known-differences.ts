@@ -42,6 +42,6 @@ export const CHANGED_AFTER: Partial<Record<Release, Differences>> = {
         ? value.filter((word, at) => word !== '--limit' && value[at - 1] !== '--limit')
         : value,
   },
-  // A single pod is either down, or its budget blocks the drain. Other findings say so.
-  '1b2718d7': { codes: ['podWithoutRoom'] },
+  // A single pod is either down, or its budget blocks the drain. Other findings say so. The other codes are new.
+  '1b2718d7': { codes: ['podWithoutRoom', 'alreadyCordoned', 'alreadyUnavailable'] },
 }

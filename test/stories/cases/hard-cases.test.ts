@@ -220,3 +220,24 @@ describe('an undo', () => {
     expect(ends.at(-1)?.ready.web).toBeGreaterThanOrEqual(least)
   })
 })
+
+const ALSO_CHANGED = 'noderoll also changes w-3, which another client has cordoned'
+const ONE_DOWN = 'pool worker has 1 unavailable node (w-3), so'
+const EXCEEDS = `${ONE_DOWN} each further node exceeds its limit of 1. noderoll still takes one at a time`
+
+it.each([
+  [{}, [ALSO_CHANGED, EXCEEDS], 1],
+  [{ skipNodes: ['w-3'] }, [EXCEEDS], 1],
+  [{ nodes: ['w-3'] }, [ALSO_CHANGED], 0],
+  [{ overrideMaxUnavailable: 2 }, [ALSO_CHANGED, `${ONE_DOWN} its limit of 2 allows only 1 more at a time`], 1],
+])("the plan says what the rollout of %j does beside a colleague's cordon", async (spec, said, mostOwnCordons) => {
+  const [end] = await play({
+    apps: [{ name: 'web', replicas: 2 }],
+    life: [{ what: 'cordon', on: 'w-3', at: -60 }],
+    spec,
+  })
+
+  const findings = end?.plan?.findings?.filter(({ code }) => code.startsWith('already'))
+  expect(findings?.map(({ reason }) => reason)).toEqual(said)
+  expect([end?.type, Math.max(...(end?.cordonedAtStops ?? []))]).toEqual(['done', mostOwnCordons])
+})
