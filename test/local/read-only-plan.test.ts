@@ -1,4 +1,6 @@
+import { readFile } from 'node:fs/promises'
 import { expect, it, onTestFinished } from 'vitest'
+import { parseAllDocuments } from 'yaml'
 import { createWorkloads } from '../../simulation/workloads.js'
 import type { PlanReport } from '../../src/api/activities.js'
 import { SIMULATED_LABELS } from '../../src/providers/simulated/recognize.js'
@@ -18,16 +20,15 @@ const RECORDS = [
 ]
 
 describeRollout('a read-only kubeconfig', {}, (bed) => {
-  /** Leaves only `get` and `list` of deploy/rbac.yaml, in a cluster that noderoll has never changed. */
-  async function allowOnlyReads(): Promise<void> {
+  /** Grants the rules of deploy/read-only.yaml, in a cluster that noderoll has never changed. */
+  async function allowOnlyReads(without = ''): Promise<void> {
     onTestFinished(() => grantNoderoll(bed.kube))
     for (const path of RECORDS) await bed.kube.api.ok('DELETE', path)
+    const [role] = parseAllDocuments(await readFile(new URL('../../deploy/read-only.yaml', import.meta.url), 'utf8'))
+    const granted = role?.toJS().rules.filter((rule: { resources?: string[] }) => !rule.resources?.includes(without))
     for (const { metadata, rules } of await rbacDocuments()) {
       if (rules === undefined) continue
-      const reads = rules.flatMap((rule: { verbs: string[] }) => {
-        const verbs = rule.verbs.filter((verb) => verb === 'get' || verb === 'list')
-        return verbs.length === 0 ? [] : { ...rule, verbs }
-      })
+      const reads = metadata.name === 'noderoll' ? granted : []
       const roles = metadata.namespace ? `namespaces/${metadata.namespace}/roles` : 'clusterroles'
       await bed.kube.api.ok('PATCH', `/apis/rbac.authorization.k8s.io/v1/${roles}/${metadata.name}`, { rules: reads })
     }
@@ -71,9 +72,24 @@ describeRollout('a read-only kubeconfig', {}, (bed) => {
     expect(findings).toMatch(/: resize .*pods request [\d.]+ CPUs?, 1\.\d GiB.*EXPECTED TO FAIL.*default\/web/s)
     expect(findings).not.toMatch(/refused|may not|permission/)
     expect(permissions).toMatch(/records\.yaml.*patch nodes.*create pods\/eviction/s)
+    expect(permissions).not.toMatch(/may not (get|list)/)
     const plan: PlanReport = JSON.parse(json.stdout)
     expect(plan.refusals).toContainEqual(expect.stringContaining('may not patch nodes'))
     expect(plan.predictedFailures).toMatchObject([{ kind: 'budget' }])
     expect([await writesSince(bed, start), bed.acts()]).toEqual([[], []])
+  })
+
+  it('names the file with the rights if it may not read the lock, like the role view', async () => {
+    await bed.startCluster({ workers: 2 })
+    await allowOnlyReads('leases')
+    await bed.startWorker()
+
+    const plan = await bed.startType('planRollout', bed.spec({ pools: { worker: { offering: 'large' } } }))
+
+    const error = await plan.result().catch(({ cause }) => cause)
+    expect(error).toMatchObject({
+      type: 'NotAllowed',
+      message: expect.stringMatching(/Lease.*deploy\/read-only\.yaml/),
+    })
   })
 })

@@ -14,7 +14,8 @@ interface SplitPlan {
 export function splitOffPermissions(plan: PlanReport): SplitPlan {
   const { findings = [], refusals, warnings } = plan
   const missing = findings.filter(({ code }) => CODES.includes(code))
-  if (!missing.some(isRefusal)) return { plan, missingPermissions: [] }
+  const lacksPermission = missing.some((one) => isRefusal(one) && one.code === 'missingPermission')
+  if (!lacksPermission) return { plan, missingPermissions: [] }
   const sentences = new Set(missing.map(sayFinding))
   return {
     plan: {

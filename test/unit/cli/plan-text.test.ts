@@ -407,6 +407,12 @@ describe('the plan and the question at 80 columns', () => {
     )
   })
 
+  it('asks for no further permissions if only a record is missing', () => {
+    const findings = [refusal('missingRecord', 'cluster', 'the ConfigMap does not exist')]
+
+    expect(screen({ ...planFor(RESIZE), ...listsOf(findings) })).toMatch(/refused: the ConfigMap does not exist/)
+  })
+
   it('only warns of a permission that a rollout can do without', () => {
     const findings = [missingPermission({ permission: EVICT, otherwise: 'a drain can fail' })]
     const text = screen({ ...planFor(RESIZE), ...listsOf(findings) })

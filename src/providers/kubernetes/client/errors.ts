@@ -21,6 +21,10 @@ const KINDS: Readonly<Record<number, PortErrorKind>> = {
   429: 'throttled',
 }
 
+/** Without these reads, no plan gets far enough to list the missing permissions. */
+const BASIC_READ = / cannot (get|list) resource "(nodes|pods|namespaces|configmaps|leases)"/
+const GRANT_READS = 'grant the permissions of deploy/rbac.yaml, or for a plan those of deploy/read-only.yaml'
+
 const NETWORK_WORDS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   ECONNRESET: 'connection reset',
@@ -45,7 +49,8 @@ export function isForbiddenByRules({ code, status }: Answer): boolean {
 /** Converts an error response into a `PortError`. `doing` completes the message "could not …". */
 export function answerError(answer: Answer, doing: string): PortError {
   const retryAfterSeconds = answer.retryAfterSeconds ?? answer.status?.details?.retryAfterSeconds
-  return new PortError(kindOf(answer), `could not ${doing}: ${sayWhy(answer)}`, {
+  const fix = BASIC_READ.test(answer.status?.message ?? '') ? `; ${GRANT_READS}` : ''
+  return new PortError(kindOf(answer), `could not ${doing}: ${sayWhy(answer)}${fix}`, {
     ...(typeof retryAfterSeconds === 'number' ? { retryAfterSeconds } : {}),
     notAllowed: answer.code === 401 || isForbiddenByRules(answer),
   })

@@ -1,0 +1,37 @@
+# An account that is enough for `noderoll init` and `noderoll plan`. It can change nothing, and reads no Secret.
+# rbac.yaml explains each permission.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: noderoll-read-only
+rules:
+  - { apiGroups: [''], resources: [nodes], verbs: [get, list] }
+  - { apiGroups: [''], resources: [pods, persistentvolumes, services], verbs: [list] }
+  - { apiGroups: [''], resources: [persistentvolumeclaims], verbs: [get] }
+  - { apiGroups: [''], resources: [namespaces], resourceNames: [kube-system], verbs: [get] }
+  - { apiGroups: [''], resources: [configmaps], resourceNames: [noderoll], verbs: [get] }
+  - { apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [noderoll], verbs: [get] }
+  - { apiGroups: [apps], resources: [deployments, statefulsets, daemonsets], verbs: [get, list] }
+  - { apiGroups: [apps], resources: [replicasets], verbs: [get] }
+  - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list] }
+  - { apiGroups: [storage.k8s.io], resources: [volumeattachments], verbs: [list] }
+  - { nonResourceURLs: [/readyz, /readyz/etcd], verbs: [get] }
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: noderoll-read-only
+  namespace: kube-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: noderoll-read-only
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: noderoll-read-only
+subjects:
+  - kind: ServiceAccount
+    name: noderoll-read-only
+    namespace: kube-system
