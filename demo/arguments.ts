@@ -33,6 +33,7 @@ Without options, the demo resizes six simulated worker nodes from small to large
          start              a machine does not start any more
          capacity           the cloud has no room for the new size
          canary             the first node fails in its soak, and is rolled back
+                            The last three need --provider simulated
   --provider simulated      machines in this process (unless told otherwise)
              azure-vm       the unmodified Azure SDK, against a stand-in for Azure
              azure-vmss     the same, but replaces the instances of a scale set

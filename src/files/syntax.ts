@@ -14,7 +14,7 @@ const INDENTATION: Advice = [
 /** The messages of the parser can quote the file, and they use the terms of the YAML specification. */
 const ADVICE: Partial<Record<ErrorCode, Advice>> = {
   BAD_DQ_ESCAPE: ['a backslash in double quotes is not a valid escape', 'write two backslashes'],
-  BAD_INDENT: ['the indentation is wrong, or a bracket is not closed', 'check this line and the lines above it'],
+  BAD_INDENT: ['the indentation is wrong, or a bracket is not closed', 'check this line and the lines around it'],
   BAD_SCALAR_START: ['a value starts with a reserved character', 'put quotes around the value'],
   BLOCK_AS_IMPLICIT_KEY: INDENTATION,
   MISSING_CHAR: ['a quote, bracket, comma, colon or dash is missing', 'check this line and the lines above it'],

@@ -3,6 +3,8 @@ import type { Problem } from '../core/model/problem.js'
 import type { Job, MachinesAccess } from '../core/model/spec.js'
 import { taskField, taskProblems, toTask } from './task.js'
 
+export const WRITE_ROLLOUT = 'write rollout: true (the default is false)'
+
 /** The selected names are in the input of many steps, so they fill the workflow history. */
 const MOST_NODES = 500
 
@@ -58,7 +60,7 @@ export function* jobProblems(
   const fix = 'remove one of them'
   for (const where of ['reboot', 'task', 'nodes', 'limit', 'overrideMaxUnavailable'] as const)
     if (request[where] && !request.rollout)
-      yield { where, what: 'has no effect with rollout: false', fix: 'remove this field, or write rollout: true' }
+      yield { where, what: 'has no effect with rollout: false', fix: `${WRITE_ROLLOUT}, or remove this field` }
   for (const where of ['reboot', 'task', 'removePools'] as const)
     if (job[where] && job.undo) yield { where, what: 'cannot be used with undo', fix }
   if (job.task && job.reboot)

@@ -6,7 +6,7 @@ import { defaultEtcdAccess, type RolloutSpec, type Target } from '../core/model/
 import { inUsualSpelling } from '../core/program/size-name.js'
 import { withBatchTimeout } from './batch-timeout.js'
 import { drainProblems, toDrainPolicy } from './drain.js'
-import { jobProblems, toJob } from './job.js'
+import { jobProblems, toJob, WRITE_ROLLOUT } from './job.js'
 import { sizeProblems } from './limits.js'
 import { withRightPlace } from './misplaced.js'
 import { didYouMean, type Parsed, read } from './read.js'
@@ -122,7 +122,11 @@ function poolProblems(name: string, pool: CheckedPool): Problem[] {
     add('select.machines', 'is missing', 'write the names of the etcd machines, as the provider lists them')
   }
   if (type === 'worker' && name !== 'worker' && pool.select === undefined) {
-    add('select', 'is missing', SELECT_BY_LABELS)
+    add(
+      'select',
+      'is missing',
+      name === 'workers' ? `rename the pool to worker, or ${SELECT_BY_LABELS}` : SELECT_BY_LABELS,
+    )
   }
   if (type !== 'etcd' && pool.select?.kind === 'machines') {
     add('select.machines', 'is only for etcd pools', 'write select.labels instead')
@@ -162,7 +166,7 @@ function withoutRollout({ pools, only, rollout }: Checked): Problem[] {
     .flatMap(([name, pool]) => unavailabilityFields(pool).map((field) => `pools.${name}.${field}`))
   if (only !== undefined) fields.push('only')
   if (fields.length === 0) return []
-  const fix = `remove ${fields.length === 1 ? 'this field' : 'these fields'}, or write rollout: true`
+  const fix = `${WRITE_ROLLOUT}, or remove ${fields.length === 1 ? 'this field' : 'these fields'}`
   return [{ where: fields.join(', '), what: 'has no effect with rollout: false', fix }]
 }
 

@@ -78,7 +78,7 @@ function* otherLacksOf(change: Change, members: readonly Member[]): Iterable<str
   yield* failedNodes(touched.filter(({ node }) => node?.ready === 'ready'))
   const accepted = members.filter((member) => isStillAccepted(change, member)).map(nameOf)
   if (accepted.length > 0)
-    yield `the repair of ${sayNames(accepted)}, whose failure was accepted; name it with --node (nodes)`
+    yield `the repair of ${sayNames(accepted)}, whose failure was accepted; to try a repaired node again, add --node NAME (nodes)`
   const unverified = reachedBy(change, members, 'added').map(nameOf)
   if (unverified.length > 0) yield `the verification of ${sayNames(unverified)}`
   if (hooks.length > 0) yield `the call of hooks.afterVerify for ${sayNames(hooks.map(({ data }) => data.node))}`
@@ -96,6 +96,7 @@ function* usualLacksOf(change: Change, members: readonly Member[]): Iterable<str
   const left = members.filter((member) => isLeft(change, member))
   const reached = new Set(reachedBy({ ...change, accepted: { ...change.accepted, machines: [] } }, left))
   const [begun, others] = [[...reached].map(nameOf), left.filter((one) => !reached.has(one)).map(nameOf)]
-  if (begun.length > 0) yield `${sayNames(begun)}, where the change has begun but is not complete`
+  const state = change.isUndone ? 'the undo is not complete' : 'the change has begun but is not complete'
+  if (begun.length > 0) yield `${sayNames(begun)}, where ${state}`
   if (others.length > 0) yield `${counted(others.length, 'more node')}: ${sayNames(others)}`
 }

@@ -91,6 +91,9 @@ function* refusedPods(facts: ImpactFacts): Iterable<Finding> {
         'podRefused',
         podName(pod),
         `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`,
+        pod.emptyDir && facts.policy.emptyDir === 'refuse'
+          ? 'If you can do without its data, set drain.emptyDir to "delete"'
+          : 'If you can do without it, delete the pod first, or set drain.barePods to "evict"',
       )
   }
 }

@@ -52,7 +52,10 @@ function listOf(text: string): string[] {
 /** Returns the reasons why noderoll cannot use this VM size in this region. */
 export function regionRefusals(offering: string, sizes: ReadonlyMap<string, Size>, location: string): string[] {
   const size = sizes.get(offering.toLowerCase())
-  if (size === undefined) return [`there is no VM size ${offering} in ${location}; correct the name`]
+  if (size === undefined) {
+    const meant = sizes.get(`standard_${offering.toLowerCase()}`)
+    return [`there is no VM size ${offering} in ${location}; ${meant ? `write ${meant.name}` : 'correct the offering'}`]
+  }
   if (size.name !== offering) return [`offering ${offering} has the wrong letter case; write it as ${size.name}`]
   if (size.restricted === null) return []
   return [

@@ -25,6 +25,7 @@ async function refused(name: string, wants: Partial<MachineWants>): Promise<stri
 
 describe('the checks of Azure settings before a rollout', () => {
   it.each<{ why: string; vm?: Partial<NewVm>; offering: string; says: RegExp; location?: string }>([
+    { why: 'a size as the portal shows it', offering: 'D4s_v3', says: /write Standard_D4s_v3/ },
     { why: 'an unknown size', offering: 'Standard_D99', says: /no VM size Standard_D99 in southcentralus/ },
     {
       why: 'a size in another letter case',

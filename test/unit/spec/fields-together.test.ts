@@ -53,6 +53,11 @@ describe('fields of a spec that depend on each other', () => {
       ['pools.gpu.select: is missing; write select.labels with labels that only the nodes of this pool have'],
     ],
     [
+      'the plural of the pool worker',
+      request({ pools: { workers: { type: 'worker' } } }),
+      [expect.stringContaining('rename the pool to worker, or write select.labels')],
+    ],
+    [
       'CKS-00 the pool worker needs a selector if there are other worker pools',
       request({ pools: { worker: {}, gpu: { type: 'worker', select } } }),
       [

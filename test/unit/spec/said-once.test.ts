@@ -92,7 +92,7 @@ describe('a mistake that affects several fields', () => {
         only: ['gpu'],
       }),
       [
-        'pools.gpu.maxUnavailable, only: has no effect with rollout: false; remove these fields, or write rollout: true',
+        'pools.gpu.maxUnavailable, only: has no effect with rollout: false; write rollout: true (the default is false), or remove these fields',
       ],
     ],
   ])('InvalidSpec reports it once: %s', (_, given, expected) => {

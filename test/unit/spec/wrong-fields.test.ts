@@ -96,7 +96,7 @@ describe('maxUnavailable', () => {
       {
         where: 'pools.worker.maxUnavailable',
         what: 'has no effect with rollout: false',
-        fix: 'remove this field, or write rollout: true',
+        fix: 'write rollout: true (the default is false), or remove this field',
       },
     ])
   })

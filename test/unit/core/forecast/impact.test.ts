@@ -186,7 +186,9 @@ describe('the impact of a plan', () => {
   it('names 20 refused pods, and says that there are more', () => {
     const lines = impactOf(Array.from({ length: 30 }, (_, index) => ({ name: `bare-${index}`, controller: null })))
 
-    expect(lines[0]).toMatch(/^noderoll will refuse to drain w-1: pod shop\/bare-0 has no controller/)
+    expect(lines[0]).toMatch(
+      /^noderoll will refuse to drain w-1: pod shop\/bare-0 has no controller.* delete the pod first/,
+    )
     expect(lines.slice(20)).toEqual(['the drains will refuse more pods; the plan names only the first 20'])
   })
 })
