@@ -135,12 +135,18 @@ async function compare(
       said.add(they)
       if (difference !== undefined) differences.add(difference)
       const expected = difference?.ours ?? they
-      if (ours.get(full) !== expected) {
+      // The wait for the finalizer of a finished pod ends after 30 s, which can pass during this comparison.
+      const hasWaited = expected === 'wait' && ours.get(full) === 'skip' && isKeptOnlyByFinalizer(one.pod)
+      if (ours.get(full) !== expected && !hasWaited) {
         wrong.push(`${JSON.stringify(flags)} ${full}: kubectl ${they}, expected ${expected}, ${ours.get(full)}`)
       }
     }
   }
   return { wrong, said, differences }
+}
+
+function isKeptOnlyByFinalizer({ metadata, status }: KubeObject): boolean {
+  return 'deletionTimestamp' in metadata && 'finalizers' in metadata && ['Succeeded', 'Failed'].includes(status?.phase)
 }
 
 /** Returns what noderoll would do with each pod. noderoll runs the same check right before it stops a machine. */
