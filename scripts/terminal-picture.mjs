@@ -1,5 +1,5 @@
 // `node scripts/terminal-picture.mjs` runs the README's spec in a terminal emulator, and renews docs/images/terminal.png.
-import { spawn as spawnProcess } from 'node:child_process'
+import { execFileSync, spawn as spawnProcess } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -11,6 +11,7 @@ import { ensureChromium } from './programs/chromium.mjs'
 
 const DEMO = ['scripts/demo.mjs', '--keep', '--provider', 'azure-vm']
 const RUN = 'source "$1" && printf %s "$2" > rollout.yaml && noderoll run --yes'
+const SET_BUDGET = 'source "$1" && kubectl -n shop patch pdb orders-db --type merge -p "$2"'
 const SIZE = { cols: 100, rows: 40 }
 const PICTURE = 'docs/images/terminal.png'
 /** The first four colours of a terminal: black, red, green and yellow. */
@@ -18,7 +19,7 @@ const COLORS = ['#1c2128', '#f47067', '#57ab5a', '#daaa3f']
 const STYLE = `display: inline-block; margin: 0; padding: 18px; background: ${COLORS[0]}; color: #e6edf3; font: 15px/21px monospace`
 
 /** The picture shows the first screen that has the most of these. */
-const WANTED = [/ [234] of 6/, /expected end/, / drain /, / drain .*pod/]
+const WANTED = [/ [1-5] of 6/, /expected end/, /is protected/]
 
 /** @param {import('@xterm/headless').IBufferLine} line */
 function htmlOf(line) {
@@ -29,6 +30,14 @@ function htmlOf(line) {
       return `<span style="color: ${color}; font-weight: ${cell?.isBold() ? 700 : 400}">&#${letter.codePointAt(0)};</span>`
     })
     .join('')
+}
+
+/**
+ * @param {string} script connects a shell to the demo
+ * @param {number} maxUnavailable
+ */
+function setBudget(script, maxUnavailable) {
+  execFileSync('bash', ['-c', SET_BUDGET, 'bash', script, JSON.stringify({ spec: { maxUnavailable } })])
 }
 
 async function screenOfDemo() {
@@ -62,7 +71,10 @@ async function screenOfRun(script) {
     const first = lines.findLastIndex((line) => line.translateToString().startsWith('demo: rolling'))
     const shown = first < 0 ? [] : lines.slice(first)
     const score = WANTED.filter((one) => shown.some((line) => one.test(line.translateToString()))).length
-    if (score > best.score) best = { score, html: shown.map(htmlOf).join('\n') }
+    if (score <= best.score) return
+    best = { score, html: shown.map(htmlOf).join('\n') }
+    // The demo's drains are too quick to show a wait, so a budget blocks one until the picture is taken.
+    if (score >= 2) setBudget(script, score === WANTED.length ? 1 : 0)
   }
   run.onData((text) => terminal.write(text, look))
   const { exitCode } = await new Promise((resolve) => run.onExit(resolve))
