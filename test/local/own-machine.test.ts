@@ -10,7 +10,6 @@ import { withDefaultPortAt } from '../support/temporal/default-port.js'
 
 const POOLS = { worker: { offering: 'large' } }
 const REFUSAL = 'noderoll runs on w-2, and could not continue after it has stopped this machine'
-const onLinux = it.runIf(process.platform === 'linux')
 
 describeRollout('noderoll on one of the nodes', {}, (bed) => {
   async function startWithThisComputerAs(name: string) {
@@ -33,7 +32,7 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
     return commands
   }
 
-  onLinux('refuses to stop its own VM, and resizes the others with the printed option', async () => {
+  it('refuses to stop its own VM, and resizes the others with the printed option', async () => {
     await startWithThisComputerAs('w-2')
     const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '' })
 
@@ -47,7 +46,7 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
     expect(['w-1', 'w-2'].map((name) => bed.cluster.cloud.machine(name).offering)).toEqual(['large', 'small'])
   })
 
-  onLinux('refuses it as the only shared worker, but not beside another one', async () => {
+  it('refuses it as the only shared worker, but not beside another one', async () => {
     await startWithThisComputerAs('w-2')
     delete process.env.KUBERNETES_SERVICE_HOST
     await bed.startWorker()
@@ -59,7 +58,7 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
     await expect.poll(plan, { timeout: 60_000 }).toMatchObject({ refusals: [] })
   })
 
-  onLinux('refuses nothing in a pod, which the drain moves away', async () => {
+  it('refuses nothing in a pod, which the drain moves away', async () => {
     await startWithThisComputerAs('w-2')
     const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '127.0.0.1' })
 

@@ -5,7 +5,7 @@ it('gives no simulated cloud the address of an earlier one', async () => {
   const urls = new Set()
 
   for (let started = 0; started < 500; started++) {
-    const server = new LocalServer(async () => {})
+    const server = new LocalServer(async () => undefined)
     urls.add(await server.start())
     await server.close()
   }
