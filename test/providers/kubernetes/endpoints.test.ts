@@ -277,7 +277,7 @@ describe('B35 an API server that has just started', () => {
     const { cluster } = await bed.open()
     const { hits } = bed.proxy.on({ path: NODES }, answer(403, FORBIDDEN))
     const refused = () =>
-      expect(cluster.nodes(patient())).rejects.toEqual(portError('refused', /nodes is forbidden.*\(403\)$/))
+      expect(cluster.nodes(patient())).rejects.toEqual(portError('refused', /nodes is forbidden.*\(403\); grant /))
 
     // noderoll retries the first refused request three times. Then it remembers the missing permission.
     await refused()

@@ -6,7 +6,7 @@ import { DeadlineError, unlessAborted, withDeadline } from '../../../ports/deadl
 import { PortError } from '../../../ports/errors.js'
 import { Credentials, type Session } from '../kubeconfig/credentials.js'
 import { type Answer, type Call, PATIENCE_MS, REQUEST_MS, statusIn } from './call.js'
-import { answerError, type Failure, failureOf, isForbiddenByRules, noAnswerError } from './errors.js'
+import { answerError, type Failure, failureOf, isForbiddenByRules, noAnswerError, sayWhy } from './errors.js'
 
 type Response = Dispatcher.ResponseData
 type Take<T> = (response: Response, server: string) => Promise<T>
@@ -105,7 +105,7 @@ export class KubernetesApi {
       const { server } = answer
       const { code } = await this.#once({ doing: call.doing, path: '/readyz', alone: true }, within, server)
       if (code !== 200) {
-        const { message } = answerError(answer, call.doing)
+        const message = `could not ${call.doing}: ${sayWhy(answer)}`
         throw new PortError('throttled', `${message}; ${server} is still starting (/readyz returned ${code})`)
       }
       answer = await this.#once({ ...call, alone: true }, within)

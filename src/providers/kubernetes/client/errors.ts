@@ -95,7 +95,7 @@ function kindOf({ code, status }: Answer): PortErrorKind {
   return KINDS[code] ?? 'refused'
 }
 
-function sayWhy({ code, server, status }: Answer): string {
+export function sayWhy({ code, server, status }: Answer): string {
   if (code === 401) return `${server} does not accept the credentials (401)`
   const said = status?.message ?? status?.reason
   if (said) return `${oneLine(said)} (${code})`
