@@ -1,4 +1,4 @@
-import type { PodRecord } from '../model/pods.js'
+import type { Crash, PodRecord } from '../model/pods.js'
 import { isServing, type Workload } from './workload.js'
 
 /** All times of the checks are shares of `workloads.timeout`. */
@@ -31,7 +31,12 @@ export function mayCrashAgain(
   if (crash === undefined) return false
   const hasAlwaysCrashed = crash.count > 2 && (ageSeconds ?? 0) / crash.count <= LONGER_RUN * timeoutSeconds
   if (crash.ranSeconds > (hasAlwaysCrashed ? timeoutSeconds : startSeconds) + ROUNDING_SECONDS) return false
-  return crash.upSeconds <= LONGER_RUN * crash.ranSeconds + proofSeconds + ROUNDING_SECONDS
+  return crash.upSeconds <= watchSecondsAfter(crash, proofSeconds) + ROUNDING_SECONDS
+}
+
+/** How long a restarted container must run to show that it is in no crash loop. */
+export function watchSecondsAfter({ ranSeconds }: Crash, proofSeconds: number): number {
+  return LONGER_RUN * ranSeconds + proofSeconds
 }
 
 export function isLooping(pod: PodRecord, timing: Timing): boolean {

@@ -2,15 +2,16 @@
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.js'
 import type { LostPods } from '../model/lost-pods.js'
-import type { PodRecord } from '../model/pods.js'
+import { type PodRecord, podName } from '../model/pods.js'
 import type { Harm } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { sayTimeSpan } from '../time/time-span.js'
 import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
 import type { Gap } from './causes.js'
 import type { ChangedNode } from './changed-nodes.js'
 import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
-import { isPlaceholder, mayCrashAgain, type Timing } from './pod-health.js'
+import { isPlaceholder, mayCrashAgain, type Timing, watchSecondsAfter } from './pod-health.js'
 import { skipRemedies } from './skip-remedies.js'
 import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
 import { isDaemonSet, isOfOperator } from './workload.js'
@@ -129,14 +130,14 @@ function nextWait(before: Wait, look: Look, awaited: readonly Judged[], open: re
   }
 }
 
-function openProofs(wait: Wait, { around, provesForSeconds, mostSeconds }: Look): string[] {
+function openProofs(wait: Wait, { around, judged, provesForSeconds, mostSeconds }: Look): string[] {
   const now = around.waitedSeconds
   if (now >= mostSeconds + OVERTIME_SECONDS) return []
   const hasTime = (id: WorkloadId): boolean =>
     waitedFor(id, wait, now, Infinity) < around.timeoutSeconds + OVERTIME_SECONDS
   const doubted = [...wait.doubted].filter(([id, until]) => now <= until && hasTime(id))
   return [
-    ...doubted.map(([id]) => `${id} has had a fault, and must stay available`),
+    ...doubted.map(([id]) => sayDoubt(id, judged, around)),
     ...(now < (wait.proofEndsAt ?? 0) ? [`the workloads must stay available for ${provesForSeconds} s`] : []),
   ]
 }
@@ -230,4 +231,13 @@ function isDownForNode(judged: Judged): boolean {
 
 function sayOpen(judged: Judged): string {
   return judged.gaps.length > 0 ? judged.why : sayLack(judged, [...gapsInLimit(judged), ...judged.oldGaps])
+}
+
+function sayDoubt(id: WorkloadId, judged: readonly Judged[], timing: Timing): string {
+  const doubt = `${id} has had a fault, and must stay available`
+  const restarted = judged.find((one) => one.id === id)?.available.find((pod) => mayCrashAgain(pod, timing))
+  if (restarted?.crash === undefined) return doubt
+  const ran = sayTimeSpan(restarted.crash.ranSeconds)
+  const watch = sayTimeSpan(watchSecondsAfter(restarted.crash, timing.proofSeconds))
+  return `${doubt}: pod ${podName(restarted)} has restarted after ${ran}, and is watched for up to ${watch}`
 }

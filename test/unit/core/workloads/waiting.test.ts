@@ -212,3 +212,21 @@ it.each([
     expect(lastProofSeconds([{ member, sinceMs: 0 }], AROUND)).toBe(seconds)
   },
 )
+
+it.each<[string, Pod, string]>([
+  [
+    'a restart',
+    on('new-1', { name: 'web-7', crash: { count: 1, ranSeconds: 180, upSeconds: 5 } }),
+    ': pod shop/web-7 has restarted after 3m, and is watched for up to 5m',
+  ],
+  ['another fault', on('new-1'), ''],
+])('says why it waits after %s', (_, pod, reason) => {
+  const wait = { ...newWait([]), doubted: new Map([[WEB, 30]]) }
+  const around = { ...AROUND, waitedSeconds: 0 }
+  const look = { occasion: NODE, around, judged: [judged([pod])], provesForSeconds: 0, mostSeconds: 1_800 }
+
+  expect(afterWaiting(wait, look).outcome).toEqual({
+    kind: 'waits',
+    why: [`${WEB} has had a fault, and must stay available${reason}`],
+  })
+})
