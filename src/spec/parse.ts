@@ -111,7 +111,9 @@ function crossChecks(request: Checked): Problem[] {
 function poolProblems(name: string, pool: CheckedPool): Problem[] {
   const type = typeOf(name, pool.type)
   const at = `pools.${name}`
-  if (type === null) return [{ where: `${at}.type`, what: 'is missing', fix: 'write control, worker or etcd' }]
+  const orRename = (fix: string): string => (name === 'workers' ? `rename the pool to worker, or ${fix}` : fix)
+  if (type === null)
+    return [{ where: `${at}.type`, what: 'is missing', fix: orRename('write control, worker or etcd') }]
   if (pool.type !== undefined && pool.type !== type) {
     const what = `is "${pool.type}", but the name of the pool is "${name}"`
     return [{ where: `${at}.type`, what, fix: 'rename the pool, or remove the type' }]
@@ -122,11 +124,7 @@ function poolProblems(name: string, pool: CheckedPool): Problem[] {
     add('select.machines', 'is missing', 'write the names of the etcd machines, as the provider lists them')
   }
   if (type === 'worker' && name !== 'worker' && pool.select === undefined) {
-    add(
-      'select',
-      'is missing',
-      name === 'workers' ? `rename the pool to worker, or ${SELECT_BY_LABELS}` : SELECT_BY_LABELS,
-    )
+    add('select', 'is missing', orRename(SELECT_BY_LABELS))
   }
   if (type !== 'etcd' && pool.select?.kind === 'machines') {
     add('select.machines', 'is only for etcd pools', 'write select.labels instead')

@@ -53,6 +53,11 @@ describe('fields of a spec that depend on each other', () => {
       ['pools.gpu.select: is missing; write select.labels with labels that only the nodes of this pool have'],
     ],
     [
+      'the plural of the pool worker, without a type',
+      request({ pools: { workers: {} } }),
+      ['pools.workers.type: is missing; rename the pool to worker, or write control, worker or etcd'],
+    ],
+    [
       'the plural of the pool worker',
       request({ pools: { workers: { type: 'worker' } } }),
       [expect.stringContaining('rename the pool to worker, or write select.labels')],
