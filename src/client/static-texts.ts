@@ -40,7 +40,7 @@ function sayPool(
 ): string {
   const what = `pool ${name}${name === type ? '' : ` (${type})`}: ${saySettings(asked) || 'uses its stored settings'}`
   if (limits?.minAvailable && !workerLimit)
-    return `${what}; at least ${sayLimit(limits.minAvailable)} of its nodes stay available`
+    return `${what}; minAvailable ${sayLimit(limits.minAvailable)} limits how many of its nodes change at a time`
   return rollout && type === 'worker'
     ? `${what}; at most ${sayLimit(workerLimit ?? maxUnavailable)} of its nodes at a time`
     : what
