@@ -6,6 +6,7 @@ import { aMachine, aWorker, FAILED, inGroup, onHost } from '../../../support/bui
 import { Attempts, FAILURE, HOLDER, NOW, specOf } from './attempts.js'
 import {
   APPROVAL_STAGE,
+  accepting,
   DOWN,
   type Fields,
   failed,
@@ -60,6 +61,15 @@ describe('the verdict on a rollout', () => {
     expect(openChanges[0]?.lacks.filter((lack) => lack.includes('w-1'))).toEqual([
       'w-1, where the change has begun but is not complete',
     ])
+  })
+
+  it.each<[string, Fields, State]>([
+    ['w-1, where the undo is not complete', { isUndone: true }, OLD],
+    ['to try a repaired node again, add --node NAME', accepting({ machines: [W1] }), DOWN],
+  ])('says what an open change lacks: %s', (lack, fields, state) => {
+    const { openChanges } = showChanges([open({ settings: RESIZE, touched: [W1], ...fields })], nodes(state))
+
+    expect(openChanges?.[0]?.lacks).toContainEqual(expect.stringContaining(lack))
   })
 
   it.each<[string, object, object, ChangeEvent[]]>([

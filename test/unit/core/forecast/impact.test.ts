@@ -191,4 +191,15 @@ describe('the impact of a plan', () => {
     )
     expect(lines.slice(20)).toEqual(['the drains will refuse more pods; the plan names only the first 20'])
   })
+
+  it('names the setting that lets a pod with an emptyDir go', () => {
+    const lines = impactOf(
+      [{ name: 'cache-0', emptyDir: true }],
+      {},
+      {},
+      { policy: { ...DRAIN_POLICY, emptyDir: 'refuse' } },
+    )
+
+    expect(lines).toContainEqual(expect.stringMatching(/pod shop\/cache-0 .*set drain\.emptyDir to "delete"$/))
+  })
 })
