@@ -40,4 +40,18 @@ describeRollout('the Azure roles in deploy/', {}, (bed) => {
       await permissionsOfRole('azure-role-subscription.json'),
     )
   })
+
+  it('are not needed for a plan, which the role Reader allows', async () => {
+    await azure.startCluster()
+    await bed.startWorker()
+
+    const plan = await bed.startType(
+      'planRollout',
+      azure.spec({ pools: { worker: { offering: D4, rootDiskGiB: 128 } } }),
+    )
+
+    expect(await plan.result()).toMatchObject({ refusals: [], nodeCount: 2 })
+    const used = [true, false].flatMap((onGroup) => usedPermissions(azure.arm, onGroup))
+    expect(new Set(used.map((permission) => permission.split('/').at(-1)))).toEqual(new Set(['read']))
+  })
 })
