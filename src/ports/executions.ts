@@ -26,4 +26,6 @@ export interface Executions {
    * if the worker does not know it, for example outside of Kubernetes.
    */
   workers(): Promise<readonly (PodPlace | null)[]>
+  /** True if one of these workers has another host name. Workers on one computer stop together. */
+  hasWorkerElsewhere(): Promise<boolean>
 }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { Changes } from '../../simulation/changes.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
@@ -10,6 +10,11 @@ import { withDefaultPortAt } from '../support/temporal/default-port.js'
 
 const POOLS = { worker: { offering: 'large' } }
 const REFUSAL = 'noderoll runs on w-2, and could not continue after it has stopped this machine'
+const WITH_OTHER_HOST_NAME = `import os from 'node:os'
+  import { syncBuiltinESMExports } from 'node:module'
+  os.hostname = () => 'elsewhere'
+  syncBuiltinESMExports()`
+const ACTIVITY_TASKS = 2
 
 describeRollout('noderoll on one of the nodes', {}, (bed) => {
   async function startWithThisComputerAs(name: string) {
@@ -32,6 +37,11 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
     return commands
   }
 
+  async function pollers() {
+    const request = { namespace: bed.namespace, taskQueue: { name: bed.taskQueue }, taskQueueType: ACTIVITY_TASKS }
+    return (await bed.client.workflowService.describeTaskQueue(request)).pollers.map(({ identity }) => identity)
+  }
+
   it('refuses to stop its own VM, and resizes the others with the printed option', async () => {
     await startWithThisComputerAs('w-2')
     const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '' })
@@ -46,7 +56,7 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
     expect(['w-1', 'w-2'].map((name) => bed.cluster.cloud.machine(name).offering)).toEqual(['large', 'small'])
   })
 
-  it('refuses it as the only shared worker, but not beside another one', async () => {
+  it('refuses it as a shared worker, until one runs on another computer', async () => {
     await startWithThisComputerAs('w-2')
     delete process.env.KUBERNETES_SERVICE_HOST
     await bed.startWorker()
@@ -54,6 +64,12 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
 
     expect(await plan()).toMatchObject({ refusals: [expect.stringContaining(REFUSAL)] })
 
+    const { identity } = await bed.startWorkerProcess()
+    await expect.poll(pollers, { timeout: 60_000 }).toContain(identity)
+    expect(await plan()).toMatchObject({ refusals: [expect.stringContaining(REFUSAL)] })
+
+    vi.stubEnv('NODE_OPTIONS', `--import=data:text/javascript,${encodeURIComponent(WITH_OTHER_HOST_NAME)}`)
+    onTestFinished(() => void vi.unstubAllEnvs())
     await bed.startWorkerProcess()
     await expect.poll(plan, { timeout: 60_000 }).toMatchObject({ refusals: [] })
   })

@@ -28,8 +28,8 @@ export async function ownMachineInPlan(input: StartInput): Promise<Finding[]> {
   const isOwn = ({ node }: Member): boolean => Boolean(bootId) && node?.bootId === bootId
   if (!input.spec.rollout || !input.facts.members.some(isOwn)) return []
   const own = takenDown(input).find(({ member }) => isOwn(member))
-  const isOnlyWorker = isInCommand || (await executions.workers()).length <= 1
-  return own && isOnlyWorker ? [ownMachineFinding(own.member)] : []
+  const canContinueElsewhere = !isInCommand && (await executions.hasWorkerElsewhere())
+  return own && !canContinueElsewhere ? [ownMachineFinding(own.member)] : []
 }
 
 function takenDown({ spec: { only, startStopped }, facts, verdict: { skippedPools } }: StartInput): Work[] {

@@ -2,7 +2,7 @@ import { type Finding, refusal, warning, withRemedies } from '../findings/findin
 import { type Member, nameOf } from '../model/member.js'
 import { skip } from '../remedies/for-nodes.js'
 
-/** For the machine on which the only worker runs, outside a pod. An SSH host comes back by itself, and a VM does not. */
+/** For the machine on which all workers run, outside a pod. An SSH host comes back by itself, and a VM does not. */
 export function ownMachineFinding(own: Member): Finding {
   const name = nameOf(own)
   if (own.machine.host) {

@@ -56,13 +56,8 @@ export async function temporalExecutions(
     host: address.replace(/:\d+$/, ''),
     port: Number(/:(\d+)$/.exec(address)?.[1] ?? 7233),
     searchAttributes: await areRegistered(),
-    workers: async () => {
-      const request = { namespace, taskQueue: { name: taskQueue }, taskQueueType: ACTIVITY_TASKS }
-      const { pollers } = await ask(() => connection.workflowService.describeTaskQueue(request)).catch((cause) => {
-        throw unreachable(`which workers poll task queue ${taskQueue}`, cause)
-      })
-      return workersIn(pollers ?? [])
-    },
+    workers: async () => workersIn(await readPollers()),
+    hasWorkerElsewhere: async () => runningIdentities(await readPollers()).some((one) => hostIn(one) !== hostname()),
     chain: async (holder) => {
       if (holder.namespace !== namespace) return 'unknown'
       try {
@@ -71,6 +66,14 @@ export async function temporalExecutions(
         throw unreachable(`whether ${holder.workflowId} is still running`, error)
       }
     },
+  }
+
+  async function readPollers(): Promise<readonly Poller[]> {
+    const request = { namespace, taskQueue: { name: taskQueue }, taskQueueType: ACTIVITY_TASKS }
+    const { pollers } = await ask(() => connection.workflowService.describeTaskQueue(request)).catch((cause) => {
+      throw unreachable(`which workers poll task queue ${taskQueue}`, cause)
+    })
+    return pollers ?? []
   }
 
   /** Temporal's default authorizer refuses this call if the worker has rights for its namespace only. */
@@ -150,16 +153,18 @@ interface Poller {
   readonly lastAccessTime?: { readonly seconds?: unknown } | null
 }
 
-/**
- * Returns the pods of the workers that still run. Compares each worker's last poll with the newest poll of all workers,
- * because the local clock may be wrong.
- */
+/** Returns the pods of the workers that still run. */
 export function workersIn(pollers: readonly Poller[]): (PodPlace | null)[] {
+  return runningIdentities(pollers).map(placeIn)
+}
+
+/** Compares each worker's last poll with the newest poll of all workers, because the local clock may be wrong. */
+function runningIdentities(pollers: readonly Poller[]): string[] {
   const secondsOf = ({ lastAccessTime }: Poller) => Number(lastAccessTime?.seconds ?? 0)
   const newest = Math.max(...pollers.map(secondsOf))
   return pollers
     .filter((poller) => newest - secondsOf(poller) < POLLS_WITHIN_SECONDS)
-    .map(({ identity }) => placeIn(identity ?? ''))
+    .map(({ identity }) => identity ?? '')
 }
 
 /** The identity of a worker. It contains the pod and node, so that a rollout can find the nodes that run noderoll. */
@@ -173,6 +178,10 @@ export function placeIn(identity: string): PodPlace | null {
   const found = / pod=([^/\s]+)\/(\S+) node=(\S+)$/.exec(identity)
   const [, namespace, pod, node] = found ?? []
   return namespace === undefined || pod === undefined || node === undefined ? null : { namespace, pod, node }
+}
+
+function hostIn(identity: string): string | undefined {
+  return /@(\S+)/.exec(identity)?.[1]
 }
 
 function nullIfNotOffered(error: unknown): null {

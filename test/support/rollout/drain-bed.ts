@@ -29,6 +29,7 @@ export const EXECUTIONS: Executions = {
   host: 'localhost',
   searchAttributes: false,
   workers: async () => [],
+  hasWorkerElsewhere: async () => false,
   chain: async () => 'open',
 }
 
