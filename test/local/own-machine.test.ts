@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { Changes } from '../../simulation/changes.js'
+import { NODES } from '../support/kubernetes/bed.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { temporalCli } from '../support/rollout/local-commands.js'
+import type { RolloutBed } from '../support/rollout/rollout-bed.js'
 import { freePort } from '../support/run/ports.js'
 import { workflowBundle } from '../support/temporal/bundle.js'
 import { withDefaultPortAt } from '../support/temporal/default-port.js'
@@ -16,15 +18,15 @@ const WITH_OTHER_HOST_NAME = `import os from 'node:os'
   syncBuiltinESMExports()`
 const ACTIVITY_TASKS = 2
 
-describeRollout('noderoll on one of the nodes', {}, (bed) => {
-  async function startWithThisComputerAs(name: string) {
-    const { cloud, kubelets } = await bed.startCluster({ workers: 2 })
-    const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
-    const { systemUuid, ip: address } = cloud.machine(name)
-    const ids = { bootId, machineId: 'a1', systemUuid: systemUuid ?? '', address }
-    await kubelets.runOn([{ name, ids, booted: new Changes() }])
-  }
+async function startWithThisComputerAs(bed: RolloutBed, name: string) {
+  const { cloud, kubelets } = await bed.startCluster({ workers: 2 })
+  const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim()
+  const { systemUuid, ip: address } = cloud.machine(name)
+  const ids = { bootId, machineId: 'a1', systemUuid: systemUuid ?? '', address }
+  await kubelets.runOn([{ name, ids, booted: new Changes() }])
+}
 
+describeRollout('noderoll on one of the nodes', {}, (bed) => {
   async function commandsWith(env: Record<string, string>) {
     const commands = await CommandBed.open({
       ...withDefaultPortAt(await freePort()),
@@ -43,7 +45,7 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
   }
 
   it('refuses to stop its own VM, and resizes the others with the printed option', async () => {
-    await startWithThisComputerAs('w-2')
+    await startWithThisComputerAs(bed, 'w-2')
     const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '' })
 
     const refused = await commands.run(['run', '--yes'])
@@ -57,7 +59,7 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
   })
 
   it('refuses it as a shared worker, until one runs on another computer', async () => {
-    await startWithThisComputerAs('w-2')
+    await startWithThisComputerAs(bed, 'w-2')
     delete process.env.KUBERNETES_SERVICE_HOST
     await bed.startWorker()
     const plan = async () => (await bed.startType('planRollout', bed.spec({ pools: POOLS }))).result()
@@ -75,9 +77,30 @@ describeRollout('noderoll on one of the nodes', {}, (bed) => {
   })
 
   it('refuses nothing in a pod, which the drain moves away', async () => {
-    await startWithThisComputerAs('w-2')
+    await startWithThisComputerAs(bed, 'w-2')
     const commands = await commandsWith({ KUBERNETES_SERVICE_HOST: '127.0.0.1' })
 
     expect(await commands.run(['plan'])).toMatchObject({ code: 0 })
+  })
+})
+
+// This needs its own task queue, because Temporal still lists the workers of earlier tests.
+describeRollout('the only worker, on one of the nodes', {}, (bed) => {
+  it('stops before the cordon if its own VM becomes part of a running rollout', async () => {
+    await startWithThisComputerAs(bed, 'w-2')
+    const exclude = (value: string | null) =>
+      bed.kube.api.ok('PATCH', `${NODES}/w-2`, { metadata: { annotations: { 'noderoll.io/exclude': value } } })
+    await exclude('true')
+    bed.beforeStep = async (activity) => {
+      if (activity === 'cordonNodes') await exclude(null)
+    }
+    delete process.env.KUBERNETES_SERVICE_HOST
+    await bed.startWorker()
+
+    const end = await bed.endOf(await bed.start(bed.spec({ pools: POOLS, preflight: { timeout: '2s' } })))
+
+    expect(end).toMatchObject({ type: 'PreflightFailed', message: expect.stringContaining(REFUSAL) })
+    expect(['w-1', 'w-2'].map((name) => bed.cluster.cloud.machine(name).offering)).toEqual(['large', 'small'])
+    expect((await bed.node('w-2')).spec.unschedulable).toBeUndefined()
   })
 })

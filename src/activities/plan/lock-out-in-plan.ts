@@ -3,13 +3,13 @@ import type { Work } from '../../core/choice/work.js'
 import { asReturned } from '../../core/drain/ties.js'
 import { attention, type Finding } from '../../core/findings/finding.js'
 import { START_POSITION, takesDown } from '../../core/model/batch.js'
-import type { Member } from '../../core/model/member.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { lockingPods, lockOutRefusal, spareFor, temporalInsideWarning } from '../../core/safety/lock-out.js'
 import { ownMachineFinding } from '../../core/safety/own-machine.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import type { Pausable } from '../../core/time/pausable.js'
 import { type ReadFacts, readLifelines, readLockOutFacts } from '../preflight/lock-out.js'
+import { indispensableAmong } from '../preflight/own-machine.js'
 import { withPauses } from '../run/with-pauses.js'
 import type { PlanInput, StartInput } from './check-input.js'
 
@@ -22,14 +22,11 @@ export async function lockOutRefusals(input: StartInput): Promise<Finding[]> {
   return locking.length === 0 ? [] : [lockOutRefusal(locking)]
 }
 
-/** Finds the node on whose machine noderoll itself runs, if no other worker could continue. */
 export async function ownMachineInPlan(input: StartInput): Promise<Finding[]> {
-  const { bootId, isInCommand, executions } = input.step.world
-  const isOwn = ({ node }: Member): boolean => Boolean(bootId) && node?.bootId === bootId
-  if (!input.spec.rollout || !input.facts.members.some(isOwn)) return []
-  const own = takenDown(input).find(({ member }) => isOwn(member))
-  const canContinueElsewhere = !isInCommand && (await executions.hasWorkerElsewhere())
-  return own && !canContinueElsewhere ? [ownMachineFinding(own.member)] : []
+  const { step, spec, facts } = input
+  const own = spec.rollout && (await indispensableAmong(step, facts.members))
+  const isTakenDown = own && takenDown(input).some(({ member }) => member.node?.name === own.node?.name)
+  return isTakenDown ? [ownMachineFinding(own, spec.job?.nodes)] : []
 }
 
 function takenDown({ spec: { only, startStopped }, facts, verdict: { skippedPools } }: StartInput): Work[] {

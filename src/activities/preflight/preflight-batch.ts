@@ -16,6 +16,7 @@ import { timeLimit, waitFor } from '../run/wait.js'
 import { runningChanges } from '../workloads/changed-facts.js'
 import { whyStaticPodsHold } from './crashing-static-pods.js'
 import { lockOutByBatch } from './lock-out.js'
+import { ownMachineInBatch } from './own-machine.js'
 import { whyPodsWouldStrand } from './stranded-pods.js'
 
 /** Waits until the batch's nodes may stop: all other nodes are Ready, and the etcd quorum is safe (CKS-12, CKS-13). */
@@ -46,7 +47,9 @@ export const preflightBatch = defineStep<'preflightBatch'>(
         if (why.length === 0) why.push(...(await whyPodsWouldStrand(step, spec, facts, batch)))
         const shortage = why.length === 0 && (await shortageAfter(step, spec, facts, batch, running))
         if (shortage) return { why: [shortage.why], remedies: shortage.remedies }
-        const lockOut = why.length === 0 && (await lockOutByBatch(step, spec, facts, batch))
+        const lockOut =
+          why.length === 0 &&
+          ((await ownMachineInBatch(step, spec, facts, batch)) ?? (await lockOutByBatch(step, spec, facts, batch)))
         if (lockOut) return { why: [lockOut.reason], remedies: lockOut.remedies ?? [] }
         return why.length === 0 ? { done: true } : { why, remedies: preflightRemedies(batch, facts.members) }
       },
