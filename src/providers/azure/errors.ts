@@ -60,9 +60,10 @@ export function asPortError(what: string, error: unknown, body?: string | null):
   // For lists, the SDK replaces Azure's message with its own, so prefer the body.
   const why =
     status !== null && !code ? 'the response does not come from Azure Resource Manager' : (messageIn(body) ?? message)
+  const fix = code === 'AuthorizationFailed' ? ' Grant the roles of docs/azure.md#roles' : ''
   return new PortError(
     kindOfFailure(status, code || name, why),
-    `the Azure request "${what}" failed: ${status === null ? '' : `${status} `}${code || name}: ${why}`,
+    `the Azure request "${what}" failed: ${status === null ? '' : `${status} `}${code || name}: ${why}${fix}`,
     { cause: error, ...(retryAfterSeconds === null ? {} : { retryAfterSeconds }) },
   )
 }

@@ -128,7 +128,7 @@ describe('the machines of Azure scale sets', () => {
     arm.faults.add({ call: 'listScaleSets', count: 1, effect: { kind: 'answer', status: 403, error } })
 
     await expect(listed()).rejects.toThrow(
-      '403 AuthorizationFailed: Not allowed. Microsoft.Compute/virtualMachineScaleSets/read is missing.',
+      '403 AuthorizationFailed: Not allowed. Microsoft.Compute/virtualMachineScaleSets/read is missing. Grant the roles of docs/azure.md#roles',
     )
   })
 })
