@@ -85,7 +85,7 @@ const SELECT_BY_LABELS = 'write select.labels with labels that only the nodes of
 function crossChecks(request: Checked): Problem[] {
   const { drain, changeReserve, batchTimeout } = request
   const pools = Object.entries(request.pools)
-  const problems = pools.flatMap(([name, pool]) => poolProblems(name, pool))
+  const problems = pools.flatMap(([name, pool]) => poolProblems(name, pool, 'worker' in request.pools))
   const doubtful = new Set(problems.map(({ where }) => where))
   const certain = pools.filter(([name]) => !doubtful.has(`pools.${name}.type`))
   const etcd = request.etcd ?? defaultEtcdAccess(request.machines.provider)
@@ -108,12 +108,14 @@ function crossChecks(request: Checked): Problem[] {
 }
 
 /** Returns the problems of a pool: fields that are missing or that do not fit the pool's name or type. */
-function poolProblems(name: string, pool: CheckedPool): Problem[] {
+function poolProblems(name: string, pool: CheckedPool, hasPoolWorker: boolean): Problem[] {
   const type = typeOf(name, pool.type)
   const at = `pools.${name}`
-  const orRename = (fix: string): string => (name === 'workers' ? `rename the pool to worker, or ${fix}` : fix)
-  if (type === null)
-    return [{ where: `${at}.type`, what: 'is missing', fix: orRename('write control, worker or etcd') }]
+  const rename = name === 'workers' && !hasPoolWorker ? 'rename the pool to worker, or ' : ''
+  if (type === null) {
+    const fix = rename ? `${rename}give it a type and select.labels` : 'write control, worker or etcd'
+    return [{ where: `${at}.type`, what: 'is missing', fix }]
+  }
   if (pool.type !== undefined && pool.type !== type) {
     const what = `is "${pool.type}", but the name of the pool is "${name}"`
     return [{ where: `${at}.type`, what, fix: 'rename the pool, or remove the type' }]
@@ -124,7 +126,7 @@ function poolProblems(name: string, pool: CheckedPool): Problem[] {
     add('select.machines', 'is missing', 'write the names of the etcd machines, as the provider lists them')
   }
   if (type === 'worker' && name !== 'worker' && pool.select === undefined) {
-    add('select', 'is missing', orRename(SELECT_BY_LABELS))
+    add('select', 'is missing', rename + SELECT_BY_LABELS)
   }
   if (type !== 'etcd' && pool.select?.kind === 'machines') {
     add('select.machines', 'is only for etcd pools', 'write select.labels instead')

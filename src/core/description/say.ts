@@ -31,7 +31,7 @@ export function sayChange(change: ChangeDescription): string {
 export function sayAction(change: ChangeDescription, count: 'ofAll' | 'nodes' = 'ofAll'): string {
   const { actions, nodes, of, isUndo } = change
   const [first, ...others] = actions
-  if (first === undefined) return isUndo ? 'undo the last change, which has reached no node' : 'no node to change'
+  if (first === undefined) return isUndo ? 'undo the last change, without changing a node' : 'no node to change'
   const sayNodes = (some: number): string =>
     count === 'nodes' || some === of ? counted(some, 'node') : `${some} of ${counted(of, 'node')}`
   if (isUndo) return `undo the last change on ${sayNodes(nodes)}`

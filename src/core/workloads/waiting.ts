@@ -239,5 +239,5 @@ function sayDoubt(id: WorkloadId, judged: readonly Judged[], timing: Timing): st
   if (restarted?.crash === undefined) return doubt
   const ran = sayTimeSpan(restarted.crash.ranSeconds)
   const watch = sayTimeSpan(watchSecondsAfter(restarted.crash, timing.proofSeconds))
-  return `${doubt}: pod ${podName(restarted)} has restarted after ${ran}, and is watched for up to ${watch}`
+  return `${doubt}: pod ${podName(restarted)} ran for ${ran} before its restart, so its new run must reach ${watch}`
 }

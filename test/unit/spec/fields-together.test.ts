@@ -55,7 +55,12 @@ describe('fields of a spec that depend on each other', () => {
     [
       'the plural of the pool worker, without a type',
       request({ pools: { workers: {} } }),
-      ['pools.workers.type: is missing; rename the pool to worker, or write control, worker or etcd'],
+      ['pools.workers.type: is missing; rename the pool to worker, or give it a type and select.labels'],
+    ],
+    [
+      'the plural beside the pool worker',
+      request({ pools: { worker: {}, workers: {} } }),
+      ['pools.workers.type: is missing; write control, worker or etcd'],
     ],
     [
       'the plural of the pool worker',

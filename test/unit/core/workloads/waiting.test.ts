@@ -217,7 +217,7 @@ it.each<[string, Pod, string]>([
   [
     'a restart',
     on('new-1', { name: 'web-7', crash: { count: 1, ranSeconds: 180, upSeconds: 5 } }),
-    ': pod shop/web-7 has restarted after 3m, and is watched for up to 5m',
+    ': pod shop/web-7 ran for 3m before its restart, so its new run must reach 5m',
   ],
   ['another fault', on('new-1'), ''],
 ])('says why it waits after %s', (_, pod, reason) => {
