@@ -279,6 +279,14 @@ describe('the plan and the question at 80 columns', () => {
     `)
   })
 
+  it('of an undo that skips all changed nodes', () => {
+    const members = UNDO.members.map((member) => ({ ...member, whySkipped: 'skipNodes' }))
+    const plan = planFor({ ...UNDO, members })
+
+    expect(screen(plan)).toMatch(/only the stored settings, no node.*will skip w-1, w-2/s)
+    expect(plan.change && sayChange(plan.change)).toBe('undo the last change, without changing a node')
+  })
+
   it('of an undo, without what the undone change lacks', () => {
     expect(dialogue({ ...planFor(UNDO), openChanges: [FAILED_CHANGE] })).toMatchInlineSnapshot(`
       "prod: undo the last change on 2 of 3 nodes, about 10 min

@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest'
+import { ownMachineInBatch } from '../../../src/activities/preflight/own-machine.js'
+import type { Step } from '../../../src/activities/run/define-step.js'
 import { ownMachineFinding } from '../../../src/core/safety/own-machine.js'
-import { aWorker, onHost } from '../../support/builders.js'
+import { aBatchNode, aWorker, onHost } from '../../support/builders.js'
+import { specOf } from './change/attempts.js'
 
 it.each([
   ['a VM', 'refusal', {}],
@@ -14,4 +17,18 @@ it.each([
   [['w-1'], ['repair']],
 ])('advises --skip-node only if it does not contradict --node %j', (named, kinds) => {
   expect(ownMachineFinding(aWorker('w-1'), named).remedies?.map(({ kind }) => kind)).toEqual(kinds)
+})
+
+it.each([
+  ['stops at its own VM', {}, 'roll', 'stopsOwnMachine'],
+  ['lets its own SSH host reboot', { host: onHost() }, 'roll', undefined],
+  ['lets its own VM return to service', {}, 'return', undefined],
+] as const)('the check before a cordon %s', async (_, machine, how, code) => {
+  const own = aWorker('w-1', { machine, node: { bootId: 'own' } })
+  const step = { world: { bootId: 'own', isInCommand: true } } as Step
+  const batch = { pool: own.pool, type: own.type, recovery: false, nodes: [aBatchNode(own, how)] }
+
+  const finding = await ownMachineInBatch(step, specOf({}), { members: [own], outsiders: [] }, batch)
+
+  expect(finding?.code).toBe(code)
 })

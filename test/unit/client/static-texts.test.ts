@@ -1,0 +1,9 @@
+import { expect, it } from 'vitest'
+import { staticDetails } from '../../../src/client/static-texts.js'
+import { specOf } from '../core/change/attempts.js'
+
+it('shows minAvailable as a limit of noderoll, because others can cordon more nodes', () => {
+  const details = staticDetails(specOf({ pools: { worker: { minAvailable: 8 } } }), null)
+
+  expect(details).toContain('minAvailable 8 limits how many of its nodes change at a time')
+})
