@@ -9,7 +9,16 @@ import { variants } from '../support/run/variants.js'
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url))
 
 /** The commits of all releases, oldest first. `npm run record-release` adds one. */
-export const RELEASES = ['5122eb5', '28dbdbb5', 'd6cf829c', '19967ced', 'e556e665', 'f05d9523', '1b2718d7'] as const
+export const RELEASES = [
+  '5122eb5',
+  '28dbdbb5',
+  'd6cf829c',
+  '19967ced',
+  'e556e665',
+  'f05d9523',
+  '1b2718d7',
+  '7b956485',
+] as const
 export type Release = (typeof RELEASES)[number]
 
 export const LAST_RELEASE = RELEASES.at(-1) as Release

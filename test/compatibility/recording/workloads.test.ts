@@ -1,6 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { Living } from '../../rollout/living/living.js'
+import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { place, readyAfter } from '../../support/rollout/placed-pods.js'
 import { addOperatorPod, controller, onlyOn, placeApplication, placeDatabase } from '../../support/rollout/tied-pods.js'
@@ -83,10 +84,31 @@ describeRollout('the scenes of workloads', {}, (bed) => {
       await ops.untilStatus('Deployment', 'web', 2)
     })
 
-    await record.rollout('excuse', bed.spec({ ...ONE_AT_A_TIME, limit: 1, workloads: { timeout: '20s' } }))
+    const spec = { ...ONE_AT_A_TIME, limit: 1, workloads: { timeout: '20s' } }
+    expect(await recordRollout('excuse', spec)).toContain('"lostPods":[{')
 
     await record.objects('excuse', /baselines.*failedFirst/)
     expect([ops.stops(), await ops.ready('web')]).toEqual([['w-1'], 2])
+  })
+
+  it('a change that breaks a workload, and its undo', async () => {
+    await bed.startCluster({ workers: 2 })
+    await ops.workload('StatefulSet', 'db', 1, { on: { 'kubernetes.io/hostname': 'w-1' } })
+    makeChangeBad(bed, hasOffering('large'), { failingApps: ['db'] })
+    await record.startWorker()
+    const spec = bed.spec({ ...ONE_AT_A_TIME, nodes: ['w-1'], workloads: { timeout: '10s' } })
+    await record.rollout('workload-fails', spec, 'WorkloadsUnhealthy')
+    await record.objects('failed-workload', /failure.*workloads.{5,8}StatefulSet/)
+    let saved: Promise<void> | undefined
+    ops.atStopOf('w-1', () => {
+      saved = record.objects('awaiting-undo', /awaitingUndo.{3}\[[^\]]/)
+      return saved
+    })
+
+    await record.rollout('awaiting-undo', bed.spec({ ...ONE_AT_A_TIME, undo: true }))
+
+    await expect(saved).resolves.toBeUndefined()
+    expect([ops.large(), await ops.ready('db')]).toEqual([0, 1])
   })
 
   it("a claim with the size of an operator's workload", async () => {
