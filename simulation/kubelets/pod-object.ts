@@ -7,6 +7,8 @@ export interface PodObject extends KubeObject {
     readonly nodeName?: string
     readonly containers: readonly { readonly name: string; readonly image?: string }[]
     readonly restartPolicy?: string
+    readonly activeDeadlineSeconds?: number
+    readonly terminationGracePeriodSeconds?: number
   }
   readonly status?: {
     readonly phase?: string
@@ -52,9 +54,30 @@ export function startMsOf(pod: PodObject): number {
 }
 
 /** Without its own time, a simulated pod stops only at the end of its grace period. */
-export function graceMsOf({ metadata }: PodObject): number {
-  const graceMs = (metadata.deletionGracePeriodSeconds ?? 30) * 1000
+export function graceMsOf({ metadata, spec }: PodObject): number {
+  const graceMs = (metadata.deletionGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ?? 30) * 1000
   return Math.min(graceMs, Number(metadata.annotations?.[POD_TIMES.stopMs] ?? graceMs))
+}
+
+/** Source: Kubernetes, `pastActiveDeadline` in pkg/kubelet/active_deadline.go. */
+export function msUntilDeadline({ spec, status }: PodObject): number {
+  if (spec.activeDeadlineSeconds === undefined || status?.startTime === undefined) return Infinity
+  return Date.parse(status.startTime) + spec.activeDeadlineSeconds * 1000 - Date.now()
+}
+
+/** The phase changes only after the containers have ended. Source: Kubernetes, `mergePodStatus` in pkg/kubelet/status. */
+export function pastDeadlinePatch({ metadata, status }: PodObject, now: string): unknown {
+  const conditions = status?.conditions?.map((one) =>
+    one.type.endsWith('Ready') ? { ...one, status: 'False', reason: 'PodFailed', lastTransitionTime: now } : one,
+  )
+  const containerStatuses = status?.containerStatuses?.map((one) => {
+    const terminated = { exitCode: 0, reason: 'Completed', startedAt: one.state?.running?.startedAt, finishedAt: now }
+    return { ...one, ready: false, started: false, state: { terminated } }
+  })
+  return {
+    metadata: { uid: metadata.uid },
+    status: { phase: 'Failed', reason: 'DeadlineExceeded', conditions, containerStatuses },
+  }
 }
 
 export function isReady(pod: PodObject): boolean {

@@ -9,15 +9,19 @@ import {
   hasScript,
   isFinished,
   isReady,
+  msUntilDeadline,
   notReadyPatch,
   POD_NEEDS,
   POD_TIMES,
   type PodObject,
+  pastDeadlinePatch,
   type Readiness,
   runningPatch,
   startMsOf,
 } from './pod-object.js'
 import { RetryLoop } from './retry-loop.js'
+
+const LONGEST_TIMER_MS = 2 ** 31 - 2
 
 export interface PodsWorld {
   readonly api: KubeApi
@@ -45,7 +49,7 @@ interface Pod {
   mustStart: boolean
   /** Time of the first start of its containers, as a value of `performance.now()`. */
   startsAt?: number
-  /** Time when the pod's containers stop, as a value of `performance.now()`. Null until a client deletes the pod. */
+  /** Time when the pod's containers stop, as a value of `performance.now()`. Null until its deletion or deadline. */
   endsAt: number | null
   endTimer: NodeJS.Timeout | undefined
   ended: boolean
@@ -172,6 +176,7 @@ export class Pods {
     if (cannotReachApiServer) return
     if (object.metadata.deletionTimestamp !== undefined) return await this.#end(pod)
     if (isFinished(object)) return
+    if (hasReachedDeadline(pod)) return await this.#end(pod)
     if (pod.mustStart && cannotStartPods) return await this.#failToStart(pod)
     pod.startsAt ??= performance.now() + startMsOf(object)
     const leftMs = pod.startsAt - performance.now()
@@ -231,6 +236,10 @@ export class Pods {
       pod.endTimer = setTimeout(() => pod.updates.wake(), pod.endsAt - now)
       return
     }
+    if (object.metadata.deletionTimestamp === undefined) {
+      await this.#world.api.ok('PATCH', `${pathOf(object)}/status`, pastDeadlinePatch(object, new Date().toISOString()))
+      return
+    }
     // Send the delete request only once, even if a finalizer keeps the Pod object in the API afterwards.
     pod.ended = true
     try {
@@ -241,6 +250,15 @@ export class Pods {
       throw error
     }
   }
+}
+
+/** Wakes the pod at a deadline that is still to come. */
+function hasReachedDeadline(pod: Pod): boolean {
+  const leftMs = msUntilDeadline(pod.object)
+  if (leftMs <= 0) return true
+  clearTimeout(pod.endTimer)
+  if (leftMs < LONGEST_TIMER_MS) pod.endTimer = setTimeout(() => pod.updates.wake(), leftMs + 1).unref()
+  return false
 }
 
 /** Starts, crashes or restarts the pod's container if that is due. Returns true if it can answer a probe. */
