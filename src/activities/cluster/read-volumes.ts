@@ -1,4 +1,4 @@
-import { withVolumes } from '../../core/drain/ties.js'
+import { withListedDevices, withVolumes } from '../../core/drain/ties.js'
 import type { VolumeRecord } from '../../core/drain/volumes.js'
 import { type Finding, warning } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/model/pods.js'
@@ -14,6 +14,7 @@ const UNCHECKED: Finding = warning(
 
 export interface VolumeReader {
   readonly unchecked: readonly Finding[]
+  /** Returns the pods with what can tie them to a node: their volumes, and their devices. */
   addTo(pods: readonly PodRecord[]): Promise<readonly PodRecord[]>
 }
 
@@ -23,7 +24,9 @@ export function volumeReader({ connections, attempt }: Step): VolumeReader {
   let volumes: readonly VolumeRecord[] | undefined
   return {
     unchecked,
-    addTo: async (pods) => {
+    addTo: async (given) => {
+      const hasDevices = given.some(({ extendedResources }) => extendedResources !== undefined)
+      const pods = hasDevices ? withListedDevices(given, await connections.cluster.recentNodes(attempt.signal)) : given
       if (pods.every(({ claims }) => claims.length === 0)) return pods
       volumes ??= await connections.cluster.volumes(attempt.signal).catch((error: unknown) => {
         if (!(error instanceof PortError) || !error.notAllowed) throw error

@@ -110,10 +110,8 @@ function place(pod: PodRecord, bins: readonly Filling[]): string | null {
 function allowedBins(bins: readonly Bin[]): (pod: PodRecord) => readonly Bin[] {
   const found = new Map<string, readonly Bin[]>()
   return (pod) => {
-    const [needs, { extendedResources = [] }] = [rulesOf(pod), pod]
-    const accepts = ({ rules }: Bin): boolean =>
-      mayFit(pod, rules) && extendedResources.every((name) => rules.node.resources?.[name])
-    const allowed = found.get(needs) ?? bins.filter(accepts)
+    const needs = rulesOf(pod)
+    const allowed = found.get(needs) ?? bins.filter(({ rules }) => mayFit(pod, rules))
     found.set(needs, allowed)
     return allowed
   }

@@ -1,5 +1,5 @@
 import type { PodRecord, Resources } from '../model/pods.js'
-import { less, mayFit, ROUNDING, type Room, requestsOf } from '../workloads/room.js'
+import { freeDevices, less, mayFit, ROUNDING, type Room, requestsOf } from '../workloads/room.js'
 import { candidatesAmong } from './candidates.js'
 import { RESOURCES } from './resize.js'
 
@@ -14,6 +14,7 @@ export function sureOfRoom(pods: readonly PodRecord[], rooms: readonly Room[]): 
   const bySize = { cpu: largestFirst('cpu'), memoryMiB: largestFirst('memoryMiB') }
   const roomsFor = candidatesAmong(rooms, ({ node }) => node)
   return (pod) => {
+    if (mayLackDevice(pod, pods, roomsFor(pod))) return false
     const own = requestsOf([pod])
     const rivals = less(all, own)
     const contested = RESOURCES.filter((resource) => pod.requests[resource] > 0 && rivals[resource] > ROUNDING)
@@ -31,6 +32,13 @@ export function sureOfRoom(pods: readonly PodRecord[], rooms: readonly Room[]): 
     }
     return false
   }
+}
+
+function mayLackDevice(pod: PodRecord, pods: readonly PodRecord[], rooms: readonly Room[]): boolean {
+  return (pod.extendedResources ?? []).some((name) => {
+    const free = rooms.reduce((sum, room) => sum + (mayFit(pod, room) ? freeDevices(name, room) : 0), 0)
+    return free < pods.filter(({ extendedResources }) => extendedResources?.includes(name)).length
+  })
 }
 
 /** Returns how many of the other pods it takes to request more than this amount. */

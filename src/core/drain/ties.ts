@@ -19,6 +19,16 @@ export function withVolumes(pods: readonly PodRecord[], volumes: readonly Volume
   })
 }
 
+/** A pod can run with a resource that no Node lists, such as one of a scheduler extender. That ties it to no node. */
+export function withListedDevices(pods: readonly PodRecord[], nodes: readonly NodeRecord[]): PodRecord[] {
+  const listed = new Set(nodes.flatMap(({ resources = {} }) => Object.keys(resources)))
+  return pods.map((pod) =>
+    pod.extendedResources === undefined || pod.nodeName === null
+      ? pod
+      : { ...pod, extendedResources: pod.extendedResources.filter((name) => listed.has(name)) },
+  )
+}
+
 /** True if a drain can take this pod from a workload. */
 export function mayBeTied(pod: PodRecord): boolean {
   return (workloadOf(pod) !== null || isDetached(pod)) && !belongsToNode(pod) && !isFinished(pod)

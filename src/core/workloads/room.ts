@@ -64,8 +64,15 @@ export function mayFit(pod: PodRecord, { node, pods, free }: Room): boolean {
     !node.unschedulable &&
     isEnough(free, pod) &&
     isAllowedOn(pod, node) &&
+    (pod.extendedResources ?? []).every((name) => freeDevices(name, { node, pods }) > 0) &&
     !(mindsNeighbors && pods().some((other) => avoids(pod, other) || sharePort(pod, other)))
   )
+}
+
+/** The highest possible number: a pod can take more than one. */
+export function freeDevices(name: string, { node, pods }: Pick<Room, 'node' | 'pods'>): number {
+  const offered = node.resources?.[name] ?? 0
+  return offered && offered - pods().filter((pod) => !pod.terminating && pod.extendedResources?.includes(name)).length
 }
 
 export function isAllowedOn(pod: PodRecord, node: NodeRecord): boolean {
