@@ -15,7 +15,7 @@ export async function showRollout({ worlds: [{ spec }], client, temporal, ended,
   const plan = await noderoll.planRollout(spec)
   say('The plan. Its duration is for real machines; the simulated ones need seconds each.', '')
   output.answer(plan, (one) => `${planText(one)}\n`)
-  output.unsaid(plan.warnings.filter((one) => planText(plan).includes(one)))
+  output.hasShownPlan(plan)
 
   const rollout = await noderoll.startRollout(spec, { by: 'npm run demo' })
   const webUi = progressTab(workflowPage(`${temporal.uiUrl}`, temporal.namespace, rollout.workflowId), rollout.runId)

@@ -55,7 +55,8 @@ export function liveView(output: Output, stdout: NodeJS.WriteStream = process.st
     request: () => ({}),
     show: (progress) => {
       const shown = last?.hold?.command
-      last = printableIn(progress)
+      const safe = printableIn(progress)
+      last = { ...safe, notes: output.notInPlan(safe.notes) }
       const command = last.hold?.command
       // log-update breaks a line that is wider than the terminal. So print such a command above it, too.
       if (command && command !== shown && rowsOf([`  ${command}`], stdout.columns || 80) > 1) note(`  ${command}`)

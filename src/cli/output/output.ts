@@ -1,4 +1,5 @@
 import { stringify } from 'yaml'
+import type { PlanReport } from '../../api/activities.js'
 import type { Progress, ProgressRequest } from '../../core/model/progress.js'
 import { printable, printableIn, printableJson } from '../../core/text/printable.js'
 import type { Format } from '../input/options.js'
@@ -25,6 +26,9 @@ export interface Output {
   note(text: string): void
   /** Returns the warnings that this command has not printed yet, and counts them as printed. */
   unsaid(warnings: readonly string[]): string[]
+  /** Call this after printing a plan. The progress and the result then do not repeat its warnings. */
+  hasShownPlan(plan: Pick<PlanReport, 'warnings'>): void
+  notInPlan(warnings: readonly string[]): string[]
 }
 
 /** Shows the progress of a rollout to a user or a program. */
@@ -47,11 +51,16 @@ function isLiveTerminal(): boolean {
 export function createOutput(format: Format, knownSpec: KnownSpec = new KnownSpec()): Output {
   const write = (text: string) => process.stdout.write(`${text}\n`)
   const writeText = (text: string) => write(foldLines(knownSpec.completeCommands(text), terminalWidth()))
-  const said = new Set<string>()
+  const [said, planned] = [new Set<string>(), new Set<string>()]
+  const notInPlan = (warnings: readonly string[]): string[] => warnings.filter((one) => !planned.has(one))
   return {
     live: format === 'text' && isLiveTerminal(),
     knownSpec,
-    unsaid: (warnings) => warnings.filter((one) => !said.has(one) && said.add(one)),
+    notInPlan,
+    hasShownPlan: ({ warnings }) => {
+      for (const one of printableIn(warnings)) planned.add(one)
+    },
+    unsaid: (warnings) => notInPlan(warnings).filter((one) => !said.has(one) && said.add(one)),
     answer: (value, text) => {
       if (format === 'json') write(printableJson(value, 2))
       else if (format === 'yaml') write(stringify(value).trimEnd())

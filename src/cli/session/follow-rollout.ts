@@ -112,10 +112,9 @@ function sayEnd({ result, error }: End, output: Output, { requireAll }: EndOptio
   return EXIT.incomplete
 }
 
-/** A log has each warning once. On a terminal, the progress has vanished, and the plan has scrolled away. */
+/** A log has each warning once. On a terminal, the progress has vanished, so only the plan counts. */
 function withNewWarnings(result: RolloutResult, output: Output): RolloutResult {
-  if (output.live) return result
-  const warnings = output.unsaid(result.warnings)
+  const warnings = output.live ? output.notInPlan(result.warnings) : output.unsaid(result.warnings)
   const earlier = new Set(result.warnings).size - warnings.length
   return { ...result, warnings: earlier === 0 ? warnings : [...warnings, 'the warnings and notes above still apply'] }
 }

@@ -100,7 +100,7 @@ async function showPlan(
   const plan = await lock.plan(options)
   output.event({ kind: 'plan', plan }, (event) => planText(event.plan, options))
   const shown = planText(printableIn(plan), options)
-  output.unsaid(plan.warnings.filter((one) => shown.includes(one)))
+  output.hasShownPlan(plan)
   if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(shown))
   const code = exitCodeOfPlan(plan, options)
   const fault = plan.predictedFailures?.length ? 'expects a failure' : 'leaves out an unknown inventory group'
