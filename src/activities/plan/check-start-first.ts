@@ -4,6 +4,7 @@ import { daemonSetOf } from '../../core/drain/filters.js'
 import { ownerOf } from '../../core/drain/returning.js'
 import { sayEvictedFirst, whySecondWriter } from '../../core/drain/start-first.js'
 import { type Finding, refusal, warning } from '../../core/findings/finding.js'
+import { withSummary } from '../../core/findings/summaries.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { podName } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
@@ -54,14 +55,21 @@ export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanIn
   const check = async (pod: PodRecord) => {
     const deployment = await deploymentOf(step, pod)
     const why = await whyEvictedFirst(step, pod, deployment, 'selector')
-    if (why !== null) return warning('evictedFirst', podName(pod), sayEvictedFirst(pod, why))
+    if (why !== null)
+      return withSummary(
+        warning('evictedFirst', podName(pod), sayEvictedFirst(pod, why)),
+        'drain.startFirst does not apply to some selected pods',
+      )
     const risk = whySecondWriter(pod, deployment?.replicas ?? 1)
     if (risk === null) return null
-    return warning(
-      'sharedVolume',
-      podName(pod),
-      `drain.startFirst selects pod ${podName(pod)}, so ${risk}`,
-      'Select it only if its program allows that. A database does not, and can lose its data',
+    return withSummary(
+      warning(
+        'sharedVolume',
+        podName(pod),
+        `drain.startFirst selects pod ${podName(pod)}, so ${risk}`,
+        'Select it only if its program allows that. A database does not, and can lose its data',
+      ),
+      'two pods can write to one volume at once, because drain.startFirst selects the pod',
     )
   }
   const warnings = await inParallel(samples, REQUESTS_AT_ONCE, check).catch((error) => [forbidden(warning, error)])

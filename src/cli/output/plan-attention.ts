@@ -4,6 +4,7 @@ import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
 import { namesByReason, withJoinedBudgets } from '../../core/monitoring/shared-reasons.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { findingsOf } from './older-findings.js'
+import { isHarm } from './plan-findings.js'
 import { scopeLines } from './scope-text.js'
 
 const FEW_NAMES = 3
@@ -11,8 +12,10 @@ const SHOWN_ELSEWHERE = ['onlyStores', 'schedule']
 
 export function attentionOf(plan: PlanReport, isVerbose: boolean): string[] {
   const { startsStopped } = plan
-  // The predicted failures and the unknown groups have their own paragraphs.
-  const findings = findingsOf(plan).filter(({ fails, code }) => fails === undefined && code !== UNKNOWN_GROUP)
+  // The predicted failures, the harms and the unknown groups have their own paragraphs.
+  const findings = findingsOf(plan).filter(
+    (one) => one.fails === undefined && one.code !== UNKNOWN_GROUP && !isHarm(one),
+  )
   const said = (level: FindingLevel): string[] => findings.filter((one) => one.level === level).map(sayFinding)
   const mostNames = isVerbose ? Number.POSITIVE_INFINITY : FEW_NAMES
   const started = `noderoll will start ${counted(startsStopped.length, 'stopped machine')}`

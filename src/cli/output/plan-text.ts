@@ -1,17 +1,20 @@
 import { styleText } from 'node:util'
 import type { PlanReport } from '../../api/activities.js'
 import type { OpenChange } from '../../core/change/view.js'
-import { sayFinding, sayFindingTo } from '../../core/findings/finding.js'
+import { type Finding, note, sayFinding } from '../../core/findings/finding.js'
 import { ANY_NODEROLL_USER, type Reader } from '../../core/findings/reader.js'
+import { joinedSummary } from '../../core/findings/summaries.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
 import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { accountLines } from './account-text.js'
-import { capped, cappedByKind, type KindedLine } from './capped.js'
+import { capped } from './capped.js'
 import { besideRollout, changeLines, isOwnKind, otherWays } from './change-text.js'
 import { paragraphs } from './layout.js'
+import { findingsOf } from './older-findings.js'
 import { actionLines, irreversibleLines, orderLines } from './plan-actions.js'
 import { attentionOf, notesOf } from './plan-attention.js'
+import { findingLines, harmsOf } from './plan-findings.js'
 import { splitOffPermissions } from './plan-permissions.js'
 import { planHeadline, sayWork } from './plan-summary.js'
 import { poolLines } from './progress-text.js'
@@ -19,6 +22,7 @@ import { poolLines } from './progress-text.js'
 const REPAIR = 'Unless you have fixed its cause, the failure stops this rollout too'
 const CONTINUE = 'The next rollout of the pool continues this change'
 const NOT_ALLOWED = 'refused: a rollout needs more permissions; grant them (deploy/rbac.yaml)'
+const FEW_PERMISSIONS = 2
 const FEW_NOTES = 3
 const FEW_CHANGES = 3
 
@@ -34,13 +38,10 @@ export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_
   const alarm = (title: string): string => styleText('bold', styleText('red', title))
   const byText = new Map(findings.map((one) => [sayFinding(one), one]))
   // A line without a finding comes from an older worker. Its kind is unknown, so it is always shown.
-  const kinded = (text: string): KindedLine => {
-    const finding = byText.get(text)
-    return finding
-      ? { text: sayFindingTo(knownSpec, finding), kind: finding.code, subject: finding.subject }
-      : { text, kind: text }
-  }
-  const listed = (texts: readonly string[]): string[] => cappedByKind(texts.map(kinded), verbose)
+  const findingOf = (text: string): Finding => byText.get(text) ?? note(text, 'cluster', text)
+  const said = (some: readonly Finding[]): string[] => findingLines(some, knownSpec, verbose)
+  const listed = (texts: readonly string[]): string[] => said(texts.map(findingOf))
+  const outages = harmsOf(findingsOf(plan), 'outages')
   const notes = notesOf(plan, verbose)
   return paragraphs(
     itemLines(
@@ -55,12 +56,25 @@ export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_
     listed(plan.refusals).map((why) => styleText('red', `refused: ${why}`)),
     itemLines(alarm('EXPECTED TO FAIL'), '!', listed(predictedFailures.map(({ why }) => why))),
     openChangeLines(plan, verbose, knownSpec),
+    itemLines(styleText('yellow', 'Data'), '-', said(harmsOf(findingsOf(plan), 'data'))),
+    itemLines(styleText('yellow', outageTitle(outages)), '-', said(outages)),
     itemLines(styleText('yellow', 'Attention'), '-', listed(attentionOf(plan, verbose))),
     itemLines('Notes', '-', verbose ? notes : capped(notes, FEW_NOTES, (count) => `and ${count} more`)),
     verbose && plan.change !== undefined ? orderLines(plan) : [],
     verbose ? poolLines(plan.pools, account) : [],
-    itemLines(styleText('red', NOT_ALLOWED), '-', missingPermissions),
+    permissionLines(missingPermissions, verbose),
   ).join('\n')
+}
+
+/** An older worker does not count the workloads. */
+function outageTitle(outages: readonly Finding[]): string {
+  const { count } = joinedSummary(outages)
+  return count === 0 ? 'Outages' : `Outages: ${counted(count, 'workload')}`
+}
+
+function permissionLines(missing: readonly string[], isVerbose: boolean): string[] {
+  if (isVerbose || missing.length <= FEW_PERMISSIONS) return itemLines(styleText('red', NOT_ALLOWED), '-', missing)
+  return [styleText('red', `${NOT_ALLOWED}. --verbose lists all ${missing.length}`)]
 }
 
 function headLines(plan: PlanReport): string[] {

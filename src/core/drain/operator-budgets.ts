@@ -1,11 +1,14 @@
 import { type Finding, warning } from '../findings/finding.js'
 import type { Remedy } from '../findings/remedy.js'
+import { withSummary } from '../findings/summaries.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
 import { isPrimary, isRoleLabel } from '../workloads/primaries.js'
 import { isFinished, workloadOf } from '../workloads/workload.js'
 import { selectsPod } from './disruption-budgets.js'
 import { ownerOf } from './returning.js'
+
+const ADD_GATE = 'To wait for rebuilt replicas too, add a gate (docs/object-gates.md)'
 
 /** Returns the kind of a controller that is not part of Kubernetes, such as `InstanceManager.longhorn.io`, or null. */
 export function operatorKind(owner: PodRecord['controller'] | undefined): string | null {
@@ -57,6 +60,7 @@ export function operatorWarnings(operators: ReadonlyMap<BudgetRecord, string>): 
   return [...new Set(operators.values())].map((operator) => {
     const budgets = [...operators.keys()].filter((budget) => operators.get(budget) === operator)
     const why = `drains may wait until drain.timeout: ${sayOperatorDecides(operator, budgets)}`
-    return warning('budgetOfOperator', sayNames(budgets.map(podName)), why)
+    const finding = warning('budgetOfOperator', sayNames(budgets.map(podName)), why, ADD_GATE)
+    return withSummary(finding, 'drains may wait, because operators decide when their pods may go', [operator])
   })
 }

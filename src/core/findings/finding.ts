@@ -31,6 +31,18 @@ export interface Finding extends Cause {
   readonly remedies?: readonly Remedy[]
   /** Set if a refusal can pass by itself: when a task has ended, or when a host has booted. */
   readonly passesAfter?: 'task' | 'boot' | undefined
+  /** Findings with the same reason here, and the same remedy, can share one line. */
+  readonly summary?: Summary
+  /** How many further findings with this code the plan leaves out. */
+  readonly omitted?: number
+}
+
+export interface Summary {
+  /** It names no pod, workload or node. */
+  readonly reason: string
+  /** Can be fewer than `count`. */
+  readonly names: readonly string[]
+  readonly count: number
 }
 
 type Make = (code: string, subject: string, reason: string, remedy?: string | null) => Finding

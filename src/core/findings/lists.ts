@@ -1,6 +1,7 @@
 import { bounded, MOST_NAMES } from '../text/lists.js'
 import { type Finding, type FindingLevel, sayFinding } from './finding.js'
 import type { PredictedFailure } from './predicted-failure.js'
+import { firstOfEachReason } from './summaries.js'
 
 /** The findings of a plan, and the same as lists of sentences, which programs for earlier releases read. */
 export interface FindingLists {
@@ -16,10 +17,10 @@ export interface FindingLists {
 const FAILURE_ORDER: readonly PredictedFailure['kind'][] = ['preflight', 'budget', 'drain', 'placement', 'gate']
 
 export function listsOf(all: readonly Finding[]): FindingLists {
-  const findings = firstOfEachLevel(all)
+  const findings = firstOfEachLevel(firstOfEachReason(all))
   const said = (level: FindingLevel): string[] => findings.filter((one) => one.level === level).map(sayFinding)
   const failures = FAILURE_ORDER.flatMap((kind) =>
-    all.filter(({ fails }) => fails === kind).map((one) => ({ kind, why: sayFinding(one) })),
+    findings.filter(({ fails }) => fails === kind).map((one) => ({ kind, why: sayFinding(one) })),
   )
   return {
     findings,
@@ -28,7 +29,7 @@ export function listsOf(all: readonly Finding[]): FindingLists {
     impact: said('impact'),
     notes: bounded([...said('note'), ...said('attention')]),
     importantNotes: said('attention'),
-    predictedFailures: bounded(failures),
+    predictedFailures: failures,
   }
 }
 
@@ -37,15 +38,25 @@ export function withoutPredictions(findings: readonly Finding[]): Finding[] {
   return findings.filter(({ level }) => level !== 'failure').map(({ fails: _, ...finding }) => finding)
 }
 
-/** Keeps a plan small, with at least one finding of each code. Each check of the impact has its own limit. */
+/** Keeps a plan small. The first finding of each kind stays, and counts those that do not. */
 function firstOfEachLevel(findings: readonly Finding[]): Finding[] {
   const counts = new Map<FindingLevel, number>()
-  const codes = new Set<string>()
-  return findings.filter(({ level, code }) => {
-    const isNew = !codes.has(code)
-    codes.add(code)
-    const count = (counts.get(level) ?? 0) + 1
+  const firstOfKind = new Map<string, Finding>()
+  const omitted = new Map<Finding, number>()
+  const kept = findings.filter((one) => {
+    const { level, code, fails, summary } = one
+    const hasOwnLimit = summary !== undefined || level === 'impact'
+    if (hasOwnLimit) return true
+    const kind = `${level} ${code} ${fails}`
+    const [first, count] = [firstOfKind.get(kind) ?? one, (counts.get(level) ?? 0) + 1]
+    firstOfKind.set(kind, first)
     counts.set(level, count)
-    return isNew || count <= MOST_NAMES || level === 'impact'
+    if (first === one || count <= MOST_NAMES) return true
+    omitted.set(first, (omitted.get(first) ?? 0) + 1)
+    return false
+  })
+  return kept.map((one) => {
+    const count = omitted.get(one)
+    return count === undefined ? one : { ...one, omitted: count }
   })
 }

@@ -1,5 +1,6 @@
 import type { PodOrder } from '../cluster/order.js'
 import { attention, type Finding } from '../findings/finding.js'
+import { withSummary } from '../findings/summaries.js'
 import type { Member } from '../model/member.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadPolicy } from '../model/spec.js'
@@ -8,18 +9,22 @@ import { sayNames } from '../text/lists.js'
 import { timingOf } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { belongsToNode } from '../workloads/room.js'
-import { byWorkload } from '../workloads/workload.js'
+import { byWorkload, withoutKind } from '../workloads/workload.js'
 
 /** Names the replicated workloads for which Ready says nothing about their data. */
 export function unprobedReplicas(disturbed: readonly PodRecord[], pods: PodLookup, policy: WorkloadPolicy): Finding[] {
   const unprobed = disturbed.filter((pod) => pod.hasUnprobedData && !belongsToNode(pod) && isWatched(pod, policy))
   const replicated = [...byWorkload(unprobed).keys()].filter((id) => pods.of(id).length > 1)
   return replicated.map((id) =>
-    attention(
-      'noReadinessProbe',
-      id,
-      `${id} has data and no readiness probe, so noderoll cannot know when a replica has caught up. It gives each one ${timingOf(policy).proofSeconds} s`,
-      'Add a readiness probe, or set minReadySeconds to the time that a replica needs',
+    withSummary(
+      attention(
+        'noReadinessProbe',
+        id,
+        `${id} has data and no readiness probe, so noderoll cannot know when a replica has caught up. It gives each one ${timingOf(policy).proofSeconds} s`,
+        'Add a readiness probe, or set minReadySeconds to the time that a replica needs',
+      ),
+      'without a readiness probe, noderoll cannot know when a replica with data has caught up',
+      [withoutKind(id)],
     ),
   )
 }

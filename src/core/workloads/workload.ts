@@ -64,6 +64,11 @@ export function partsOf(id: WorkloadId): { readonly kind: string; readonly names
   return { kind, namespace, name }
 }
 
+/** Returns, for example, `shop/web`. */
+export function withoutKind(id: WorkloadId): string {
+  return id.slice(id.indexOf(' ') + 1)
+}
+
 export function isDaemonSet(id: WorkloadId): boolean {
   return id.startsWith('DaemonSet ')
 }

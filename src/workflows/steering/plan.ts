@@ -29,9 +29,9 @@ export function withSteering(plan: PlanReport, added: SteeringPlan | null): Plan
     expectedSeconds: added.expectedSeconds,
     findings: added.findings && plan.findings && [...added.findings, ...plan.findings],
     notes: bounded([...added.notes, ...plan.notes]),
-    warnings: bounded([...added.warnings, ...plan.warnings]),
-    refusals: bounded([...added.refusals, ...plan.refusals]),
-    predictedFailures: bounded([...(plan.predictedFailures ?? []), ...(added.predictedFailures ?? [])]),
+    warnings: [...added.warnings, ...plan.warnings],
+    refusals: [...added.refusals, ...plan.refusals],
+    predictedFailures: [...(plan.predictedFailures ?? []), ...(added.predictedFailures ?? [])],
     ...(added.schedule && { schedule: added.schedule }),
   }
 }

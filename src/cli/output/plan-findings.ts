@@ -1,0 +1,56 @@
+import { type Finding, sayFinding, sayFindingTo } from '../../core/findings/finding.js'
+import type { Reader } from '../../core/findings/reader.js'
+import { bySummary, joinedSummary } from '../../core/findings/summaries.js'
+import { sayNames } from '../../core/text/lists.js'
+import { cappedByKind, type KindedLine } from './capped.js'
+
+/** The codes of the paragraphs on harm, the worst first. */
+const HARMS = {
+  data: [
+    'twoWriters',
+    'sharedVolume',
+    'etcdDataErased',
+    'volumesErased',
+    'temporaryDiskErased',
+    'emptyDirErased',
+    'scratchErased',
+  ],
+  outages: ['workloadDown', 'workloadsMayBeDown'],
+} as const
+
+const SOME_NAMES = 5
+/** A user must decide about each workload that can lose data. */
+const MOST_NAMES_BY_CODE: Readonly<Record<string, number>> = {
+  twoWriters: 10,
+  sharedVolume: 10,
+  emptyDirErased: 10,
+  scratchErased: 1,
+}
+
+export function harmsOf(findings: readonly Finding[], paragraph: keyof typeof HARMS): Finding[] {
+  return HARMS[paragraph].flatMap((code) => findings.filter((one) => one.code === code && one.level !== 'refusal'))
+}
+
+export function isHarm({ code }: Finding): boolean {
+  return Object.values(HARMS).some((codes) => codes.some((one) => one === code))
+}
+
+/** Says each reason once, with a count and names. With `isVerbose`, each finding has its own line. */
+export function findingLines(findings: readonly Finding[], reader: Reader, isVerbose: boolean): string[] {
+  const whole = (one: Finding): KindedLine => ({ ...one, text: sayFindingTo(reader, one), kind: one.code })
+  const lines = bySummary(findings).flatMap((alike): KindedLine[] => {
+    const [first] = alike
+    const isJoined = !isVerbose && first.summary !== undefined && (alike.length > 1 || isHarm(first))
+    if (!isJoined) return alike.map(whole)
+    const text = sayJoined(first, alike)
+    return [{ text, kind: text }]
+  })
+  return cappedByKind(lines, isVerbose)
+}
+
+function sayJoined({ code, remedy }: Finding, alike: readonly Finding[]): string {
+  const { reason, names, count } = joinedSummary(alike)
+  const said = sayNames(names, MOST_NAMES_BY_CODE[code] ?? SOME_NAMES, count)
+  const isCut = said !== names.join(', ')
+  return sayFinding({ reason: `${reason} (${count}): ${said}${isCut ? ' (--verbose)' : ''}`, remedy })
+}

@@ -1,0 +1,43 @@
+// A large cluster has many findings with the same reason. A cut shortens their names, and keeps the reason and its count.
+
+import { bounded, MOST_NAMES, sayNames } from '../text/lists.js'
+import type { Finding, Summary } from './finding.js'
+
+const MOST_OF_A_REASON = 20
+
+export function withSummary(finding: Finding, reason: string, names: readonly string[] = [finding.subject]): Finding {
+  return { ...finding, summary: { reason, names: bounded(names), count: names.length } }
+}
+
+/** A finding without a summary is a group of its own. */
+export function bySummary(findings: readonly Finding[]): [Finding, ...Finding[]][] {
+  const groups = new Map<unknown, [Finding, ...Finding[]]>()
+  for (const one of findings) {
+    const key = one.summary ? JSON.stringify([one.level, one.code, one.summary.reason, one.remedy]) : Symbol()
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [one])
+    else group.push(one)
+  }
+  return [...groups.values()]
+}
+
+export function joinedSummary(alike: readonly Finding[]): Summary {
+  return {
+    reason: alike[0]?.summary?.reason ?? '',
+    names: alike.flatMap(({ summary }) => summary?.names ?? []),
+    count: alike.reduce((sum, { summary }) => sum + (summary?.count ?? 0), 0),
+  }
+}
+
+/** Keeps the first findings of each reason, and one that stands for its others. */
+export function firstOfEachReason(findings: readonly Finding[]): Finding[] {
+  return bySummary(findings).flatMap((alike): Finding[] => {
+    if (alike.length <= MOST_OF_A_REASON) return alike
+    const rest = joinedSummary(alike.slice(MOST_OF_A_REASON))
+    const reason = `${rest.reason} (${rest.count} more): ${sayNames(rest.names, MOST_NAMES, rest.count)}`
+    return [
+      ...alike.slice(0, MOST_OF_A_REASON),
+      { ...alike[0], subject: 'cluster', reason, summary: { ...rest, names: [] } },
+    ]
+  })
+}
