@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module'
 import { hostname } from 'node:os'
 import type { Connection } from '@temporalio/client'
 import type { NativeConnection } from '@temporalio/worker'
@@ -58,6 +59,7 @@ export async function temporalExecutions(
     searchAttributes: await areRegistered(),
     workers: async () => workersIn(await readPollers()),
     hasWorkerElsewhere: async () => runningIdentities(await readPollers()).some((one) => hostIn(one) !== hostname()),
+    unversionedWorkers: async () => runningIdentities(await readPollers()).filter((one) => !one.includes(' version=')),
     chain: async (holder) => {
       if (holder.namespace !== namespace) return 'unknown'
       try {
@@ -169,7 +171,8 @@ function runningIdentities(pollers: readonly Poller[]): string[] {
 
 /** The identity of a worker. It contains the pod and node, so that a rollout can find the nodes that run noderoll. */
 export function workerIdentity(place: PodPlace | null): string {
-  const process_ = `${process.pid}@${hostname()}`
+  const { version } = createRequire(import.meta.url)('../../../package.json') as { version: string }
+  const process_ = `${process.pid}@${hostname()} version=${version}`
   return place === null ? process_ : `${process_} pod=${place.namespace}/${place.pod} node=${place.node}`
 }
 

@@ -15,7 +15,12 @@ export function startWorker(world: World): StoryWorker {
     connect: async () => connections,
     checkTarget: () => [],
     checkGateResources: () => [],
-    executions: { ...server, chain: async () => 'closed', workers: async () => [null] },
+    executions: {
+      ...server,
+      chain: async () => 'closed',
+      workers: async () => [null],
+      unversionedWorkers: async () => [],
+    },
     endpoints: { check: () => [] },
   }
   return { activities: createActivities(ports as unknown as Ports), whenLost: new Set() }

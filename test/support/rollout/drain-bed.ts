@@ -30,6 +30,7 @@ export const EXECUTIONS: Executions = {
   searchAttributes: false,
   workers: async () => [],
   hasWorkerElsewhere: async () => false,
+  unversionedWorkers: async () => [],
   chain: async () => 'open',
 }
 

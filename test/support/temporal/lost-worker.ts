@@ -18,7 +18,7 @@ export async function noticeLostWorker(client: Client, workflowId: string, ident
   if ((await handle.describe()).status.name !== 'RUNNING') return
   const lostActivities = async () => {
     const pending = (await handle.describe()).raw.pendingActivities ?? []
-    return pending.filter((one) => one.state !== SCHEDULED && one.lastWorkerIdentity === identity)
+    return pending.filter((one) => one.state !== SCHEDULED && `${one.lastWorkerIdentity} `.startsWith(`${identity} `))
   }
   const ids = (await lostActivities()).map(({ activityId }) => activityId ?? '')
   for (const id of ids) {
