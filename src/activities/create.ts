@@ -85,6 +85,7 @@ export function createActivities(world: World): RolloutActivities {
     drainNode: drainNode(world),
     drainNodeGently: drainNode(world),
     drainNodeWithoutOutage: drainNode(world),
+    drainNodeWithoutOverlap: drainNode(world),
     reattachPods: reattachPods(world),
     stopMachine: stopMachine(world),
     resizeMachine: resizeMachine(world),

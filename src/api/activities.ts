@@ -232,6 +232,8 @@ export interface PlanReport {
   readonly hasUnverified?: true
   /** Set if stages, windows, gates or hooks of an open change apply, although the spec lacks them. */
   readonly inheritsRules?: true
+  /** Set if a drain will end the only writer of a volume before its successor starts. */
+  readonly stopsWriters?: true
   /** Set if the spec lacks `rollout: true`. The plan then shows the changes of a later rollout. */
   readonly onlyStores?: true
   /** The objects of deploy/records.yaml that do not exist. The rollout creates them if it has the permission. */
@@ -355,7 +357,9 @@ export interface RolloutActivities
   drainNodeGently: RolloutActivities['drainNode']
   /** `drainNode` for a policy with `startFirst: auto`, which older workers do not know. */
   drainNodeWithoutOutage: RolloutActivities['drainNode']
-  /** Returns the pods that an unfinished drain has detached to their ReplicaSets (`drain.startFirst`). */
+  /** `drainNode` for a plan with `stopsWriters`. Older workers would evict these pods at once. */
+  drainNodeWithoutOverlap: RolloutActivities['drainNode']
+  /** Returns the pods that an unfinished drain has detached to their ReplicaSets, and removes those that it has stopped. */
   reattachPods(input: NodeJob): Promise<{ readonly warnings: readonly string[] }>
   stopMachine(input: ChangeJob): Promise<Stopped>
   resizeMachine(input: NodeJob & { readonly offering: string | null }): Promise<void>

@@ -82,6 +82,8 @@ export interface Cluster extends Workloads, PodMoves {
   daemonSetExists(namespace: string, name: string, signal: Deadline): Promise<boolean>
   /** Evicts the pod with this UID. If `graceSeconds` is null, the pod's own grace period applies. */
   evict(pod: PodRecord, graceSeconds: number | null, signal: Deadline): Promise<EvictionAnswer>
+  /** A dry run of `evict`. It takes nothing from a disruption budget. */
+  tryEviction(pod: PodRecord, signal: Deadline): Promise<EvictionAnswer>
   /** Deletes this pod, even if a PodDisruptionBudget protects it. `tryOnly` means a dry run. */
   deletePod(pod: PodRecord, tryOnly: boolean, signal: Deadline): Promise<DeletionAnswer>
   /** Returns the PodDisruptionBudgets of a namespace, or of all namespaces if `namespace` is null. */

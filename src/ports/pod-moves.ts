@@ -5,11 +5,13 @@ import type { PodRecord } from '../core/model/pods.js'
 import type { PodSelector } from '../core/model/spec.js'
 import type { Deadline } from './deadline.js'
 
-/** The Kubernetes requests for `drain.startFirst`. */
+/** The Kubernetes requests to start the new pod first, or to stop the old one first. */
 export interface PodMoves {
   selectedPods(selector: PodSelector, signal: Deadline): Promise<PodRecord[]>
   /** Changes the pod with this UID, if it still exists. `dryRun` only tries the permission. */
   patchPod(pod: PodRecord, change: PodChange | 'dryRun', signal: Deadline): Promise<void>
+  /** Lets the kubelet end this pod, if it still exists. No budget is asked, and the object of the pod stays. */
+  stopPod(pod: PodRecord, mode: 'now' | 'dryRun', signal: Deadline): Promise<void>
   /** False also for a ReplicaSet that is being deleted, because it adopts no pods. */
   replicaSetExists(namespace: string, name: string, signal: Deadline): Promise<boolean>
   /** Returns the Deployment that has created this ReplicaSet, or null. The ReplicaSet itself may no longer exist. */

@@ -1,6 +1,7 @@
 // Runs in the thread with the virtual clock. Tests use player.ts.
 
 import { ApplicationFailure } from '@temporalio/common'
+import { isFinished } from '../../simulation/kubernetes/kinds/pod.js'
 import { failedOf } from '../../src/api/failures.js'
 import type { RolloutResult } from '../../src/api/results.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
@@ -131,6 +132,7 @@ class User implements Controls {
       cordonedAtStops: stops.map(({ cordoned }) => cordoned),
       changed: world.changed,
       cordoned: world.cordoned,
+      finishedPods: world.kubelets.pods.filter(({ object }) => isFinished(object)).map(({ name }) => name),
       ready: Object.fromEntries(counts.map(({ app }) => [app.name, app.ready])),
       fewest: witness.fewest,
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),

@@ -152,6 +152,8 @@ export interface End {
   readonly hasMetPod: boolean
   readonly changed: readonly string[]
   readonly cordoned: readonly string[]
+  /** The pods that have ended, and whose objects are still there. */
+  readonly finishedPods: readonly string[]
   /** The machines that this rollout has stopped, in their order, and how many nodes were cordoned each time. */
   readonly stopped: readonly string[]
   readonly cordonedAtStops: readonly number[]

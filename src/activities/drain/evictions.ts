@@ -2,10 +2,9 @@ import { selectsPod } from '../../core/drain/disruption-budgets.js'
 import type { Standing } from '../../core/drain/standing.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
 import type { DrainPolicy } from '../../core/model/spec.js'
-import type { EvictionAnswer } from '../../ports/cluster.js'
 import { isTemporary, PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
-import type { DrainOwner } from './drain-owner.js'
+import type { RemovalAnswer } from './writers.js'
 
 /** Pause before the first retry of a refused eviction. The pause doubles with each retry, up to `LONGEST_RETRY_MS`. */
 const FIRST_RETRY_MS = 250
@@ -31,7 +30,7 @@ export type Evictions = ReturnType<typeof evictions>
 export function evictions(
   { connections: { cluster }, attempt }: Step,
   policy: DrainPolicy,
-  graceOf: DrainOwner['graceOf'],
+  send: (pod: PodRecord) => Promise<RemovalAnswer>,
   onAnswer: () => void,
 ) {
   const answers = new Map<string, Answered>()
@@ -96,7 +95,7 @@ export function evictions(
     const sentAtMs = performance.now()
     try {
       attempt.mayStillAct()
-      await heard(pod, await cluster.evict(pod, graceOf(pod), attempt.signal), sentAtMs)
+      await heard(pod, await send(pod), sentAtMs)
     } catch (error) {
       failed(pod, error, sentAtMs)
     } finally {
@@ -106,7 +105,7 @@ export function evictions(
     onAnswer()
   }
 
-  async function heard(pod: PodRecord, answer: EvictionAnswer, sentAtMs: number): Promise<void> {
+  async function heard(pod: PodRecord, answer: RemovalAnswer, sentAtMs: number): Promise<void> {
     if (answer.kind === 'accepted') accepted++
     if (answer.kind === 'accepted' || answer.kind === 'blocked')
       width = Math.min(policy.parallelEvictions, width + 1 / width)
@@ -114,6 +113,8 @@ export function evictions(
       case 'accepted':
       case 'gone':
         return note(pod, { kind: 'asked' }, NO_EFFECT_MS)
+      case 'stopping':
+        return note(pod, { kind: 'asked' }, FIRST_RETRY_MS)
       case 'blocked':
         return retry(pod, { kind: 'held', budget: answer.budget, why: answer.why })
       case 'manyBudgets':

@@ -19,6 +19,7 @@ import type { LastPods } from './last-pods.js'
 import type { NodePods } from './node-pods.js'
 import { type Pacer, pacer } from './pacer.js'
 import { type Successors, successors } from './successors.js'
+import { Writers } from './writers.js'
 
 interface DrainGuards {
   readonly starting: Successors
@@ -36,6 +37,7 @@ export class Evictor {
   readonly #guards: DrainGuards
   readonly #requests: ReturnType<typeof evictions>
   readonly #forced: ReturnType<typeof forcedDeletion>
+  readonly #writers: Writers
   #order: EvictionOrder
   #standings: readonly PodStanding[] = []
   #stalledAtMs: number | null = null
@@ -45,8 +47,9 @@ export class Evictor {
     this.#context = context
     this.#pods = pods
     this.#order = input.policy.order
-    this.#requests = evictions(step, input.policy, owner.graceOf, wake)
-    this.#forced = forcedDeletion(step, input.policy)
+    this.#writers = new Writers(context, pods.last.isTied)
+    this.#requests = evictions(step, input.policy, (pod) => this.#writers.stopOrEvict(pod), wake)
+    this.#forced = forcedDeletion(step, input.policy, this.#writers)
     this.#guards = {
       starting: successors(step, input, () => node.mustBeMine()),
       pacing: pacer(step, input, owner, this.#requests, wake),
@@ -94,7 +97,7 @@ export class Evictor {
     const { warnings, budgets } = this.#forced
     return {
       evicted: await this.#requests.end(),
-      warnings: [...warnings, ...starting.warnings, ...pacing.warnings, ...last.warnings],
+      warnings: [...this.#writers.warnings, ...warnings, ...starting.warnings, ...pacing.warnings, ...last.warnings],
       ...(budgets.length > 0 && { forcedBudgets: budgets }),
     }
   }

@@ -7,6 +7,7 @@ import type { DrainPolicy } from '../../core/model/spec.js'
 import { PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 import { updateRecord } from '../run/update-record.js'
+import type { Writers } from './writers.js'
 
 /** Minimum time between two attempts to delete a pod despite its disruption budget. */
 const TRY_AGAIN_MS = 30_000
@@ -16,7 +17,7 @@ const TRY_AGAIN_MS = 30_000
  *
  * First records the deletion in the ConfigMap `noderoll`, so that two drains never force deletions at the same time.
  */
-export function forcedDeletion(step: Step, policy: DrainPolicy) {
+export function forcedDeletion(step: Step, policy: DrainPolicy, writers: Writers) {
   const { connections, attempt } = step
   const { cluster } = connections
   /** One sentence for each deleted pod. Includes pods that earlier attempts of this activity deleted. */
@@ -58,7 +59,8 @@ export function forcedDeletion(step: Step, policy: DrainPolicy) {
   async function tryDelete(pod: PodRecord, tryOnly: boolean): Promise<boolean> {
     attempt.mayStillAct()
     try {
-      return (await cluster.deletePod(pod, tryOnly, attempt.signal)) === 'accepted'
+      const answer = tryOnly ? await cluster.deletePod(pod, true, attempt.signal) : await writers.stopOrDelete(pod)
+      return answer === 'accepted'
     } catch (error) {
       if (!(error instanceof PortError) || error.kind !== 'refused') throw error
       isForbidden = error.notAllowed

@@ -1,6 +1,8 @@
+import { startsFirst } from '../../core/drain/start-first.js'
 import type { Exposed } from '../../core/forecast/down-workloads.js'
 import { type QuotaRoom, whyOverQuota } from '../../core/forecast/successor-room.js'
 import type { PodRecord } from '../../core/model/pods.js'
+import type { DrainPolicy } from '../../core/model/spec.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
@@ -8,8 +10,12 @@ import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import { deploymentOf, sayRefusal, whyEvictedFirst } from './successors.js'
 
-/** Finds out for a plan why `drain.startFirst: auto` could not move these workloads. Changes nothing. */
-export async function moveObstacles(step: Step, workloads: readonly Exposed[]): Promise<Map<WorkloadId, string>> {
+/** Finds out for a plan why `drain.startFirst` could not move these workloads, also if the spec lacks it. Changes nothing. */
+export async function moveObstacles(
+  step: Step,
+  workloads: readonly Exposed[],
+  policy: DrainPolicy,
+): Promise<Map<WorkloadId, string>> {
   const { cluster } = step.connections
   const { signal } = step.attempt
   const byNamespace = new Map<string, Promise<QuotaRoom[]>>()
@@ -20,7 +26,12 @@ export async function moveObstacles(step: Step, workloads: readonly Exposed[]): 
   return new Map(found.flat())
 
   async function obstacleOf(pod: PodRecord): Promise<string | null> {
-    const why = await whyEvictedFirst(step, pod, await deploymentOf(step, pod), 'auto')
+    const why = await whyEvictedFirst(
+      step,
+      pod,
+      await deploymentOf(step, pod),
+      startsFirst(pod, policy) ? 'selector' : 'auto',
+    )
     if (why !== null) return why
     const quotas = byNamespace.get(pod.namespace) ?? checkNamespace(pod)
     byNamespace.set(pod.namespace, quotas)
@@ -29,7 +40,7 @@ export async function moveObstacles(step: Step, workloads: readonly Exposed[]): 
 
   /** Also tries the permission, because an administrator can grant the role for single namespaces. */
   async function checkNamespace(pod: PodRecord): Promise<QuotaRoom[]> {
-    await cluster.patchPod(pod, 'dryRun', signal)
+    if (policy.startFirst === 'auto') await cluster.patchPod(pod, 'dryRun', signal)
     return cluster.quotaRooms(pod.namespace, signal).catch(withoutQuotas)
   }
 }

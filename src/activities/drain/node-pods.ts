@@ -66,7 +66,11 @@ export class NodePods {
     if (why !== null) throw failure('DrainRefused', why)
     await this.#volumes?.mustBeReadable(signal)
     await node.recordReturning(left)
-    await this.last.read(leaving, node.current)
+    // A stopped pod has left: its successor now looks for room.
+    await this.last.read(
+      leaving.filter(({ stop }) => stop !== 'stopped'),
+      node.current,
+    )
     if (input.node && isToDelete(input.node)) this.#exempt ??= exemptOf(leaving, this.last.isTied)
     return left
   }

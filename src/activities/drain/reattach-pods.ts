@@ -2,13 +2,16 @@ import { DETACHED_PODS, hasMoveMarks, isDetached, reattachChange, replicaSetOf }
 import { type PodRecord, podName } from '../../core/model/pods.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { defineStep, type LeaseStep, type Step } from '../run/define-step.js'
+import { removeStoppedPods } from './stopped-pods.js'
 
-/** Undoes `drain.startFirst` on a node whose drain did not end. */
+/** Undoes `drain.startFirst` on a node whose drain did not end, and removes the pods that it has stopped. */
 export const reattachPods = defineStep<'reattachPods', 'needsLease'>(
   { does: 'restore the pods of', refusedAs: 'ReleaseIncomplete' },
   async ({ node }, step) => {
     const pods = (await detachedPods(step)).filter(({ nodeName }) => nodeName === node.node)
-    return { warnings: await reattach(step, pods) }
+    return {
+      warnings: [...(await reattach(step, pods)), ...(await removeStoppedPods(step, node.node ? [node.node] : []))],
+    }
   },
 )
 

@@ -1,8 +1,10 @@
 import { detachChange, handBackChange, isDetached, type PodChange, replicaSetOf } from '../../core/drain/detached.js'
 import {
   type DeploymentRecord,
+  GRANT_ROLE,
   isMovable,
   isPodOf,
+  NO_ROLE,
   type Successor,
   sayEvictedFirst,
   startsFirst,
@@ -23,7 +25,7 @@ import { neededMoves } from './needed-moves.js'
 export const SUCCESSOR_CHECK_MS = 1_000
 const PODS_AT_ONCE = 5
 const WAITS = 'is waiting for a successor (drain.startFirst)'
-const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
+const WITHOUT_ROLE = `drain.startFirst did not apply to some pods, because noderoll may not patch them. ${GRANT_ROLE}`
 
 export interface Successors {
   readonly warnings: readonly string[]
@@ -89,8 +91,9 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     const why = await advance(pod, beganMs).catch((error: unknown) => {
       // `auto` must not fail a drain that works without it.
       if (!isAuto) throw error
-      if (!isTemporary(error)) return giveUp(pod, sayRefusal(error))
-      return waitOrGiveUp(pod, { kind: 'starting', why: error.message }, beganMs)
+      if (isTemporary(error)) return waitOrGiveUp(pod, { kind: 'starting', why: error.message }, beganMs)
+      const refusal = sayRefusal(error)
+      return giveUp(pod, refusal, refusal === NO_ROLE ? WITHOUT_ROLE : sayEvictedFirst(pod, refusal))
     })
     moves.set(pod.uid, { beganMs, checkedMs, why })
     return why
@@ -101,7 +104,8 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     if (!isDetached(pod)) {
       if (isAuto && (deployment === null || !(await isNeeded(pod, deployment)))) return evictAsUsual(pod)
       const why = await whyEvictedFirst(step, pod, deployment, isAuto ? 'auto' : 'selector')
-      if (why !== null) return giveUp(pod, why)
+      // With `auto`, no spec has asked for this pod, and the plan has named its outage.
+      if (why !== null) return giveUp(pod, why, isAuto ? null : sayEvictedFirst(pod, why))
     }
     if (deployment === null) return evictAsUsual(pod)
     const pods = await cluster.selectedPods({ ...deployment.selector, namespace: pod.namespace }, attempt.signal)
@@ -135,9 +139,9 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
     return giveUp(pod, why, `${stopped}: ${why}. noderoll evicts the pod before its successor is Ready`)
   }
 
-  function giveUp(pod: PodRecord, why: string, warning: string = sayEvictedFirst(pod, why)): null {
+  function giveUp(pod: PodRecord, why: string, warning: string | null): null {
     obstacles.set(pod.uid, why)
-    warnings.push(warning)
+    if (warning !== null) warnings.push(warning)
     return evictAsUsual(pod)
   }
 

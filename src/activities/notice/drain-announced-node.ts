@@ -17,6 +17,7 @@ import { currentNotice } from '../../core/notices/notice-state.js'
 import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
 import { drain } from '../drain/drain.js'
 import type { DrainOwner } from '../drain/drain-owner.js'
+import { removeStoppedPods } from '../drain/stopped-pods.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { normal } from '../run/node-events.js'
 import { announcedNode, changeAnnouncedNode, tellOfNotice } from './announced-node.js'
@@ -75,7 +76,10 @@ export const drainAnnouncedNode = defineStep<'drainAnnouncedNode'>(
       void tellOfNotice(step, job, normal('NoderollDrained', `The node is drained. Evicted pods: ${evicted}`))
       return { kind: 'drained', returning }
     } catch (error) {
-      if (error instanceof Withdrawn) return { kind: 'withdrawn' }
+      if (error instanceof Withdrawn) {
+        await removeStoppedPods(step, [job.nodeName])
+        return { kind: 'withdrawn' }
+      }
       // The event also comes after a failed drain. An error here must not hide that failure.
       if (!attempt.signal.aborted) await exclude().catch(() => undefined)
       const isDeleted = failedOf(error, 'drain').type === 'NodeChanged' && (await announcedNode(step, job)) === null

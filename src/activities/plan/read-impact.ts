@@ -6,7 +6,7 @@ import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { asReturned, asWorking } from '../../core/drain/ties.js'
 import type { Finding } from '../../core/findings/finding.js'
-import { exposedWorkloads, isToMove } from '../../core/forecast/down-workloads.js'
+import { exposedWorkloads, wouldMove } from '../../core/forecast/down-workloads.js'
 import { movedPods, planImpact } from '../../core/forecast/impact.js'
 import type { PlannedDrain } from '../../core/forecast/impact-facts.js'
 import { BALANCERS_UNCHECKED, mayCutOffBalancers, settleAdvice } from '../../core/forecast/load-balancers.js'
@@ -16,6 +16,7 @@ import type { Member } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
+import { isErased } from '../../core/strategies/rules.js'
 import { ListedPods, type PodLookup } from '../../core/workloads/pod-lookup.js'
 import {
   APPS_KINDS,
@@ -34,10 +35,12 @@ import type { Step } from '../run/define-step.js'
 import { withPauses } from '../run/with-pauses.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import type { PlanPods } from './plan-pods.js'
+import { writersInPlan } from './writers-in-plan.js'
 
 export interface Impact {
   readonly findings: readonly Finding[]
   readonly capacity?: readonly PoolCapacity[]
+  readonly stopsWriters?: true
   /** The checks that only this plan has left out. */
   readonly unchecked: readonly Finding[]
   /** The pods on the nodes that the plan changes. */
@@ -93,12 +96,14 @@ export async function readImpact(
   const read = { nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }
   const obstacles = await moveObstacles(
     step,
-    exposed.filter((one) => isToMove(one, read)),
+    exposed.filter((one) => wouldMove(one, read)),
+    spec.drain,
   )
   const drained = nodes.filter(({ name }) => drains.has(name))
   const services = mayCutOffBalancers(drained, spec.drain) ? await readExternalServices(step, null) : []
   const returning = new Set(works.filter((work) => !takesDown(work)).map(({ member }) => member.node?.name))
   const trial = await withPauses(step.attempt, tryDrains(read))
+  const writers = await writersInPlan(step, { ...read, obstacles }, trial)
   const placed = pods.filter(({ nodeName }) => nodeName !== null)
   const worked = new Set(works.map(({ member }) => member.node?.name))
   const afterwards = nodes.map((node) => (worked.has(node.name) ? asWorking(node) : asReturned(node)))
@@ -107,9 +112,11 @@ export async function readImpact(
   const shortages = await withPauses(step.attempt, findShortages(room, resizes))
   return {
     ...(resizes.length > 0 && { capacity: poolCapacities(facts.members, pods, resizes) }),
+    ...(writers.stopped.size > 0 && { stopsWriters: true }),
     findings: [
       ...shortages,
-      ...planImpact({ ...read, obstacles }, trial),
+      ...writers.warnings,
+      ...planImpact({ ...read, obstacles, stopped: writers.stopped }, trial),
       ...settleAdvice(services ?? []),
       ...notes,
       ...warnings,
@@ -136,7 +143,7 @@ function plannedDrains(
     const { node, machine, need } = member
     if (node === null || !need.drains) continue
     const newSizes = new Map(sizes.get(node.name)?.map((size) => [size.offering, size]))
-    drains.set(node.name, { hasSpare: getsSpare(member, pools), size: machine, newSizes })
+    drains.set(node.name, { hasSpare: getsSpare(member, pools), erasesDisk: isErased(need), size: machine, newSizes })
   }
   return drains
 }

@@ -67,6 +67,7 @@ export const readPlan = defineStep<'readPlan'>(
       change: describeChange(rollout, plan.groups, spec.job),
       account: accountOf(facts, { ...spec, skipped: plan.skipped }),
       ...(workloads.capacity && { room: workloads.capacity }),
+      ...(workloads.stopsWriters && { stopsWriters: true as const }),
       order: bounded(order),
       ...inBatches(order),
       nodeCount: works.length,

@@ -23,6 +23,7 @@ import { conclude, earlierVerdict, withLastEvents } from '../change/conclude.js'
 import { type ClusterFacts, readFacts, reportPools, whyNotHealthy } from '../cluster/facts.js'
 import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
+import { removeStoppedPods } from '../drain/stopped-pods.js'
 import { noteLastPatch } from '../monitoring/note-last-patch.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -61,7 +62,8 @@ export const release = defineStep<'release', 'needsLease'>(
     await allEnded(
       untidy.map(({ name }) => changeNode(step, name, (node) => ({ change: backToQuarantineChange(node) }))),
     )
-    const surplus = [...withdrawn, ...bounded(await reattachAll(step)), ...(await releaseStrategies(step))]
+    const ofPods = [...(await reattachAll(step)), ...(await removeStoppedPods(step, uncordoned))]
+    const surplus = [...withdrawn, ...bounded(ofPods), ...(await releaseStrategies(step))]
     const { facts, ended, report } = await look(step, input)
     const groups = facts.machineGroups
     surplus.push(

@@ -59,6 +59,7 @@ export function podVerdict(pod: PodRecord, policy: DrainPolicy, facts: DrainFact
   if (pod.mirror || isSelected(pod, policy.skip)) return { kind: 'skip' }
   const daemonSet = isFinished(pod) ? null : daemonSetOf(pod)
   if (daemonSet !== null && facts.daemonSets.has(daemonSet)) return { kind: 'skip' }
+  if (pod.stop === 'stopping') return verdictWhileStopping(pod, policy, facts)
   if (pod.terminating) return verdictWhileTerminating(pod, policy, facts)
   if (daemonSet !== null && policy.barePods === 'refuse')
     return { kind: 'refuse', why: `belongs to the deleted DaemonSet ${daemonSet}, and drain.barePods is "refuse"` }
@@ -93,6 +94,14 @@ function isSelected(pod: PodRecord, selectors: readonly PodSelector[]): boolean 
 export function daemonSetOf({ controller, namespace }: PodRecord): string | null {
   const isDaemonSet = controller?.kind === 'DaemonSet' && controller.apiVersion === 'apps/v1'
   return isDaemonSet ? `${namespace}/${controller.name}` : null
+}
+
+/** If the kubelet does not end this pod, only an eviction gets it a successor. */
+function verdictWhileStopping(pod: PodRecord, policy: DrainPolicy, facts: DrainFacts): PodVerdict {
+  const isGivenUp = verdictWhileTerminating(pod, policy, facts).kind === 'skip'
+  return isGivenUp
+    ? { kind: 'evict' }
+    : { kind: 'wait', why: 'is shutting down before a new pod may use the same volume' }
 }
 
 /** Returns whether a drain waits for a terminating pod. A drain does not wait for a pod that terminates too slowly. */

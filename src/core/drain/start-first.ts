@@ -6,6 +6,9 @@ import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
 import { servesManyNodes } from './volumes.js'
 
+export const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
+export const GRANT_ROLE = 'Grant the role noderoll-start-first (deploy/start-first.yaml)'
+
 export interface DeploymentRecord {
   readonly name: string
   readonly selector: LabelSelector
@@ -37,7 +40,7 @@ export function isMovable(pod: PodRecord): boolean {
 }
 
 export function sayEvictedFirst(pod: PodRecord, why: string): string {
-  return `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. noderoll evicts it as usual`
+  return `drain.startFirst does not apply to pod ${podName(pod)}, because ${why}. It ends before its successor is Ready`
 }
 
 /** Returns why the pod and its successor must not run at the same time, or null if they may. */

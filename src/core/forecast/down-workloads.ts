@@ -1,21 +1,30 @@
 import { replicaSetOf } from '../drain/detached.js'
 import { podVerdict } from '../drain/filters.js'
-import { sayEvictedFirst, startsFirst, whySecondWriter } from '../drain/start-first.js'
+import { GRANT_ROLE, NO_ROLE, sayEvictedFirst, startsFirst, whySecondWriter } from '../drain/start-first.js'
 import { repelsSuccessor } from '../drain/successor-patience.js'
 import { type Finding, impact } from '../findings/finding.js'
+import { withSummary } from '../findings/summaries.js'
 import type { PodRecord } from '../model/pods.js'
 import { podName, selectsLabels } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { MOST_NAMES, sayNames } from '../text/lists.js'
 import { keepsOneOf, limitOf, needsSuccessors } from '../workloads/limit.js'
 import { belongsToNode, type Room } from '../workloads/room.js'
-import { byWorkload, isServing } from '../workloads/workload.js'
-import type { ImpactFacts } from './impact-facts.js'
+import { byWorkload, isServing, withoutKind } from '../workloads/workload.js'
+import { type ImpactFacts, isEvicted } from './impact-facts.js'
 import { whyRepelled } from './successor-room.js'
 import type { DrainTrial, Outage } from './trial.js'
 
 const START_FIRST =
   'To start the new pod first, set drain.startFirst: auto. This needs the role noderoll-start-first (deploy/start-first.yaml)'
+
+/** The longest outage comes first. */
+const OUTAGES = {
+  untilBack: 'down until their node is back',
+  maybeUntilBack: 'perhaps down until their node is back, for lack of room',
+  moving: 'down each time that their pod moves',
+  avoidable: 'down needlessly while their pod moves',
+} as const
 
 const ADD_NODE = 'To prevent that, add a node first'
 
@@ -38,11 +47,13 @@ export function exposedWorkloads({ pods, drains }: Pick<ImpactFacts, 'pods' | 'd
 }
 
 /** True if `drain.startFirst: auto` tries to move the pods of this workload. */
-export function isToMove({ serving, pod }: Exposed, facts: Omit<ImpactFacts, 'obstacles'>): boolean {
-  const isEvicted = podVerdict(pod, facts.policy, facts).kind === 'evict'
-  return (
-    facts.policy.startFirst === 'auto' && isEvicted && replicaSetOf(pod) !== null && needsSuccessors(serving, facts)
-  )
+export function isToMove(exposed: Exposed, facts: Omit<ImpactFacts, 'obstacles'>): boolean {
+  return facts.policy.startFirst === 'auto' && wouldMove(exposed, facts)
+}
+
+/** Like `isToMove`, whatever `drain.startFirst` is now. */
+export function wouldMove({ serving, pod }: Exposed, facts: Omit<ImpactFacts, 'obstacles'>): boolean {
+  return isEvicted(pod, facts) && replicaSetOf(pod) !== null && needsSuccessors(serving, facts)
 }
 
 /** Returns why the successors of a workload cannot start first, or null if they can. */
@@ -50,43 +61,39 @@ export function whyNotMoved({ id, node, pod }: Exposed, facts: ImpactFacts, room
   return facts.obstacles.get(id) ?? whyRepelled(pod, rooms, facts.drains.get(node)?.hasSpare === true)
 }
 
-export function* downWorkloads(facts: ImpactFacts, rooms: readonly Room[], trial: DrainTrial): Iterable<Finding> {
-  for (const exposed of exposedWorkloads(facts)) {
-    const { id, node, serving } = exposed
-    const outage = trial.outages.get(id)
-    if (serving.some((pod) => startsFirst(pod, facts.policy)) || isGuarded(exposed, facts, outage === undefined))
-      continue
-    if (outage !== undefined) {
-      yield impact('workloadDown', id, sayOutage(exposed, outage), adviceForWriter(exposed))
-      continue
-    }
-    const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
-    const line = `${id} will be down until a new pod is Ready: ${which} on ${node}`
-    if (!isToMove(exposed, facts)) {
-      yield impact(
-        'workloadDown',
-        id,
-        line,
-        mayStartFirst(exposed, facts, rooms) ? START_FIRST : adviceForWriter(exposed),
-      )
-      continue
-    }
-    const why = whyNotMoved(exposed, facts, rooms)
-    if (why !== null)
-      yield impact(
-        'workloadDown',
-        id,
-        `${line}. drain.startFirst cannot move it, because ${why}`,
-        adviceForWriter(exposed),
-      )
-  }
+export function downWorkloads(facts: ImpactFacts, rooms: readonly Room[], trial: DrainTrial): Finding[] {
+  const found = exposedWorkloads(facts).flatMap((exposed) => {
+    const { id, node, pod, serving } = exposed
+    const stays = podVerdict(pod, facts.policy, facts).kind === 'skip'
+    const outage = stays ? { node, isCertain: true } : trial.outages.get(id)
+    const isSelected = serving.some((one) => startsFirst(one, facts.policy)) && !facts.obstacles.has(id)
+    if ((isSelected && !stays) || isGuarded(exposed, facts, outage === undefined)) return []
+    if (outage === undefined) return downWhileMoving(exposed, facts, rooms) ?? []
+    const reason = stays
+      ? `${id} will be down until ${node} is back: drain.skip leaves it there`
+      : sayOutage(exposed, outage)
+    const length = outage.isCertain ? OUTAGES.untilBack : OUTAGES.maybeUntilBack
+    return withSummary(impact('workloadDown', id, reason), length, [`${withoutKind(id)} (${outage.node})`])
+  })
+  return Object.values(OUTAGES).flatMap((length) => found.filter(({ summary }) => summary?.reason === length))
 }
 
-/** A ReplicaSet does not wait for the end of an evicted pod, whatever the strategy of its Deployment is. */
-function adviceForWriter({ pod, serving }: Exposed): string | null {
-  const mayOverlap = replicaSetOf(pod) !== null && usesManyNodes(pod) && whySecondWriter(pod, serving.length) !== null
-  if (!mayOverlap) return null
-  return `Kubernetes starts the new pod while the old one is still stopping, so scale a database to 0 first, or make it a StatefulSet. If it only reads its ${pod.writesTo}, mount that with readOnly: true`
+/** Returns null if the successors start first. */
+function downWhileMoving(exposed: Exposed, facts: ImpactFacts, rooms: readonly Room[]): Finding | null {
+  const { id, node, pod, serving } = exposed
+  const which = serving.length === 1 ? 'its only Ready pod runs' : `all its ${serving.length} Ready pods run`
+  const down = (more: string, remedy: string | null = null): Finding =>
+    withSummary(
+      impact('workloadDown', id, `${id} will be down until a new pod is Ready: ${which} on ${node}${more}`, remedy),
+      remedy === null ? OUTAGES.moving : OUTAGES.avoidable,
+      [withoutKind(id)],
+    )
+  if (facts.stopped?.has(id)) return down(`. noderoll ends that pod first, because it writes to its ${pod.writesTo}`)
+  if (!isToMove(exposed, facts)) return down('', mayStartFirst(exposed, facts, rooms) ? START_FIRST : null)
+  const why = whyNotMoved(exposed, facts, rooms)
+  return why === null
+    ? null
+    : down(`. drain.startFirst cannot move it, because ${why}`, why === NO_ROLE ? GRANT_ROLE : null)
 }
 
 function usesManyNodes({ volumes = [] }: PodRecord): boolean {
@@ -102,7 +109,7 @@ function sayOutage({ id, serving }: Exposed, { node, isCertain }: Outage): strin
 
 function mayStartFirst(exposed: Exposed, facts: ImpactFacts, rooms: readonly Room[]): boolean {
   return (
-    isToMove(exposed, { ...facts, policy: { ...facts.policy, startFirst: 'auto' } }) &&
+    wouldMove(exposed, facts) &&
     whySecondWriter(exposed.pod, exposed.serving.length) === null &&
     usesManyNodes(exposed.pod) &&
     whyNotMoved(exposed, facts, rooms) === null
@@ -140,7 +147,8 @@ export function furtherOutages(facts: ImpactFacts, trial: DrainTrial, named: Rea
     .map(([id]) => id)
   if (ids.length === 0) return []
   const reason = `the nodes are so full that these workloads may be down while a node is out of service, depending on where the scheduler puts their pods: ${sayNames(ids, MOST_NAMES)}`
-  return [impact('workloadsMayBeDown', 'cluster', reason, ADD_NODE)]
+  const finding = impact('workloadsMayBeDown', 'cluster', reason, ADD_NODE)
+  return [withSummary(finding, 'perhaps down, because the nodes are nearly full', ids.map(withoutKind))]
 }
 
 /** Names the pods that a selector of `drain.startFirst` selects, but that keep their own successors from starting. */
@@ -149,6 +157,8 @@ export function* repellingPods({ pods, drains, policy }: ImpactFacts, rooms: rea
     const drain = drains.get(pod.nodeName ?? '')
     if (drain === undefined || !startsFirst(pod, policy) || !repelsSuccessor(pod)) continue
     const why = whyRepelled(pod, rooms, drain.hasSpare)
-    if (why !== null) yield impact('evictedFirst', podName(pod), sayEvictedFirst(pod, why))
+    if (why === null) continue
+    const finding = impact('evictedFirst', podName(pod), sayEvictedFirst(pod, why))
+    yield withSummary(finding, 'an anti-affinity keeps drain.startFirst from moving these pods')
   }
 }

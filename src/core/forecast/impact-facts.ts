@@ -1,4 +1,4 @@
-import type { DrainFacts } from '../drain/filters.js'
+import { type DrainFacts, podVerdict } from '../drain/filters.js'
 import type { Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
@@ -9,6 +9,7 @@ import type { Guards } from '../workloads/limit.js'
 export interface PlannedDrain {
   /** True if noderoll adds a node before this drain. */
   readonly hasSpare: boolean
+  readonly erasesDisk?: boolean
   readonly size: Size
   /** The sizes that the machine may get, by offering. Empty if it keeps its size. */
   readonly newSizes: ReadonlyMap<string, Size>
@@ -20,6 +21,12 @@ export interface ImpactFacts extends DrainFacts, Guards {
   /** By node name. */
   readonly drains: ReadonlyMap<string, PlannedDrain>
   readonly policy: DrainPolicy
-  /** Why `drain.startFirst: auto` cannot move a workload, apart from the room on the nodes. */
+  /** Why `drain.startFirst` cannot move a workload, apart from the room on the nodes. */
   readonly obstacles: ReadonlyMap<WorkloadId, string>
+  /** The workloads whose old pod ends before the new one starts. */
+  readonly stopped?: ReadonlySet<WorkloadId>
+}
+
+export function isEvicted(pod: PodRecord, facts: Omit<ImpactFacts, 'obstacles'>): boolean {
+  return facts.drains.has(pod.nodeName ?? '') && podVerdict(pod, facts.policy, facts).kind === 'evict'
 }

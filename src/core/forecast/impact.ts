@@ -5,10 +5,11 @@ import { operatorKind } from '../drain/operator-budgets.js'
 import { graceSecondsOf, timeForGrace } from '../drain/slow-pods.js'
 import { startsFirst } from '../drain/start-first.js'
 import { type Finding, failingAt, impact, note, withRemedies } from '../findings/finding.js'
+import { withSummary } from '../findings/summaries.js'
 import { type PodRecord, podName } from '../model/pods.js'
-import { MOST_NAMES, sayNames } from '../text/lists.js'
+import { sayNames } from '../text/lists.js'
 import { freeAfterResize, isEnough, type Room, roomOn, sayResources } from '../workloads/room.js'
-import { byWorkload, isFinished, workloadOf } from '../workloads/workload.js'
+import { byWorkload, isFinished, withoutKind, workloadOf } from '../workloads/workload.js'
 import {
   downWorkloads,
   exposedWorkloads,
@@ -17,39 +18,36 @@ import {
   repellingPods,
   whyNotMoved,
 } from './down-workloads.js'
+import { erasedEmptyDirs } from './empty-dirs.js'
 import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
 import { displacedWorkloads } from './pending-pods.js'
 import type { DrainTrial } from './trial.js'
 
-const MOST_OF_A_KIND = 20
 /** The API server gives this value to each pod without one, so it says nothing about the pod. */
 const DEFAULT_GRACE_SECONDS = 30
 
 /** Describes what the planned drains do to the pods, the most serious effects first. */
 export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
   const rooms = roomsOf(facts)
-  const down = [...downWorkloads(facts, rooms, trial)]
+  const down = downWorkloads(facts, rooms, trial)
   const named = new Set(down.map(({ subject }) => subject))
   // A single pod is either down, or its budget blocks the drain.
   const singles = exposedWorkloads(facts).flatMap(({ id, serving, pod }) =>
     serving.length === 1 && !startsFirst(pod, facts.policy) ? id : [],
   )
   return [
-    ...firstOf(refusedPods(facts), 'the drains will refuse more pods').map((one) => failingAt('drain', one)),
-    ...firstOf(tooLargePods(facts, rooms), 'more pods do not fit on the new size'),
+    ...refusedPods(facts),
+    ...erasedEmptyDirs(facts),
+    ...tooLargePods(facts, rooms),
     ...displacedWorkloads(trial.displaced),
-    ...down.slice(0, MOST_OF_A_KIND),
-    ...inOneLine(down.slice(MOST_OF_A_KIND)),
+    ...down,
     ...furtherOutages(facts, trial, named),
-    ...firstOf(runningJobs(facts), 'the drains will end more jobs'),
-    ...firstOf(awaitedJobs(facts), 'the drains will wait for more jobs'),
-    ...firstOf(longGracePeriods(facts), 'more pods may need longer than drain.timeout to stop'),
-    ...firstOf(repellingPods(facts, rooms), 'drain.startFirst does not apply to more pods'),
-    ...firstOf(protectedPods(facts), 'more pods ask not to be disrupted'),
-    ...firstOf(
-      waitingWorkloads(trial, new Set([...named, ...singles])),
-      'more workloads have pods that fit on no other node',
-    ),
+    ...runningJobs(facts),
+    ...awaitedJobs(facts),
+    ...longGracePeriods(facts),
+    ...repellingPods(facts, rooms),
+    ...protectedPods(facts),
+    ...waitingWorkloads(trial, new Set([...named, ...singles])),
   ]
 }
 
@@ -67,34 +65,19 @@ function roomsOf({ nodes, pods }: ImpactFacts): Room[] {
   return nodes.map((node) => roomOn(node, podsOn.get(node.name) ?? []))
 }
 
-function firstOf(lines: Iterable<Finding>, more: string): Finding[] {
-  const first: Finding[] = []
-  for (const line of lines) {
-    if (first.length === MOST_OF_A_KIND)
-      return [
-        ...first,
-        {
-          ...impact(line.code, 'cluster', `${more}; the plan names only the first ${MOST_OF_A_KIND}`),
-          level: line.level,
-        },
-      ]
-    first.push(line)
-  }
-  return first
-}
-
 function* refusedPods(facts: ImpactFacts): Iterable<Finding> {
   for (const pod of facts.pods.filter(({ nodeName }) => facts.drains.has(nodeName ?? ''))) {
     const verdict = podVerdict(pod, facts.policy, facts)
-    if (verdict.kind === 'refuse')
-      yield impact(
-        'podRefused',
-        podName(pod),
-        `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`,
-        pod.emptyDir && facts.policy.emptyDir === 'refuse'
-          ? 'If you can do without its data, set drain.emptyDir to "delete"'
-          : 'If you can do without it, delete the pod first, or set drain.barePods to "evict"',
-      )
+    if (verdict.kind !== 'refuse') continue
+    const finding = impact(
+      'podRefused',
+      podName(pod),
+      `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`,
+      pod.emptyDir && facts.policy.emptyDir === 'refuse'
+        ? 'If you can do without its data, set drain.emptyDir to "delete"'
+        : 'If you can do without it, delete the pod first, or set drain.barePods to "evict"',
+    )
+    yield withSummary(failingAt('drain', finding), `noderoll will refuse to evict each pod that ${verdict.why}`)
   }
 }
 
@@ -105,13 +88,19 @@ function* protectedPods(facts: ImpactFacts): Iterable<Finding> {
     const { kind } = podVerdict(pod, facts.policy, facts)
     const has = `pod ${podName(pod)} on ${pod.nodeName} has the annotation ${key}`
     if (kind === 'wait')
-      yield impact('protectedPodAwaited', podName(pod), `${has}: the drain will wait for it until drain.timeout`)
+      yield withSummary(
+        impact('protectedPodAwaited', podName(pod), `${has}: the drain will wait for it until drain.timeout`),
+        'drains will wait until drain.timeout for pods that ask not to be disrupted',
+      )
     if (kind === 'evict')
-      yield impact(
-        'protectedPodEvicted',
-        podName(pod),
-        `${has}, but noderoll will evict it`,
-        'To wait for it, set drain.doNotDisrupt to wait',
+      yield withSummary(
+        impact(
+          'protectedPodEvicted',
+          podName(pod),
+          `${has}, but noderoll will evict it`,
+          'To wait for it, set drain.doNotDisrupt to wait',
+        ),
+        'noderoll will evict each pod that asks not to be disrupted',
       )
   }
 }
@@ -123,11 +112,14 @@ function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
     if (podVerdict(pod, facts.policy, facts).kind !== 'evict') continue
     // An operator can turn off the restarts of a server that never ends. It then protects that pod with a budget.
     if (operatorKind(pod.controller) !== null && facts.budgets.some((budget) => selectsPod(budget, pod))) continue
-    yield impact(
-      'jobEnds',
-      podName(pod),
-      `pod ${podName(pod)} on ${pod.nodeName} runs a job, and its eviction will end that job`,
-      'To let it finish, select it in drain.waitCompleted',
+    yield withSummary(
+      impact(
+        'jobEnds',
+        podName(pod),
+        `pod ${podName(pod)} on ${pod.nodeName} runs a job, and its eviction will end that job`,
+        'To let it finish, select it in drain.waitCompleted',
+      ),
+      'an eviction will end the job of each of these pods',
     )
   }
 }
@@ -137,10 +129,13 @@ function* awaitedJobs(facts: ImpactFacts): Iterable<Finding> {
     (one) => isAwaitedJob(one, facts.policy) && facts.drains.has(one.nodeName ?? ''),
   )) {
     if (pod.terminating || podVerdict(pod, facts.policy, facts).kind !== 'wait') continue
-    yield impact(
-      'jobAwaited',
-      podName(pod),
-      `pod ${podName(pod)} on ${pod.nodeName} runs a job without a controller: the drain will wait for it until drain.timeout`,
+    yield withSummary(
+      impact(
+        'jobAwaited',
+        podName(pod),
+        `pod ${podName(pod)} on ${pod.nodeName} runs a job without a controller: the drain will wait for it until drain.timeout`,
+      ),
+      'drains will wait until drain.timeout for jobs without a controller',
     )
   }
 }
@@ -166,10 +161,13 @@ function* tooLargePods(facts: ImpactFacts, rooms: readonly Room[]): Iterable<Fin
       const free = freeAfterResize(room, drain.size, size)
       if (isEnough(free, pod)) continue
       const amounts = `it requests ${sayResources(pod.requests)}, and the empty node has about ${sayResources(free)}`
-      yield impact(
-        'podTooLarge',
-        podName(pod),
-        `pod ${podName(pod)} will not fit on ${room.node.name} with offering ${offering}: ${amounts}`,
+      yield withSummary(
+        impact(
+          'podTooLarge',
+          podName(pod),
+          `pod ${podName(pod)} will not fit on ${room.node.name} with offering ${offering}: ${amounts}`,
+        ),
+        `pods will not fit on their node with offering ${offering}`,
       )
     }
   }
@@ -181,16 +179,12 @@ function* waitingWorkloads({ tied, guessed }: DrainTrial, down: ReadonlySet<stri
     const nodes = sayNames([...new Set(pods.flatMap(({ nodeName }) => nodeName ?? []))])
     const will = pods.every(({ uid }) => guessed.has(uid)) ? 'may' : 'will'
     const reason = `${id} ${will} run with fewer pods during the change of ${nodes}: they fit on no other node, and stay Pending`
-    yield impact('podWithoutRoom', id, reason)
+    yield withSummary(
+      impact('podWithoutRoom', id, reason),
+      `workloads ${will} run with fewer pods, which fit on no other node`,
+      [withoutKind(id)],
+    )
   }
-}
-
-function inOneLine(down: readonly Finding[]): Finding[] {
-  const names = sayNames(
-    down.map(({ subject }) => subject),
-    MOST_NAMES,
-  )
-  return down.length === 0 ? [] : [impact('workloadDown', 'cluster', `more workloads can be down: ${names}`)]
 }
 
 /** Yields the pods that a drain evicts and a controller creates again. */

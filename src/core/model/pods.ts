@@ -21,7 +21,10 @@ export interface PodRecord {
   readonly readySeconds?: number
   /** The same for a pod that is not Ready. */
   readonly unreadySeconds?: number
+  /** True while it is being deleted, or is stopping. */
   readonly terminating: boolean
+  /** Set if noderoll has told the kubelet to end this pod, which nothing has deleted yet. Its times count as for a deletion. */
+  readonly stop?: 'stopping' | 'stopped'
   readonly ageSeconds: number | null
   /** From its creation until a kubelet took it. Missing if it did not wait, or still does. */
   readonly pendingSeconds?: number
@@ -35,6 +38,8 @@ export interface PodRecord {
   readonly mirror: boolean
   readonly controller: { readonly apiVersion: string; readonly kind: string; readonly name: string } | null
   readonly emptyDir: boolean
+  /** Where it can write to an emptyDir that is not in memory. */
+  readonly emptyDirPaths?: readonly string[]
   /** Names of the pod's PersistentVolumeClaims, including those of generic ephemeral volumes. */
   readonly claims: readonly string[]
   /** The volumes of these claims. Missing unless `withVolumes` has added them. */

@@ -54,6 +54,7 @@ export const ACTIVITIES = {
   cordonNodes: { name: 'cordon', colour: 'check', needsSlot: true },
   callHook: { name: 'hook', colour: 'check', needsSlot: false },
   drainNode: { name: 'drain', colour: 'drain', needsSlot: true },
+  drainNodeWithoutOverlap: { name: 'drain', colour: 'drain', needsSlot: true },
   drainNodeGently: { name: 'drain', colour: 'drain', needsSlot: true },
   drainNodeWithoutOutage: { name: 'drain', colour: 'drain', needsSlot: true },
   stopMachine: { name: 'stop', colour: 'stop', needsSlot: false },

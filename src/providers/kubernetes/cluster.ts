@@ -101,6 +101,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     },
     ...podMoves(api),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
+    tryEviction: (pod, signal) => evict(api, pod, null, signal, 'dryRun'),
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),
     budgets: (namespace, signal) => listBudgets(api, namespace, signal),
     externalServices: (namespace, signal) => externalServices(api, namespace, signal),

@@ -1,5 +1,5 @@
 import { ActivityFailure } from '@temporalio/common'
-import { CancellationScope } from '@temporalio/workflow'
+import { CancellationScope, patched } from '@temporalio/workflow'
 import type { Drained, RolloutActivities } from '../../api/activities.js'
 import type { Pace } from '../../core/drain/pace.js'
 import { isDrained } from '../../core/model/batch.js'
@@ -69,10 +69,15 @@ async function evictRound(node: RollingNode, input: DrainJob): Promise<{ output:
   const { job, rollout } = node
   const { policy, limitSeconds } = input
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
-  const activity = activityFor(policy)
+  const activity = stopsWriters(node) ? 'drainNodeWithoutOverlap' : activityFor(policy)
   const round = await rollout.whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
   rollout.display.drained(round.output)
   return round
+}
+
+/** The workflow of an older worker can have ignored this field of a newer plan. */
+function stopsWriters({ rollout }: RollingNode): boolean {
+  return rollout.display.plan?.stopsWriters === true && patched('stops-writers')
 }
 
 /** An older worker fails an activity that it does not know. So it cannot ignore a newer field of the policy. */
@@ -84,9 +89,10 @@ function activityFor({
   return startFirst || doNotDisrupt ? 'drainNodeGently' : 'drainNode'
 }
 
-/** Undoes `drain.startFirst`. If this fails, the final cleanup tries again and reports the pods that are left. */
-export async function reattachPods({ name, job, rollout, drainPolicy }: RollingNode): Promise<void> {
-  if (!drainPolicy.startFirst) return
+/** Cleans up after an unfinished drain. If this fails, the final cleanup tries again and reports the pods that are left. */
+export async function reattachPods(node: RollingNode): Promise<void> {
+  const { name, job, rollout, drainPolicy } = node
+  if (!drainPolicy.startFirst && !stopsWriters(node)) return
   try {
     const { warnings } = await CancellationScope.nonCancellable(() => step('reattachPods', { summary: name }, job))
     rollout.display.warn(warnings)

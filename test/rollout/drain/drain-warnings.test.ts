@@ -1,9 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { nodeEvents } from '../../support/rollout/batch-nodes.js'
 import { addBudget, PODS, podsOf, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { onlyW1OutOfDate } from '../../support/rollout/drain-story.js'
-import { waitUntil } from '../../support/wait.js'
+import { allowForce } from '../../support/rollout/start-first-role.js'
 
 describeRollout('warnings about pods on a drained node', {}, (bed) => {
   const TO_LARGE = { pools: { worker: { offering: 'large' } } }
@@ -11,7 +11,7 @@ describeRollout('warnings about pods on a drained node', {}, (bed) => {
   it('CKS-16 the result and a node event name a pod that was deleted despite its disruption budget', async () => {
     await bed.startCluster({ workers: 2 })
     onlyW1OutOfDate(bed)
-    await allowForce()
+    await allowForce(bed)
     await runWorkload(bed.kube.api, 'Deployment', 'held', { on: 'w-1' })
     await addBudget(bed.kube.api, 'held', 1)
     const [pod] = await podsOf(bed.kube.api, 'held')
@@ -60,24 +60,6 @@ describeRollout('warnings about pods on a drained node', {}, (bed) => {
       metadata: { uid: pod?.metadata.uid, finalizers: ['example.com/hold'] },
     })
   })
-
-  /** Gives noderoll the additional permission that a forced drain needs. */
-  async function allowForce(): Promise<void> {
-    const bindings = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings'
-    const name = 'noderoll-force'
-    await bed.kube.api.ok('POST', bindings, {
-      metadata: { name },
-      roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name },
-      subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'noderoll' }],
-    })
-    onTestFinished(async () => {
-      await bed.kube.api.ok('DELETE', `${bindings}/${name}`)
-    })
-    const noderoll = bed.kube.apiOf('noderoll')
-    const tried = () => noderoll.call('DELETE', `${PODS}/no-such-pod?dryRun=All`)
-    await waitUntil(async () => (await tried()).status === 404, { for: 'the rule to be known' })
-    noderoll.close()
-  }
 
   async function warningsOn(node: string): Promise<[string, string][]> {
     const warnings = (await nodeEvents(bed, node)).filter(({ type }) => type === 'Warning')

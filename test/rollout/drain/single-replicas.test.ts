@@ -30,9 +30,7 @@ describeRollout('the single replicas of a drain', {}, (bed) => {
     const fewest = await fewestAvailable(bed, 'db')
     const reason = expect.stringContaining('claim files')
 
-    expect(await findingsWith({})).toMatchObject([
-      { code: 'workloadDown', remedy: expect.not.stringContaining('auto') },
-    ])
+    expect(await findingsWith({})).toMatchObject([{ code: 'workloadDown', remedy: null }])
     expect(await findingsWith({ startFirst: 'auto' })).toMatchObject([{ code: 'workloadDown', reason }])
     expect(await findingsWith({ startFirst: [{ namespace: 'default' }] })).toMatchObject([
       { code: 'sharedVolume', reason },

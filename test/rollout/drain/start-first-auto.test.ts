@@ -83,10 +83,8 @@ describeRollout('drain.startFirst: auto', {}, (bed) => {
     ])
     const end = await bed.endOf(await bed.start(spec('10s')))
 
-    const warnings = [/default\/recreated.*Recreate/, /default\/pinned.*Unschedulable/].map((text) =>
-      expect.stringMatching(text),
-    )
-    expect(end).toMatchObject({ kind: 'completed', result: { warnings: expect.arrayContaining(warnings) } })
+    const warnings = [expect.stringMatching(/default\/pinned.*Unschedulable/)]
+    expect(end).toMatchObject({ kind: 'completed', result: { warnings } })
     for (const app of ['pinned', 'recreated']) await untilPods(app, 1)
   })
 
@@ -110,7 +108,10 @@ describeRollout('drain.startFirst: auto', {}, (bed) => {
     const named = [expect.stringMatching(/default\/single.*lacks the ClusterRole noderoll-start-first/)]
 
     expect(await plan()).toMatchObject({ impact: named, refusals: [] })
-    expect(await bed.endOf(await bed.start(spec()))).toMatchObject({ kind: 'completed', result: { warnings: named } })
+    expect(await bed.endOf(await bed.start(spec()))).toMatchObject({
+      kind: 'completed',
+      result: { warnings: [expect.stringContaining('Grant the role noderoll-start-first')] },
+    })
   })
 
   async function start({ workers = 2, hasRole = true } = {}): Promise<void> {

@@ -1,6 +1,6 @@
 import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
 import type { Wrong } from '../story.js'
-import type { RunningApp } from '../world/app.js'
+import { type RunningApp, versionOf } from '../world/app.js'
 import type { RunningPod } from '../world/kubelets.js'
 import type { World } from '../world/world.js'
 import { aQuarterOf } from './census.js'
@@ -24,7 +24,9 @@ export class Witness {
       world.takenDown.subscribe((pod) => pod.app && pod.app.kind !== 'DaemonSet' && this.#check(pod, pod.app)),
       world.store.subscribe(({ resource, object }) => {
         const app = resource === PODS && world.apps.get(object.metadata.labels?.app ?? '')
-        if (app) this.#count(app)
+        if (!app) return
+        this.#count(app)
+        if (app.given.volume) this.#checkWriters(app)
       }),
     ]
   }
@@ -37,10 +39,18 @@ export class Witness {
     this.fewest[app.name] = Math.min(app.ready, this.fewest[app.name] ?? Infinity)
   }
 
+  /** A deploy also starts a second pod, but that one has another version. */
+  #checkWriters(app: RunningApp): void {
+    const running = this.#world.kubelets.pods.filter((pod) => pod.app === app && pod.isRunning)
+    const hasSuccessor = (old: RunningPod): boolean =>
+      running.some((pod) => pod !== old && versionOf(pod) === versionOf(old))
+    const what = `two pods of ${app.name} wrote to one volume`
+    if (running.filter(isMoved).some(hasSuccessor) && !this.wrongs.some((one) => one.what === what))
+      this.#note({ kind: 'damage', what })
+  }
+
   #check(pod: RunningPod, app: RunningApp): void {
     const world = this.#world
-    const hasSecondWriter = app.given.volume && pod.object.metadata.labels?.['noderoll.io/detached']
-    if (hasSecondWriter) this.#note({ kind: 'damage', what: `two pods of ${app.name} wrote to one volume` })
     // A pod in a crash loop is Ready now and then.
     if (world.faults.of(pod) !== null) return
     if (app.ready === 0) {
@@ -68,6 +78,11 @@ export class Witness {
     const held = hopeless > 0 && app.kind === 'StatefulSet' ? app.replicas - app.pods.length - app.pending.length : 0
     return Math.min(...app.sizes) - hopeless - held - (app.given.budget ? 1 : aQuarterOf(Math.max(...app.sizes)))
   }
+}
+
+function isMoved({ object: { metadata, spec, status } }: RunningPod): boolean {
+  const isEvicted = status.conditions?.some(({ reason }) => reason === 'EvictionByEvictionAPI')
+  return Boolean(isEvicted || spec.activeDeadlineSeconds || metadata.labels?.['noderoll.io/detached'])
 }
 
 /** A StatefulSet gives each new pod its newest version. */

@@ -6,7 +6,7 @@ import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
 import type { ApiObject } from '../../../simulation/kubernetes/objects/api-object.js'
 import type { Resource } from '../../../simulation/kubernetes/objects/resource.js'
 import { resourceOfKind } from '../../../simulation/kubernetes/objects/resources.js'
-import { partsOf, templateOf } from '../../../src/core/workloads/workload.js'
+import { isFinished, partsOf, templateOf } from '../../../src/core/workloads/workload.js'
 import type { Connections } from '../../../src/ports/connections.js'
 import type { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
@@ -32,6 +32,12 @@ export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'recor
     const owner = owners.getStore()
     return { close: store.subscribe(({ resource, object }) => resource === kind && !owner?.isLost && see(object)) }
   }
+  const podsOn = async (node: string) => [
+    ...pods().on(node),
+    ...pods().where((pod) => pod.nodeName === node && isFinished(pod)),
+  ]
+  const servingPod = (uid: string) =>
+    world.kubelets.pods.find(({ object, isServing }) => object.metadata.uid === uid && isServing)
   const cluster: Connections['cluster'] = {
     ...real,
     nodes,
@@ -42,11 +48,11 @@ export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'recor
     watchRecentNodes: (wake) => watch(NODES, () => wake()),
     watchNode: (name, wake) => watch(NODES, ({ metadata }) => metadata.name === name && wake()),
     allPods: async () => pods(),
-    podsOn: async (node) => pods().on(node),
+    podsOn,
     watchAllPods: (wake) => watch(PODS, (pod) => wake(once(pod, indexedPod).id ?? '')),
     keepPodsOn: (node, wake) => ({
       ...watch(PODS, (pod) => (pod as Pod).spec.nodeName === node && wake()),
-      current: async () => pods().on(node),
+      current: () => podsOn(node),
     }),
     keepVolumeAttachments: () => ({ close: () => undefined, current: async () => [] }),
     budgets: async () => store.list(BUDGETS).map((one) => once(one, readBudget)),
@@ -59,11 +65,18 @@ export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'recor
     },
     evict: async (...input) => {
       await sleep(WRITE_MS)
-      const pod = world.kubelets.pods.find(({ object, isServing }) => object.metadata.uid === input[0].uid && isServing)
+      const pod = servingPod(input[0].uid)
       const answer = await real.evict(...input)
       if (answer.kind === 'accepted') world.trace(`  evicts ${input[0].name}`)
       if (answer.kind === 'accepted' && pod) world.takenDown.emit(pod)
       return answer
+    },
+    stopPod: async (record, mode, signal) => {
+      const pod = servingPod(record.uid)
+      await real.stopPod(record, mode, signal)
+      if (mode === 'dryRun') return
+      world.trace(`  stops ${record.name}`)
+      if (pod) world.takenDown.emit(pod)
     },
     isAllowed: async () => true,
     controlPlanePods: async () => [],

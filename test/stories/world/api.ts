@@ -42,7 +42,7 @@ function serve(registry: Registry, method: string, path: string, body: Body): un
     }
   }
   if (subresource === 'eviction')
-    return evictPod(store, { namespace, name, eviction: body, dryRun: false }, new AbortController().signal)
+    return evictPod(store, { namespace, name, eviction: body, dryRun: isDryRun(query) }, new AbortController().signal)
   const found = store.find(resource, space, name)
   if (verb === 'create' || (verb === 'update' && !found)) return registry.create(resource, space, body)
   if (!found) throw notFound(resource, name)

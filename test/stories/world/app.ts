@@ -143,7 +143,7 @@ export class RunningApp {
   }
 }
 
-function versionOf({ object }: RunningPod): number {
+export function versionOf({ object }: RunningPod): number {
   return Number(object.metadata.labels?.version ?? 0)
 }
 

@@ -1,6 +1,12 @@
 import { Container } from '../../../simulation/kubelets/container.js'
-import { creatingPatch, notReadyPatch, type PodObject, runningPatch } from '../../../simulation/kubelets/pod-object.js'
-import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
+import {
+  creatingPatch,
+  notReadyPatch,
+  type PodObject,
+  pastDeadlinePatch,
+  runningPatch,
+} from '../../../simulation/kubelets/pod-object.js'
+import { isFinished, PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
 import { deleteObject } from '../../../simulation/kubernetes/objects/deletion.js'
 import type { Symptom } from '../story.js'
 import { cancel, later, seconds } from '../virtual/clock.js'
@@ -84,10 +90,17 @@ export class RunningPod {
     return this.#readiness.ready && this.machine.isUp && !this.isTerminating
   }
 
+  /** True until its program has ended, also while it shuts down. */
+  get isRunning(): boolean {
+    return this.container.isRunning && this.machine.isUp && seconds() < (this.#endsAt ?? Infinity)
+  }
+
   see(object: Pod, isGone: boolean): void {
     this.object = object
     this.#isGone = isGone
-    if (!object.metadata.deletionTimestamp || this.isTerminating) return
+    // Only noderoll sets a deadline in a story, and that one has passed.
+    const mustEnd = object.metadata.deletionTimestamp || object.spec.activeDeadlineSeconds
+    if (!mustEnd || this.isTerminating) return
     this.#endsAt = seconds() + (this.app?.given.stop ?? 1)
     this.#syncIn(WATCH_MS)
     this.#tellClients()
@@ -123,8 +136,9 @@ export class RunningPod {
   }
 
   #end(at: number): void {
-    if (seconds() >= at) this.#world.store.remove(PODS, this.object)
-    else this.#syncIn((at - seconds()) * 1000)
+    if (seconds() < at) this.#syncIn((at - seconds()) * 1000)
+    else if (this.object.metadata.deletionTimestamp) this.#world.store.remove(PODS, this.object)
+    else if (!isFinished(this.object)) this.#report(pastDeadlinePatch(this.#wire, timestamp()))
   }
 
   #create(until: number, fault: Fault | null): void {

@@ -4,10 +4,18 @@ import { PODS } from './batch-pods.js'
 import type { RolloutBed } from './rollout-bed.js'
 
 /** Grants the role noderoll-start-first in the namespace `default`, until the test ends. */
-export async function allowStartFirst(bed: RolloutBed): Promise<void> {
+export function allowStartFirst(bed: RolloutBed): Promise<void> {
+  return grant(bed, 'noderoll-start-first', 'PATCH')
+}
+
+/** The same for `drain.onBlocked: force`. */
+export function allowForce(bed: RolloutBed): Promise<void> {
+  return grant(bed, 'noderoll-force', 'DELETE')
+}
+
+async function grant(bed: RolloutBed, name: string, method: string): Promise<void> {
   const apiGroup = 'rbac.authorization.k8s.io'
   const bindings = `/apis/${apiGroup}/v1/namespaces/default/rolebindings`
-  const name = 'noderoll-start-first'
   const subjects = [{ apiGroup, kind: 'User', name: 'noderoll' }]
   await bed.kube.api.ok('POST', bindings, {
     metadata: { name },
@@ -18,7 +26,7 @@ export async function allowStartFirst(bed: RolloutBed): Promise<void> {
     await bed.kube.api.call('DELETE', `${bindings}/${name}`)
   })
   const noderoll = bed.kube.apiOf('noderoll')
-  await waitUntil(async () => (await noderoll.call('PATCH', `${PODS}/missing`, {})).status === 404, {
+  await waitUntil(async () => (await noderoll.call(method, `${PODS}/missing`, {})).status === 404, {
     for: 'the role',
   })
   noderoll.close()

@@ -162,6 +162,7 @@ export class StubWorker {
         await this.throughGate()
         return { evicted: 0 }
       },
+      drainNodeWithoutOverlap: async () => ({ evicted: 0 }),
       drainNodeGently: async () => ({ evicted: 0 }),
       drainNodeWithoutOutage: async () => ({ evicted: 0 }),
       reattachPods: async () => ({ warnings: [] }),

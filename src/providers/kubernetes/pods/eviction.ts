@@ -15,11 +15,14 @@ export async function evict(
   pod: PodRecord,
   graceSeconds: number | null,
   signal: AbortSignal,
+  mode?: 'dryRun',
 ): Promise<EvictionAnswer> {
   const call = {
     doing: `evict pod ${podName(pod)}`,
     method: 'POST',
     path: `${objectPath('/api/v1', 'pods', pod.namespace, pod.name)}/eviction`,
+    // Webhooks see only the query. The API server copies it into the options of the deletion.
+    ...(mode === 'dryRun' && { query: { dryRun: 'All' } }),
     body: {
       apiVersion: 'policy/v1',
       kind: 'Eviction',

@@ -8,6 +8,7 @@ import { labelSelector, SELECTOR, selectorText } from '../client/label-selector.
 import { find, list, METADATA } from '../client/objects.js'
 import { REPLICA_STATUS, whyPodsAreRefused } from '../replica-failure.js'
 import { podRecord, readPod } from './pod-record.js'
+import { stopPatch } from './pod-stop.js'
 import { readQuotaRoom } from './quota-room.js'
 
 const OBJECT = z.object({ metadata: METADATA.extend({ deletionTimestamp: z.string().nullish() }) })
@@ -44,6 +45,11 @@ export function podMoves(api: KubernetesApi): PodMoves {
           ? { query: { dryRun: 'All' }, body: {} }
           : { body: { metadata: { uid: pod.uid, ...change } } }
       await find(api, { doing: `patch pod ${podName(pod)}`, method: 'PATCH', path, ...request }, OBJECT, signal)
+    },
+    stopPod: async (pod, mode, signal) => {
+      const path = objectPath('/api/v1', 'pods', pod.namespace, pod.name)
+      const request = { body: stopPatch(pod), ...(mode === 'dryRun' && { query: { dryRun: 'All' } }) }
+      await find(api, { doing: `stop pod ${podName(pod)}`, method: 'PATCH', path, ...request }, OBJECT, signal)
     },
     replicaSetExists: async (namespace, name, signal) => {
       // The name comes from an annotation, which the owner of the pod can change.

@@ -3,8 +3,9 @@ import { MIRROR, type PodRecord, RESTARTED_AT } from '../../../core/model/pods.j
 import { METADATA, understood } from '../client/objects.js'
 import { NEEDS, podNeeds } from './pod-needs.js'
 import { POD_STATUS, podStatus } from './pod-status.js'
+import { stoppedAtMsOf } from './pod-stop.js'
 import { declaresReadiness, runsToEnd } from './runs-to-end.js'
-import { VOLUME, writtenVolume } from './written-volume.js'
+import { emptyDirPathsOf, VOLUME, writtenVolume } from './written-volume.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
@@ -31,6 +32,7 @@ const POD = z.object({
     readinessGates: listOf(z.unknown()),
     hostNetwork: z.boolean().nullish(),
     priority: COUNT,
+    activeDeadlineSeconds: COUNT,
     terminationGracePeriodSeconds: COUNT,
     priorityClassName: TEXT,
     volumes: listOf(VOLUME),
@@ -54,9 +56,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
   const hasData = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
   const pendingSeconds = (Date.parse(status?.startTime ?? '') - Date.parse(metadata.creationTimestamp ?? '')) / 1000
   const writesTo = writtenVolume(spec ?? {})
-  // `deletionTimestamp` is the time when the grace period ends, not the time of the delete request.
-  const graceEndsMs = Date.parse(metadata.deletionTimestamp ?? '')
-  const deletedAtMs = graceEndsMs - (metadata.deletionGracePeriodSeconds ?? 0) * 1000
+  const emptyDirPaths = emptyDirPathsOf(spec ?? {})
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,
@@ -72,11 +72,9 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     ...(hasData && !declaresReadiness(spec ?? {}) && { hasUnprobedData: true }),
     ...(status?.nominatedNodeName && !spec?.nodeName && { isNominated: true }),
     hostNetwork: spec?.hostNetwork === true,
-    terminating: typeof metadata.deletionTimestamp === 'string',
+    ...endOf({ metadata, spec, status }, nowMs),
     ageSeconds: secondsSince(Date.parse(metadata.creationTimestamp ?? ''), nowMs),
     ...(pendingSeconds > 0 && { pendingSeconds }),
-    deletionAgeSeconds: secondsSince(deletedAtMs, nowMs),
-    overdueSeconds: secondsSince(graceEndsMs, nowMs),
     graceSeconds: spec?.terminationGracePeriodSeconds ?? undefined,
     finalizers: metadata.finalizers ?? [],
     mirror: MIRROR in (metadata.annotations ?? {}),
@@ -85,6 +83,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
         ? null
         : { apiVersion: controller.apiVersion ?? '', kind: controller.kind, name: controller.name },
     emptyDir: volumes.some(({ emptyDir }) => emptyDir !== undefined && emptyDir !== null),
+    ...(emptyDirPaths.length > 0 && { emptyDirPaths }),
     claims: volumes.flatMap(({ name, ephemeral, persistentVolumeClaim }) => {
       if (persistentVolumeClaim) return [persistentVolumeClaim.claimName]
       // For a generic ephemeral volume, Kubernetes creates a claim with the name `<pod>-<volume>`.
@@ -94,6 +93,27 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     priority: spec?.priority ?? 0,
     priorityClass: spec?.priorityClassName || null,
   }
+}
+
+type End = Pick<PodRecord, 'terminating' | 'stop' | 'deletionAgeSeconds' | 'overdueSeconds'>
+
+const NOT_ENDING: End = { terminating: false, deletionAgeSeconds: null, overdueSeconds: null }
+
+function endOf({ metadata, spec, status }: WirePod, nowMs: number): End {
+  const ending = (beganAtMs: number, graceMs: number): End => ({
+    terminating: true,
+    deletionAgeSeconds: secondsSince(beganAtMs, nowMs),
+    overdueSeconds: secondsSince(beganAtMs + graceMs, nowMs),
+  })
+  if (typeof metadata.deletionTimestamp === 'string') {
+    // `deletionTimestamp` is the time when the grace period ends, not the time of the delete request.
+    const graceMs = (metadata.deletionGracePeriodSeconds ?? 0) * 1000
+    return ending(Date.parse(metadata.deletionTimestamp) - graceMs, graceMs)
+  }
+  const stoppedAtMs = stoppedAtMsOf(metadata, spec?.activeDeadlineSeconds)
+  if (stoppedAtMs === null) return NOT_ENDING
+  if (status?.phase === 'Failed' || status?.phase === 'Succeeded') return { ...NOT_ENDING, stop: 'stopped' }
+  return { ...ending(stoppedAtMs, (spec?.terminationGracePeriodSeconds ?? 0) * 1000), stop: 'stopping' }
 }
 
 function secondsSince(atMs: number, nowMs: number): number | null {

@@ -3,12 +3,14 @@ import { z } from 'zod'
 /** Each other field is the source of the volume, such as `nfs`. */
 export const VOLUME = z.looseObject({
   name: z.string().nullish(),
-  emptyDir: z.unknown().nullish(),
+  emptyDir: z.object({ medium: z.string().nullish() }).nullish(),
   ephemeral: z.unknown().nullish(),
   persistentVolumeClaim: z.object({ claimName: z.string(), readOnly: z.boolean().nullish() }).nullish(),
 })
 
-export const MOUNTS = z.array(z.object({ name: z.string().nullish(), readOnly: z.boolean().nullish() })).nullish()
+export const MOUNTS = z
+  .array(z.object({ name: z.string().nullish(), mountPath: z.string().nullish(), readOnly: z.boolean().nullish() }))
+  .nullish()
 
 type Containers = readonly { readonly volumeMounts?: z.infer<typeof MOUNTS> }[] | null | undefined
 
@@ -34,6 +36,15 @@ export function writtenVolume({ volumes, containers, initContainers }: Storage):
     return sources.persistentVolumeClaim ? `claim ${sources.persistentVolumeClaim.claimName}` : `${kind} volume ${name}`
   }
   return undefined
+}
+
+/** Init containers do not count, because the next pod runs them again. */
+export function emptyDirPathsOf({ volumes, containers }: Storage): string[] {
+  const onDisk = (volumes ?? []).filter(({ emptyDir }) => emptyDir && !emptyDir.medium).map(({ name }) => name)
+  if (onDisk.length === 0) return []
+  return (containers ?? [])
+    .flatMap(({ volumeMounts }) => volumeMounts ?? [])
+    .flatMap(({ name, mountPath, readOnly }) => (onDisk.includes(name) && !readOnly && mountPath) || [])
 }
 
 function isReadOnly(part: unknown): boolean {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { sayFinding } from '../../../../src/core/findings/finding.js'
+import { withListedDevices } from '../../../../src/core/drain/ties.js'
+import { listsOf } from '../../../../src/core/findings/lists.js'
 import { planImpact } from '../../../../src/core/forecast/impact.js'
 import type { ImpactFacts, PlannedDrain } from '../../../../src/core/forecast/impact-facts.js'
 import { tryDrains } from '../../../../src/core/forecast/trial.js'
@@ -7,6 +8,7 @@ import type { NodeRecord } from '../../../../src/core/model/node.js'
 import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
 import type { DrainPolicy } from '../../../../src/core/model/spec.js'
 import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
+import { emptyDirPathsOf } from '../../../../src/providers/kubernetes/pods/written-volume.js'
 import { aNode, aPod, DRAIN_POLICY } from '../../../support/builders.js'
 import { withoutPauses } from '../../../support/without-pauses.js'
 
@@ -47,7 +49,7 @@ function impactOf(
   other: Partial<NodeRecord> = {},
   drain: Partial<PlannedDrain> = {},
   more: Partial<ImpactFacts> = {},
-): string[] {
+): readonly string[] {
   const facts: ImpactFacts = {
     nodes: [aNode('w-1', { ...SIZE, allocatable }), aNode('w-2', { allocatable, ...other })],
     pods: pods.map((pod, at) => aPod({ uid: `${at}`, ...pod })),
@@ -60,7 +62,7 @@ function impactOf(
     obstacles: new Map(),
     ...more,
   }
-  return planImpact(facts, withoutPauses(tryDrains(facts))).map(sayFinding)
+  return listsOf(planImpact(facts, withoutPauses(tryDrains(facts)))).impact
 }
 
 describe('the impact of a plan', () => {
@@ -189,7 +191,71 @@ describe('the impact of a plan', () => {
     expect(lines[0]).toMatch(
       /^noderoll will refuse to drain w-1: pod shop\/bare-0 has no controller.* delete the pod first/,
     )
-    expect(lines.slice(20)).toEqual(['the drains will refuse more pods; the plan names only the first 20'])
+    expect(lines.slice(20)).toEqual([expect.stringMatching(/has no controller.*\(10 more\): shop\/bare-20, /)])
+  })
+
+  it('does not advise drain.startFirst for a Deployment that allows no second pod', () => {
+    const obstacles = new Map([['Deployment shop/web', 'it has the strategy Recreate']])
+
+    expect(impactOf([WEB], {}, {}, { obstacles })).toEqual([expect.stringMatching(/runs on w-1$/)])
+  })
+
+  it('names the outage of a selected pod that cannot start first', () => {
+    const obstacles = new Map([['Deployment shop/web', 'it has the strategy Recreate']])
+    const policy = { ...DRAIN_POLICY, startFirst: [SHOP] }
+
+    expect(impactOf([WEB], {}, {}, { obstacles, policy })).toEqual([expect.stringContaining('will be down')])
+  })
+
+  it.each<[string, number, string[], boolean]>([
+    ['no other node has one', 0, [], true],
+    ['another node has a free one', 1, [], false],
+    ['the other one is in use', 1, ['w-2'], true],
+    ['another pod may get it first', 1, ['w-1'], true],
+    ['there are enough for all', 3, ['w-1', 'w-2'], false],
+  ])('a pod that needs a device: %s', (_, devices, rivalsOn, isDown) => {
+    const rivals = rivalsOn.map((nodeName) => ({ nodeName, controller: { ...WEB.controller, name: nodeName } }))
+    const pods = [WEB, ...rivals].map((pod) => ({ ...pod, extendedResources: ['example.com/usb'] }))
+
+    const lines = impactOf(pods, { resources: { 'example.com/usb': devices } })
+
+    expect(/shop\/web \w+ be down until w-1 is back/.test(lines.join())).toBe(isDown)
+  })
+
+  it('ties no pod by a resource that no Node lists', () => {
+    const pods = [aPod({ extendedResources: ['example.com/gpu', 'example.com/gpu-memory'] })]
+
+    expect(withListedDevices(pods, [aNode('w-1', { resources: { 'example.com/gpu': 1 } })])).toMatchObject([
+      { extendedResources: ['example.com/gpu'] },
+    ])
+  })
+
+  it.each<[string, Partial<PodRecord>, Partial<PlannedDrain>, string | null]>([
+    ['of a pod that starts first', WEB, {}, 'shop/web will lose the data in its emptyDir (/data)'],
+    ['with scratch files', { ...WEB, emptyDirPaths: ['/tmp', '/var/cache/nginx'] }, {}, 'only scratch files'],
+    ['in a folder with a similar name', { ...WEB, emptyDirPaths: ['/var/tempo'] }, {}, '(/var/tempo)'],
+    ['on a node that stays', SECOND, {}, null],
+    ['of a finished pod', { phase: 'Succeeded', ready: false }, {}, null],
+    ['of a DaemonSet', AGENT, {}, null],
+    ['of a DaemonSet on a disk that is erased', AGENT, { erasesDisk: true }, 'shop/agent will lose the data'],
+  ])('an emptyDir %s', (_, pod, drain, line) => {
+    const pods = [{ emptyDir: true, emptyDirPaths: ['/tmp', '/data'], ...pod }]
+
+    const lines = impactOf(pods, {}, drain, { policy: { ...DRAIN_POLICY, startFirst: 'auto' } })
+
+    expect(lines).toEqual(line === null ? [] : [expect.stringContaining(line)])
+  })
+
+  it('reads the paths at which a pod writes to an emptyDir on disk', () => {
+    const volumes = [
+      { name: 'data', emptyDir: {} },
+      { name: 'memory', emptyDir: { medium: 'Memory' } },
+      { name: 'config', emptyDir: {} },
+      { name: 'files', nfs: {} },
+    ]
+    const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}`, readOnly: name === 'config' }))
+
+    expect(emptyDirPathsOf({ volumes, containers: [{ volumeMounts }] })).toEqual(['/data'])
   })
 
   it('names the setting that lets a pod with an emptyDir go', () => {

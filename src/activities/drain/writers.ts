@@ -1,0 +1,104 @@
+import { isDetached } from '../../core/drain/detached.js'
+import { mayMeetSuccessor, type Overlap, twoWriters } from '../../core/drain/two-writers.js'
+import { type MoveFacts, mayStopFirst, type WayToMove, wayToMove } from '../../core/drain/way-to-move.js'
+import { sayFinding } from '../../core/findings/finding.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import { workloadOf } from '../../core/workloads/workload.js'
+import type { DeletionAnswer, EvictionAnswer } from '../../ports/cluster.js'
+import { PortError } from '../../ports/errors.js'
+import type { Step } from '../run/define-step.js'
+import { WorkloadReader } from '../workloads/workload-reader.js'
+import type { DrainContext } from './drain-context.js'
+
+/** After `stopping`, the pod needs another request once it has finished. */
+export type RemovalAnswer = EvictionAnswer | { readonly kind: 'stopping' }
+
+const STOPPING: RemovalAnswer = { kind: 'stopping' }
+
+/** Sends the requests that end pods. It stops the only writer of a volume first, because a ReplicaSet waits for that. */
+export class Writers {
+  readonly warnings = new Set<string>()
+  readonly #context: DrainContext
+  readonly #isTied: (pod: PodRecord) => boolean
+  readonly #stopped = new Set<string>()
+
+  constructor(context: DrainContext, isTied: (pod: PodRecord) => boolean) {
+    this.#context = context
+    this.#isTied = isTied
+  }
+
+  async stopOrEvict(pod: PodRecord): Promise<RemovalAnswer> {
+    const { step, owner } = this.#context
+    const [{ cluster }, { signal }] = [step.connections, step.attempt]
+    if (!mayStopFirst(pod)) return cluster.evict(pod, owner.graceOf(pod), signal)
+    // The watch does not show the stop yet.
+    if (this.#stopped.has(pod.uid)) return STOPPING
+
+    const budgets = await cluster.budgets(pod.namespace, signal)
+    let way = await this.#readWay(pod, { budgets, graceSeconds: owner.graceOf(pod) })
+    if (way.kind === 'stopFirst') {
+      const allowed = await cluster.tryEviction(pod, signal)
+      if (allowed.kind !== 'accepted') return allowed
+      way = await this.#stop(pod)
+    }
+    if (way.kind === 'stopFirst') return STOPPING
+
+    step.attempt.mayStillAct()
+    const answer = await cluster.evict(pod, owner.graceOf(pod), signal)
+    if (answer.kind === 'accepted') await this.#warnOfOverlap(pod, way)
+    return answer
+  }
+
+  /** For `drain.onBlocked: force`, which ignores the budgets, and leaves the pod its own grace period. */
+  async stopOrDelete(pod: PodRecord): Promise<DeletionAnswer> {
+    const { connections, attempt } = this.#context.step
+    if (!mayStopFirst(pod)) return connections.cluster.deletePod(pod, false, attempt.signal)
+    let way = await this.#readWay(pod, { budgets: [], graceSeconds: null })
+    if (way.kind === 'stopFirst') way = await this.#stop(pod)
+    if (way.kind === 'stopFirst') return 'accepted'
+
+    attempt.mayStillAct()
+    const answer = await connections.cluster.deletePod(pod, false, attempt.signal)
+    if (answer === 'accepted') await this.#warnOfOverlap(pod, way)
+    return answer
+  }
+
+  async #readWay(pod: PodRecord, rules: Pick<MoveFacts, 'budgets' | 'graceSeconds'>): Promise<WayToMove> {
+    const { step, node } = this.#context
+    const workload = await new WorkloadReader(step).workload(workloadOf(pod) ?? '')
+    return wayToMove(pod, { ...rules, startsFirst: isDetached(pod), replicas: workload?.wanted, node: node.current })
+  }
+
+  async #stop(pod: PodRecord): Promise<WayToMove> {
+    const { step } = this.#context
+    step.attempt.mayStillAct()
+    const way = await tryToStop(step, pod, 'now')
+    if (way.kind === 'stopFirst') this.#stopped.add(pod.uid)
+    return way
+  }
+
+  async #warnOfOverlap(pod: PodRecord, way: WayToMove): Promise<void> {
+    if (way.kind !== 'evict' || way.overlap === undefined || !mayMeetSuccessor(pod, this.#isTied(pod))) return
+    const { step, node } = this.#context
+    const finding = twoWriters(pod, way.overlap)
+    this.warnings.add(sayFinding(finding))
+    // A notice has no plan, and no warnings in its result.
+    await step.connections.cluster.nodeEvent(node.current, 'Warning', 'TwoWriters', finding.reason)
+  }
+}
+
+/** Only the API server knows whether it allows the stop. Throws its temporary errors, which are no reason to evict. */
+export async function tryToStop(
+  { connections, attempt }: Step,
+  pod: PodRecord,
+  mode: 'now' | 'dryRun',
+): Promise<WayToMove> {
+  try {
+    await connections.cluster.stopPod(pod, mode, attempt.signal)
+    return { kind: 'stopFirst' }
+  } catch (error) {
+    if (!(error instanceof PortError) || error.kind !== 'refused') throw error
+    const overlap: Overlap = error.notAllowed ? { cause: 'noRole' } : { cause: 'refused', detail: error.message }
+    return { kind: 'evict', overlap }
+  }
+}

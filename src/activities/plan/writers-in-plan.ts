@@ -1,0 +1,67 @@
+import { budgetsNear } from '../../core/drain/budget-index.js'
+import { startsFirst } from '../../core/drain/start-first.js'
+import { mayMeetSuccessor, type Overlap, twoWriters } from '../../core/drain/two-writers.js'
+import { mayStopFirst, type WayToMove, wayToMove } from '../../core/drain/way-to-move.js'
+import type { Finding } from '../../core/findings/finding.js'
+import { type ImpactFacts, isEvicted } from '../../core/forecast/impact-facts.js'
+import type { DrainTrial } from '../../core/forecast/trial.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
+import { sayNames } from '../../core/text/lists.js'
+import { workloadOf } from '../../core/workloads/workload.js'
+import { isTemporary } from '../../ports/errors.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { tryToStop } from '../drain/writers.js'
+import type { Step } from '../run/define-step.js'
+import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
+
+export interface PlannedWriters {
+  /** The workloads whose old pod will end before the new one starts. */
+  readonly stopped: ReadonlySet<WorkloadId>
+  /** One for each workload for which that is not sure. */
+  readonly warnings: readonly Finding[]
+}
+
+/** Finds out how the planned drains move the only writers of volumes. Changes nothing. */
+export async function writersInPlan(step: Step, facts: ImpactFacts, trial: DrainTrial): Promise<PlannedWriters> {
+  const reader = new WorkloadReader(step)
+  const nodes = new Map(facts.nodes.map((node) => [node.name, node]))
+  const writers = facts.pods.filter((pod) => mayStopFirst(pod) && isEvicted(pod, facts))
+  const samples = [...new Map(writers.map((pod) => [workloadOf(pod) ?? '', pod]))]
+  const moves = await inParallel(samples, READS_AT_ONCE, async ([id, pod]) => ({
+    id,
+    pod,
+    way: await readWay(id, pod),
+  }))
+
+  const stopped = new Set(moves.flatMap(({ id, way }) => (way.kind === 'stopFirst' ? id : [])))
+  const ofWorkers = stopped.size > 0 ? await overlapOfWorkers(step) : undefined
+  const tied = new Set(trial.tied.flatMap(({ uid }) => (trial.guessed.has(uid) ? [] : uid)))
+  const warnings = moves.flatMap(({ id, pod, way }) => {
+    const overlap = way.kind === 'evict' ? way.overlap : stopped.has(id) && ofWorkers
+    return overlap && mayMeetSuccessor(pod, tied.has(pod.uid)) ? twoWriters(pod, overlap) : []
+  })
+  return { stopped, warnings }
+
+  async function readWay(id: WorkloadId, pod: PodRecord): Promise<WayToMove> {
+    const way = wayToMove(pod, {
+      startsFirst: startsFirst(pod, facts.policy) && !facts.obstacles.has(id),
+      replicas: (await reader.workload(id))?.wanted,
+      node: nodes.get(pod.nodeName ?? '') ?? { ready: 'unknown' },
+      graceSeconds: facts.policy.gracePeriodSeconds,
+      budgets: budgetsNear([pod], facts.budgets),
+    })
+    if (way.kind !== 'stopFirst') return way
+    return tryToStop(step, pod, 'dryRun').catch((error: unknown) => {
+      // The drain waits for the end of such a fault, for example of a webhook.
+      if (!isTemporary(error)) throw error
+      return way
+    })
+  }
+}
+
+async function overlapOfWorkers({ world }: Step): Promise<Overlap | undefined> {
+  // Temporal still lists the workers of earlier commands.
+  const older = world.isInCommand ? [] : await world.executions.unversionedWorkers()
+  return older.length === 0 ? undefined : { cause: 'olderWorker', detail: sayNames(older) }
+}

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest'
+import { play } from '../case.js'
+import type { App, Story } from '../story.js'
+
+const WIKI: App = { name: 'wiki', on: ['w-1'], volume: 'ReadWriteMany', stop: 25 }
+const IN_ITS_STOP = { after: 'w-1 is cordoned', at: 8 } as const
+
+it.each<[string, Partial<App>, Partial<Story>]>([
+  ['on a volume for many nodes', {}, {}],
+  ['on a volume for one node', { volume: 'ReadWriteOnce' }, {}],
+  ['on Longhorn', { volume: 'ReadWriteOnce' }, { hasLonghorn: true }],
+  ['with drain.startFirst', {}, { spec: { drain: { startFirst: 'auto' } } }],
+  ['with its own PDB', { budget: true }, {}],
+  ['that is not Ready', {}, { life: [{ what: 'pod fails', at: -500 }], spec: { nodes: ['w-1'] } }],
+  ['in a reboot', {}, { spec: { reboot: true } }],
+  ['without the checks of workloads', {}, { spec: { workloads: { recovery: 'ignore' } } }],
+  ['if the worker dies', {}, { life: [{ what: 'worker dies', ...IN_ITS_STOP }] }],
+  ['in an undo', {}, { runs: [{}, { spec: { undo: true } }] }],
+])('ends a writer before its successor starts: %s', async (_, app, story) => {
+  const ends = await play({ apps: [{ ...WIKI, ...app }], ...story })
+
+  expect(ends.at(-1)).toMatchObject({ type: 'done', wrongs: [], ready: { wiki: 1 }, finishedPods: [] })
+})
+
+it('leaves no pod behind after a cancel during the stop of a writer', async () => {
+  const ends = await play({
+    apps: [WIKI],
+    life: [{ what: 'cancel now', ...IN_ITS_STOP }],
+    runs: [{}, { spec: { nodes: ['w-3'] } }],
+  })
+
+  expect(ends).toMatchObject([
+    { type: 'cancelled', stopped: [], cordoned: [], fewest: { wiki: 0 } },
+    { type: 'done', ready: { wiki: 1 }, finishedPods: [] },
+  ])
+})
+
+it('lets a cancel end before a very slow writer, whose pod the next drain removes', async () => {
+  const life = [{ what: 'cancel now', ...IN_ITS_STOP }] as const
+
+  const ends = await play({ apps: [{ ...WIKI, stop: 300 }], life, runs: [{}, {}] })
+
+  expect(ends).toMatchObject([
+    { type: 'cancelled', cordoned: [], said: expect.stringContaining('is still stopping') },
+    { type: 'done', ready: { wiki: 1 }, finishedPods: [] },
+  ])
+})
+
+it('counts two writers after a plain eviction as damage', async () => {
+  const played = play({ apps: [WIKI], spec: { drain: { gracePeriod: '26s' } } })
+
+  await expect(played).rejects.toMatchObject({ actual: [{ kind: 'damage' }] })
+})
