@@ -167,8 +167,9 @@ rules:
     resources: [pods]
     verbs: [delete]
 ---
-# Needed only for `drain.startFirst`, which changes the labels of pods. RBAC cannot limit a patch to labels, so this role
-# also allows a change of a pod's image. To grant it, apply start-first.yaml, or create RoleBindings in single namespaces.
+# Needed for `drain.startFirst`, which changes the labels of pods, and to stop the only writer of a volume before its
+# successor starts. RBAC cannot limit a patch to some fields, so this role also allows a change of a pod's image.
+# To grant it, apply start-first.yaml, or create RoleBindings in single namespaces.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -58,7 +58,8 @@ envSecrets: []
 
 # Create the permissions, the ConfigMap and the Lease that noderoll needs to roll the cluster of its workers.
 rbac: true
-# Also allow noderoll to patch pods in all namespaces. Only `drain.startFirst` needs this (docs/drain.md).
+# Also allow noderoll to patch pods in all namespaces. It needs this for `drain.startFirst`, and to keep two pods from
+# writing to one volume (docs/drain.md).
 startFirst: false
 # Namespace of noderoll's ConfigMap and Lease. It must equal `kubernetes.namespace` in the specs.
 recordsNamespace: kube-system
