@@ -36,7 +36,7 @@ function tolerates({ key = '', operator = 'Equal', value = '', effect }: Tolerat
 }
 
 /** Returns true if the node matches this node selector term. An empty term matches no node. */
-function meetsTerm({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, { metadata }: Node): boolean {
+export function meetsTerm({ matchExpressions = [], matchFields = [] }: NodeSelectorTerm, { metadata }: Node): boolean {
   if (matchExpressions.length + matchFields.length === 0) return false
   return (
     matchExpressions.every((one) => meets(one, metadata.labels?.[one.key])) &&

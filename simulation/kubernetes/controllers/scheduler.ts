@@ -7,6 +7,7 @@ import type { Change, Store } from '../objects/store.js'
 import type { Controller } from './controller.js'
 import { isWanted, preferenceFor, untolerated } from './node-fit.js'
 import { NodeRoom } from './node-room.js'
+import { reachesVolumes } from './volume-fit.js'
 
 /** The only key for `reconcile`, because each call of `reconcile` places all pending pods. */
 const PENDING = 'pending'
@@ -43,7 +44,7 @@ export class Scheduler implements Controller {
   }
 
   #place(pod: Pod, room: NodeRoom): void {
-    const verdicts = room.nodes.map((node) => judge(pod, node, room))
+    const verdicts = room.nodes.map((node) => judge(pod, node, room, this.#store))
     const fitting = verdicts.flatMap((verdict) => (verdict.kind === 'fits' ? [verdict.node] : []))
     const node = best(pod, fitting, room)
     if (node === undefined) {
@@ -69,7 +70,7 @@ export class Scheduler implements Controller {
   }
 }
 
-function judge(pod: Pod, node: Node, room: NodeRoom): Verdict {
+function judge(pod: Pod, node: Node, room: NodeRoom, store: Store): Verdict {
   const not = (why: string): Verdict => ({ kind: 'not', why })
   if (!isWanted(pod.spec, node)) return not("node(s) didn't match Pod's node affinity/selector")
   if (node.spec.unschedulable === true && untolerated(pod.spec, cordoned(node), ['NoSchedule']).length > 0) {
@@ -77,6 +78,7 @@ function judge(pod: Pod, node: Node, room: NodeRoom): Verdict {
   }
   const [taint] = untolerated(pod.spec, node, ['NoSchedule', 'NoExecute'])
   if (taint !== undefined) return not(`node(s) had untolerated taint {${taint.key}: ${taint.value ?? ''}}`)
+  if (!reachesVolumes(store, pod, node)) return not("node(s) didn't match PersistentVolume's node affinity")
   if (room.hasUnwantedPod(pod, node.metadata.name)) return not("node(s) didn't match pod anti-affinity rules")
   const lacking = room.lackingFor(pod, node)
   return lacking === null ? { kind: 'fits', node } : not(lacking)

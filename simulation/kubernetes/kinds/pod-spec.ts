@@ -3,6 +3,7 @@ import type { FieldProblem } from '../objects/resource.js'
 
 export interface PodSpec {
   readonly nodeName?: string
+  readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[]
   readonly nodeSelector?: Readonly<Record<string, string>>
   readonly affinity?: { readonly nodeAffinity?: NodeAffinity; readonly podAntiAffinity?: PodAntiAffinity }
   readonly tolerations?: readonly Toleration[]

@@ -1,5 +1,6 @@
 import type { ApiObject } from '../objects/api-object.js'
 import { defineResource, type FieldProblem } from '../objects/resource.js'
+import type { NodeSelectorTerm } from './pod-spec.js'
 
 /**
  * Describes a volume that is attached to a node. Tests create and delete these objects, because the simulation has no
@@ -43,7 +44,11 @@ export const VOLUME_ATTACHMENTS = defineResource<VolumeAttachment>({
 })
 
 interface Volume extends ApiObject {
-  readonly spec: { readonly capacity?: { readonly storage?: string }; readonly accessModes?: readonly string[] }
+  readonly spec: {
+    readonly capacity?: { readonly storage?: string }
+    readonly accessModes?: readonly string[]
+    readonly nodeAffinity?: { readonly required?: { readonly nodeSelectorTerms: readonly NodeSelectorTerm[] } }
+  }
   readonly status: { readonly phase: string }
 }
 

@@ -1,6 +1,7 @@
 import { BUDGETS } from '../kinds/budget.js'
 import { CONFIG_MAPS } from '../kinds/config-map.js'
 import { EVENTS } from '../kinds/event.js'
+import { JOBS } from '../kinds/job.js'
 import { LEASES } from '../kinds/lease.js'
 import { NAMESPACES } from '../kinds/namespace.js'
 import { NODES } from '../kinds/node.js'
@@ -24,12 +25,11 @@ const never = (group: string, kind: string, namespaced: boolean, plural = `${kin
 /** All kinds of objects that the API server serves. */
 export const RESOURCES: readonly Resource[] = [
   ...[NAMESPACES, NODES, PODS, CONFIG_MAPS, EVENTS, SERVICES],
-  ...[DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS],
+  ...[DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, JOBS],
   ...[BUDGETS, LEASES, PRIORITY_CLASSES, CLAIMS, VOLUMES, VOLUME_ATTACHMENTS],
   ...[CLUSTER_ROLES, CLUSTER_ROLE_BINDINGS, ROLES, ROLE_BINDINGS],
   never('', 'ReplicationController', true),
   never('', 'ResourceQuota', true),
-  never('batch', 'Job', true),
   never('batch', 'CronJob', true),
   never('admissionregistration.k8s.io', 'ValidatingWebhookConfiguration', false),
   never('admissionregistration.k8s.io', 'MutatingWebhookConfiguration', false),

@@ -54,7 +54,7 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
       untilReady: false,
     })
     await runWorkload(api, 'Deployment', 'too-many', { on: {}, replicas: 3, apart: true, untilReady: false })
-    // The embedded Kubernetes cannot store a Job of batch/v1, and would delete pods whose owner is missing.
+    // The embedded Kubernetes would delete pods whose Job of batch/v1 is missing.
     const job = { apiVersion: 'batch.example.com/v1', kind: 'Job', name: 'report', uid: 'report' }
     for (const name of ['finished', 'running'])
       await addOwnedPod(name, job, { nodeName: 'w-1', restartPolicy: 'Never' })

@@ -133,13 +133,13 @@ it('the embedded Kubernetes answers 410 Expired to watches and list pages from a
   })
 })
 
-it('the embedded Kubernetes refuses to create Jobs, because it has no controller for them', async () => {
+it('the embedded Kubernetes refuses to create CronJobs, because it has no controller for them', async () => {
   await start()
 
-  expect(await apiOf().call('POST', '/apis/batch/v1/namespaces/default/jobs', {})).toMatchObject({
+  expect(await apiOf().call('POST', '/apis/batch/v1/namespaces/default/cronjobs', {})).toMatchObject({
     status: 405,
   })
-  expect(await apiOf().list('/apis/batch/v1/jobs')).toEqual([])
+  expect(await apiOf().list('/apis/batch/v1/cronjobs')).toEqual([])
 })
 
 it('two embedded Kubernetes servers do not accept tokens or certificates of each other', async () => {

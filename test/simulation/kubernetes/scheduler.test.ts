@@ -1,4 +1,5 @@
 import { beforeEach, expect, it } from 'vitest'
+import { aVolume, onlyWhere } from '../../support/rollout/local-volumes.js'
 import { CONTAINER, conditionOf, NODES, onBoth, PODS } from './conformance.js'
 import { bound, count, LABELS, namesOf, nodesOf, workloadPods } from './workload-pods.js'
 
@@ -87,6 +88,25 @@ onBoth('the scheduler', (cluster) => {
 
     const found = await untilPods('four places', (list) => count(list, 4))
     expect(found.map(({ spec }) => spec.nodeName)).toEqual(['n-1', 'n-2', 'n-1', 'n-2'])
+  })
+
+  it('keeps a pod pending while the node of its local volume is cordoned', async () => {
+    await cluster().addNode('n-1')
+    await cluster().addNode('n-2', { spec: { unschedulable: true } })
+    await untilKnown('n-1')
+    const local = { local: { path: '/data' }, claimRef: null, ...onlyWhere('kubernetes.io/hostname', 'n-2') }
+    await cluster().ok('POST', '/api/v1/persistentvolumes', aVolume('data', local))
+    const resources = { requests: { storage: '1Gi' } }
+    await cluster().ok('POST', PODS.replace(/pods$/, 'persistentvolumeclaims'), {
+      metadata: { name: 'data' },
+      spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'fast', volumeName: 'data', resources },
+    })
+    await add('db', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] })
+    await untilPending('db')
+
+    await cluster().ok('PATCH', `${NODES}/n-2`, { spec: { unschedulable: false } })
+
+    expect(nodesOf(await untilPods('a place', bound))).toEqual(['n-2'])
   })
 
   it('respects preferred node affinity', async () => {
