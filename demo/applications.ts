@@ -2,20 +2,28 @@ import { KubeApi, type KubeApiAccess, type KubeObject } from '../simulation/kube
 import { type WatchHandlers, watchLoop } from '../simulation/kubelets/watch-loop.js'
 import { waitUntil } from '../test/support/wait.js'
 
-const NAMESPACE = 'shop'
-export const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`
+export const PODS = '/api/v1/namespaces/shop/pods'
+const ALL_PODS = '/api/v1/pods'
 /** Without DaemonSets: their pods serve only their own node, and stop with it. */
 const KINDS = ['deployments', 'statefulsets']
 
-interface Application {
+/** Its pods have its name in the label `app`. */
+interface Workload {
+  readonly namespace: string
   readonly name: string
   readonly replicas: number
+}
+
+export interface Application extends Workload {
+  readyBefore: number
   fewestReady: number
+  readyNow: number
 }
 
 export interface Availability {
   /** An application is down while it has no ready pod. `unknown`: the watch may have missed such a moment. */
   readonly verdict: 'up' | 'down' | 'unknown'
+  readonly hasGaps: boolean
   readonly applications: readonly Readonly<Application>[]
 }
 
@@ -27,20 +35,20 @@ export class ApplicationWatch implements WatchHandlers<KubeObject> {
   #pods = new Map<string, KubeObject>()
   #lists = 0
 
-  private constructor(api: KubeApi, workloads: readonly KubeObject[]) {
+  private constructor(api: KubeApi, workloads: readonly Workload[]) {
     this.#api = api
-    this.#applications = workloads.map(({ metadata: { name }, spec: { replicas } }) => ({
-      name,
-      replicas,
-      fewestReady: replicas,
-    }))
+    this.#applications = workloads.map((one) => ({ ...one, readyBefore: 0, fewestReady: one.replicas, readyNow: 0 }))
   }
 
-  static async start(kubernetes: KubeApiAccess): Promise<ApplicationWatch> {
+  /** `operated` adds the applications whose pods belong to an operator. */
+  static async start(kubernetes: KubeApiAccess, operated: readonly Workload[] = []): Promise<ApplicationWatch> {
     const api = new KubeApi(kubernetes)
-    const workloads = await Promise.all(KINDS.map((kind) => api.list(`/apis/apps/v1/namespaces/${NAMESPACE}/${kind}`)))
-    const watch = new ApplicationWatch(api, workloads.flat())
-    void watchLoop(api, PODS, {}, watch, watch.#closed.signal)
+    const lists = await Promise.all(KINDS.map((kind) => api.list(`/apis/apps/v1/${kind}`)))
+    const workloads = lists
+      .flat()
+      .map(({ metadata: { namespace = '', name }, spec: { replicas } }) => ({ namespace, name, replicas }))
+    const watch = new ApplicationWatch(api, [...workloads, ...operated])
+    void watchLoop(api, ALL_PODS, {}, watch, watch.#closed.signal)
     await waitUntil(() => watch.#lists > 0, { for: 'the pods of the demo' })
     return watch
   }
@@ -49,6 +57,7 @@ export class ApplicationWatch implements WatchHandlers<KubeObject> {
     this.#lists++
     this.#pods = new Map(pods.map((pod) => [pod.metadata.uid, pod]))
     this.#count()
+    if (this.#lists === 1) for (const one of this.#applications) one.readyBefore = one.readyNow
   }
 
   onChange(kind: string, pod: KubeObject): void {
@@ -58,12 +67,13 @@ export class ApplicationWatch implements WatchHandlers<KubeObject> {
   }
 
   async availability(): Promise<Availability> {
-    await waitUntil(async () => versionsOf(await this.#api.list(PODS)) === versionsOf([...this.#pods.values()]), {
+    await waitUntil(async () => versionsOf(await this.#api.list(ALL_PODS)) === versionsOf([...this.#pods.values()]), {
       for: 'the last changes of the pods',
     })
     const applications = structuredClone(this.#applications)
-    if (applications.some(wentDown)) return { verdict: 'down', applications }
-    return { verdict: this.#lists === 1 ? 'up' : 'unknown', applications }
+    const hasGaps = this.#lists > 1
+    if (applications.some(wentDown)) return { verdict: 'down', hasGaps, applications }
+    return { verdict: hasGaps ? 'unknown' : 'up', hasGaps, applications }
   }
 
   close(): void {
@@ -74,14 +84,17 @@ export class ApplicationWatch implements WatchHandlers<KubeObject> {
   #count(): void {
     const ready = [...this.#pods.values()].filter(isReady)
     for (const application of this.#applications) {
-      const { length } = ready.filter(({ metadata }) => metadata.labels?.app === application.name)
+      const { namespace, name } = application
+      const { length } = ready.filter(
+        ({ metadata }) => metadata.namespace === namespace && metadata.labels?.app === name,
+      )
+      application.readyNow = length
       application.fewestReady = Math.min(application.fewestReady, length)
     }
   }
 }
 
 export function sayAvailability({ verdict, applications }: Availability): string {
-  const nameOf = ({ name }: Application): string => `${NAMESPACE}/${name}`
   const headline = {
     up: `All ${applications.length} applications stayed up`,
     down: `${applications.filter(wentDown).map(nameOf).join(', ')} WENT DOWN`,
@@ -100,7 +113,11 @@ export function isReady({ metadata, status }: KubeObject): boolean {
   return !metadata.deletionTimestamp && conditions.some((one) => one.type === 'Ready' && one.status === 'True')
 }
 
-function wentDown({ fewestReady }: Application): boolean {
+export function nameOf({ namespace, name }: Application): string {
+  return `${namespace}/${name}`
+}
+
+export function wentDown({ fewestReady }: Application): boolean {
   return fewestReady === 0
 }
 

@@ -6,7 +6,12 @@ export type Failure = (typeof FAILURES)[number]
 export const PROVIDERS = ['simulated', 'azure-vm', 'azure-vmss', 'cloudstack', 'ssh'] as const
 export type DemoProvider = (typeof PROVIDERS)[number]
 
+/** Only these resize in place. A new machine would lack the labels and the local volume of the home cluster. */
+const HOME_PROVIDERS: readonly DemoProvider[] = ['simulated', 'azure-vm', 'cloudstack']
+
 export interface DemoArguments {
+  /** The value of `--cluster`. */
+  readonly workloads: 'shop' | 'home'
   /** Keep the cluster, Temporal and the worker running until Ctrl-C, for the user's own commands. */
   readonly keep: boolean
   /** Start the clusters `staging` and `prod` instead of `demo`. */
@@ -28,6 +33,9 @@ Without options, the demo resizes six simulated worker nodes from small to large
 
   --keep                    keep the cluster running, for your own init, plan and run.
                             The demo then rolls by itself only with --fail or --notice
+  --cluster shop            four applications with several replicas (unless told otherwise)
+            home            42 workloads on four worker nodes: single replicas, volumes,
+                            operators, and two blockers. The resize takes some minutes
   --two-clusters            with --keep: start the clusters staging and prod
   --fail drain              a disruption budget never allows an eviction
          start              a machine does not start any more
@@ -55,6 +63,7 @@ export function demoArguments(args: readonly string[]): DemoArguments {
     options: {
       keep: { type: 'boolean', default: false },
       'two-clusters': { type: 'boolean', default: false },
+      cluster: { type: 'string', default: 'shop' },
       fail: { type: 'string' },
       kubernetes: { type: 'string', default: 'embedded' },
       provider: { type: 'string', default: 'simulated' },
@@ -86,7 +95,30 @@ export function demoArguments(args: readonly string[]): DemoArguments {
   if (twoClusters && (!keep || provider !== 'simulated' || fail !== undefined)) {
     throw new Error('--two-clusters goes with --keep and --provider simulated, and without --fail')
   }
-  return { keep, twoClusters, notice, task, fail: fail ?? null, kubernetes, provider, help }
+  const workloads = values.cluster
+  if (workloads !== 'shop' && workloads !== 'home') throw new Error(`--cluster takes shop or home; not ${workloads}`)
+  const asked: DemoArguments = {
+    workloads,
+    keep,
+    twoClusters,
+    notice,
+    task,
+    fail: fail ?? null,
+    kubernetes,
+    provider,
+    help,
+  }
+  if (workloads === 'home') checkHome(asked)
+  return asked
+}
+
+function checkHome({ provider, kubernetes, fail, twoClusters }: DemoArguments): void {
+  if (!HOME_PROVIDERS.includes(provider)) {
+    throw new Error(`--cluster home goes with --provider ${HOME_PROVIDERS.join(', ')}; not ${provider}`)
+  }
+  const other =
+    (kubernetes === 'real' && '--kubernetes real') || (fail && '--fail') || (twoClusters && '--two-clusters')
+  if (other) throw new Error(`--cluster home does not go with ${other}; leave out one of them`)
 }
 
 /** True if the demo leaves the first rollout to the user. */

@@ -10,7 +10,8 @@ const FROM_SOURCE = [
 ]
 
 const SMALL_API = `
-Its small API server needs kubectl apply --validate=false, and kubectl patch in place of scale.
+Its small API server needs kubectl apply --validate=false, and kubectl patch in place of scale.`
+const REAL_API = `
 For all of kubectl, start the demo with --kubernetes real.`
 
 /** Lets the user work with the demo in another terminal. */
@@ -21,6 +22,7 @@ export async function offerTerminal(asked: DemoArguments, options: Omit<Terminal
   process.env.KUBECONFIG = terminal.kubeconfigFile
   const [{ spec, example }] = worlds
   await writeFile(join(terminal.folder, `${spec.cluster}.json`), `${JSON.stringify(spec, null, 2)}\n`)
+  const limits = asked.workloads === 'home' ? SMALL_API : SMALL_API + REAL_API
   console.log(`
 Everything keeps running until Ctrl-C. In another terminal, with bash or zsh:
 
@@ -30,15 +32,16 @@ ${commandsFor(asked, example)
   .join('\n')}
 
 That terminal then works in a temporary folder, which the demo deletes at its end.
-There, noderoll reaches only this demo. temporal works too, and kubectl if you have it.${asked.kubernetes === 'embedded' ? SMALL_API : ''}
+There, noderoll reaches only this demo. temporal works too, and kubectl if you have it.${asked.kubernetes === 'embedded' ? limits : ''}
 More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
 }
 
-function commandsFor({ fail, notice, task, twoClusters }: DemoArguments, example: string): string[] {
+function commandsFor({ fail, notice, task, twoClusters, workloads }: DemoArguments, example: string): string[] {
   if (notice) return ['noderoll list']
   if (fail !== null) return ['noderoll status demo.json', 'noderoll report demo', 'noderoll undo demo.json']
   if (task !== null) return ['noderoll init', `noderoll plan --task ${task}`, `noderoll run --task ${task}`]
   if (twoClusters) return ['staging', 'prod'].map((name) => `noderoll init --context ${name} --file ${name}.yaml`)
-  return ['noderoll init', `vi rollout.yaml    # ${example}`, 'noderoll plan', 'noderoll run']
+  const plan = workloads === 'home' ? 'noderoll plan      # remove its two blockers with kubectl' : 'noderoll plan'
+  return ['noderoll init', `vi rollout.yaml    # ${example}`, plan, 'noderoll run']
 }

@@ -5,6 +5,7 @@ import { Interrupted } from '../src/cli/session/interrupts.js'
 import { ApplicationWatch, sayAvailability } from './applications.js'
 import { type DemoArguments, demoArguments, isForPractice, USAGE } from './arguments.js'
 import { Cleanup } from './cleanup.js'
+import { showHome } from './home/show.js'
 import { offerTerminal } from './keep.js'
 import { sayNext } from './next.js'
 import { showNotice } from './notice.js'
@@ -27,7 +28,8 @@ async function runDemo(asked: DemoArguments, cleanup: Cleanup): Promise<number> 
   return ended.catch((reason: unknown) => (reason instanceof Interrupted ? code : Promise.reject(reason)))
 }
 
-async function show({ notice }: DemoArguments, stage: Stage): Promise<number> {
+async function show({ notice, workloads }: DemoArguments, stage: Stage): Promise<number> {
+  if (workloads === 'home') return showHome(stage)
   const watch = await stage.cleanup.open(() => ApplicationWatch.start(stage.worlds[0].kubernetes))
   const code = await (notice ? showNotice(stage) : showRollout(stage))
   const availability = await watch.availability()

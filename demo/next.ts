@@ -1,13 +1,13 @@
 import type { DemoArguments } from './arguments.js'
 
 /** Names other demos. Commands of noderoll would not work, because the cluster ends with this demo. */
-export function sayNext({ fail, provider }: DemoArguments): string {
+export function sayNext({ fail, provider, workloads }: DemoArguments): string {
   const same = `${provider === 'simulated' ? '' : `--provider ${provider} `}--fail ${fail}`
   const demos: (readonly [options: string, purpose: string])[] = [
     fail === null
       ? ['--fail start', 'See a broken machine stop the rollout']
       : [`${same} --keep`, 'Inspect this failure yourself'],
-    ['--keep', "Roll it yourself, with Temporal's Web UI"],
+    [workloads === 'home' ? '--cluster home --keep' : '--keep', "Roll it yourself, with Temporal's Web UI"],
     ['--help', 'List the other failures, clouds and jobs'],
   ]
   const width = Math.max(...demos.map(([, purpose]) => purpose.length))

@@ -9,7 +9,9 @@ import { progressTab } from '../src/core/monitoring/progress-tab.js'
 import { type Stage, TASK_QUEUE } from './stage.js'
 
 /** Prints the plan, and rolls. Returns the exit code of the rollout, also if it fails. */
-export async function showRollout({ worlds: [{ spec }], client, temporal, ended, say }: Stage): Promise<number> {
+export async function showRollout(stage: Stage, afterPlan?: () => Promise<void>): Promise<number> {
+  const { client, temporal, ended, say } = stage
+  const [{ spec }] = stage.worlds
   const noderoll = new NoderollClient({ client, taskQueue: TASK_QUEUE })
   const output = createOutput('text')
   const plan = await noderoll.planRollout(spec)
@@ -17,6 +19,7 @@ export async function showRollout({ worlds: [{ spec }], client, temporal, ended,
   output.answer(plan, (one) => `${planText(one)}\n`)
   output.hasShownPlan(plan)
 
+  await afterPlan?.()
   const rollout = await noderoll.startRollout(spec, { by: 'npm run demo' })
   const webUi = progressTab(workflowPage(`${temporal.uiUrl}`, temporal.namespace, rollout.workflowId), rollout.runId)
   say("The rollout has started. Follow it in Temporal's Web UI:", webUi, '')

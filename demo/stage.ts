@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { Client, Connection } from '@temporalio/client'
 import { DefaultLogger, NativeConnection, Runtime } from '@temporalio/worker'
+import { counted } from '../src/core/text/lists.js'
 import { writeBundle } from '../src/worker/bundle.js'
 import { createWorker } from '../src/worker/create-worker.js'
 import { noticeSettings } from '../test/support/notices/agents.js'
@@ -49,8 +50,9 @@ export async function startStage(asked: DemoArguments, cleanup: Cleanup, end: Ab
       () => startDemoWorld(size),
       (one) => one.stop(),
     )
+    const nodes = `${counted(size.control, 'control node')}, ${size.workers} worker nodes`
     say(
-      `The simulated cluster ${size.cluster} is up: ${size.control} control nodes, ${size.workers} worker nodes, and a shop`,
+      `The simulated cluster ${size.cluster} is up: ${nodes}, and ${size.workloads === 'home' ? '42 workloads' : 'a shop'}`,
     )
     return started
   }

@@ -7,6 +7,7 @@ import { embeddedApi, realApi } from './api.js'
 import { isReady, PODS } from './applications.js'
 import { type DemoArguments, isForPractice } from './arguments.js'
 import { Cleanup } from './cleanup.js'
+import { HOME_SIZE, startHomeWorkloads } from './home/workloads.js'
 import { sshHosts } from './hosts.js'
 import { azureMachines, cloudStackMachines, scaleSetMachines, simulatedMachines } from './machines.js'
 import { hostsToPatch } from './patch.js'
@@ -37,7 +38,7 @@ export interface DemoWorld {
   stop(): Promise<void>
 }
 
-export interface DemoSize extends Pick<DemoArguments, 'fail' | 'kubernetes' | 'provider'> {
+export interface DemoSize extends Pick<DemoArguments, 'fail' | 'kubernetes' | 'provider' | 'workloads'> {
   readonly notice?: boolean
   readonly task?: DemoArguments['task']
   readonly cluster: string
@@ -47,6 +48,7 @@ export interface DemoSize extends Pick<DemoArguments, 'fail' | 'kubernetes' | 'p
 
 /** Returns the clusters that these arguments ask for. */
 export function sizesOf(asked: DemoArguments, workers: number): [DemoSize, ...DemoSize[]] {
+  if (asked.workloads === 'home') return [{ ...asked, ...HOME_SIZE }]
   // The spec of `noderoll init` would ask control hosts for the members of etcd, and the demo's hosts run no real etcd.
   const control = asked.provider === 'ssh' && isForPractice(asked) ? 0 : 3
   const sized = (cluster: string): DemoSize => ({ ...asked, cluster, control, workers })
@@ -73,8 +75,8 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
   const machines = await start({ ...size, kubernetes: api.access, folder }, cleanup)
   const client = new KubeApi(api.access)
   cleanup.add(() => client.close())
-  await createWorkloads({ kubernetes: api.access, gracePeriodSeconds: 1, memoryMiB: 128 })
-  await workloadsReady(client)
+  const isHome = size.workloads === 'home'
+  await (isHome ? startHomeWorkloads(client, cleanup) : startShop(client, api.access))
   if (fail === 'drain') {
     const never = { spec: { maxUnavailable: 0 } }
     await client.ok('PATCH', '/apis/policy/v1/namespaces/shop/poddisruptionbudgets/web', never)
@@ -95,13 +97,19 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
       drain: fail === 'drain' ? { timeout: '15s' } : { timeout: '2m', startFirst: 'auto' },
       verify: { settle: '1s' },
       workloads: { timeout: '1m' },
+      // As with the spec of `noderoll init`: one worker node at a time, and the usual limit for a drain.
+      ...(isHome && {
+        pools: { worker: { offering: machines.spec.pools?.worker?.offering } },
+        drain: { startFirst: 'auto' },
+      }),
     },
     stop: () => cleanup.run(),
   }
 }
 
 /** Waits until all pods are ready. Otherwise, disruption budgets would block the first evictions of the demo. */
-async function workloadsReady(api: KubeApi): Promise<void> {
+async function startShop(api: KubeApi, kubernetes: KubeApiAccess): Promise<void> {
+  await createWorkloads({ kubernetes, gracePeriodSeconds: 1, memoryMiB: 128 })
   const deadline = performance.now() + 60_000
   for (;;) {
     const pods = await api.list(PODS)

@@ -113,6 +113,7 @@ export const DEMOS = [
   '--fail start',
   '--fail capacity',
   '--fail canary',
+  '--cluster home',
 ]
 
 /**

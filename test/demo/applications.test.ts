@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { embeddedApi } from '../../demo/api.js'
 import { ApplicationWatch, isReady, PODS, sayAvailability } from '../../demo/applications.js'
 import { Cleanup } from '../../demo/cleanup.js'
+import { areAllBack, sayOutages } from '../../demo/home/outages.js'
 import { KubeApi } from '../../simulation/kube-api.js'
 import { createWorkloads } from '../../simulation/workloads.js'
 import { waitUntil } from '../support/wait.js'
@@ -62,4 +63,17 @@ it('does not claim that the applications stayed up if the watch had to start aga
   watch.onList(await api.list(PODS))
 
   expect(sayAvailability(await watch.availability())).toMatch(/^The demo cannot tell/)
+  expect(sayOutages(await watch.availability())).toContain('the watch was interrupted (4)')
+})
+
+it('accepts an outage in the home cluster only when all pods are back', async () => {
+  await setReady(web, 'False')
+  await setReady(web.slice(1), 'True')
+  const partly = await watch.availability()
+  await setReady(web, 'True')
+  const fully = await watch.availability()
+
+  expect([areAllBack(partly), areAllBack(fully)]).toEqual([false, true])
+  expect(sayOutages(partly)).toContain('NOT BACK with all pods (1): shop/web')
+  expect(sayOutages(fully)).toContain('always had a ready pod (3)\n  went down, and came back (1): shop/web')
 })

@@ -3,10 +3,11 @@
 
 import type { KubeObject } from '../../../simulation/kube-api.js'
 import { isReady, POD_TIMES, type PodObject } from '../../../simulation/kubelets/pod-object.js'
-import { type Api, BUDGETS, NODES, named, networkVolume, type Operator, PODS } from './operator.js'
+import { type Api, budgetsIn, NODES, named, networkVolume, type Operator, podsIn } from './operator.js'
 
 interface Database {
   readonly name: string
+  readonly namespace?: string
   /** The first node of the instances 1, 2 and so on. */
   readonly on: readonly (string | undefined)[]
   /** The number of the first primary. */
@@ -20,17 +21,19 @@ export class CloudNativePg implements Operator {
   switchovers = 0
   enablePDB = true
   readonly #database: Database
+  readonly #namespace: string
   readonly #created = new Set<string>()
   #primary: string
 
   constructor(database: Database) {
     this.#database = database
+    this.#namespace = database.namespace ?? 'default'
     this.#primary = `${database.name}-${database.primary}`
   }
 
   async reconcile(api: Api): Promise<void> {
     const { name, on } = this.#database
-    const [nodes, all] = [await api.list(NODES), await api.list<PodObject>(PODS)]
+    const [nodes, all] = [await api.list(NODES), await api.list<PodObject>(podsIn(this.#namespace))]
     if (nodes.length === 0) return
     const pods = all.filter(({ metadata }) => metadata.labels?.['cnpg.io/cluster'] === name)
     for (const [at, node] of on.entries())
@@ -42,7 +45,7 @@ export class CloudNativePg implements Operator {
     this.#primary = next.metadata.name
     this.switchovers++
     for (const pod of [old, this.#primary])
-      await api.call('PATCH', `${PODS}/${pod}`, { metadata: { labels: this.#labelsOf(pod) } })
+      await api.call('PATCH', `${podsIn(this.#namespace)}/${pod}`, { metadata: { labels: this.#labelsOf(pod) } })
   }
 
   #nextPrimary(pods: readonly PodObject[], nodes: readonly KubeObject[]): PodObject | undefined {
@@ -66,25 +69,36 @@ export class CloudNativePg implements Operator {
       image: 'postgres',
       resources: this.#database.resources,
       readinessProbe: { httpGet: { path: '/readyz', port: 8000 } },
-      volumeMounts: [{ name: 'data', mountPath: '/var/lib/postgresql/data' }],
+      volumeMounts: [
+        { name: 'data', mountPath: '/var/lib/postgresql/data' },
+        { name: 'scratch-data', mountPath: '/run' },
+        { name: 'scratch-data', mountPath: '/controller' },
+      ],
     }
-    await api.call('POST', PODS, {
+    await api.call('POST', podsIn(this.#namespace), {
       metadata: { name, ...this.#owned(), labels: this.#labelsOf(name), annotations: { [POD_TIMES.stopMs]: '0' } },
       spec: {
         nodeName: this.#created.has(name) ? undefined : firstNode,
         terminationGracePeriodSeconds: 1800,
         containers: [container],
-        volumes: [...(await networkVolume(api, name)), { name: 'scratch-data', emptyDir: {} }],
+        volumes: [
+          ...(await networkVolume(api, name, 'ReadWriteOnce', this.#namespace)),
+          { name: 'scratch-data', emptyDir: {} },
+        ],
       },
     })
     this.#created.add(name)
   }
 
   async #keepBudget(api: Api, name: string, role: string, minAvailable: number): Promise<void> {
-    const [exists, isWanted] = [named(await api.list(BUDGETS), name), this.enablePDB && minAvailable > 0]
+    const [exists, isWanted] = [
+      named(await api.list(budgetsIn(this.#namespace)), name),
+      this.enablePDB && minAvailable > 0,
+    ]
     const spec = { minAvailable, selector: { matchLabels: this.#selectorOf(role) } }
-    if (isWanted && !exists) await api.call('POST', BUDGETS, { metadata: { name, ...this.#owned() }, spec })
-    if (exists && !isWanted) await api.call('DELETE', `${BUDGETS}/${name}`)
+    if (isWanted && !exists)
+      await api.call('POST', budgetsIn(this.#namespace), { metadata: { name, ...this.#owned() }, spec })
+    if (exists && !isWanted) await api.call('DELETE', `${budgetsIn(this.#namespace)}/${name}`)
   }
 
   #labelsOf(pod: string): object {

@@ -7,16 +7,29 @@ export interface Operator {
   reconcile(api: Api): Promise<void>
 }
 
-export const PODS = '/api/v1/namespaces/default/pods'
-export const BUDGETS = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'
+export const PODS = podsIn('default')
+export const BUDGETS = budgetsIn('default')
 export const NODES = '/api/v1/nodes'
+
+export function podsIn(namespace: string): string {
+  return `/api/v1/namespaces/${namespace}/pods`
+}
+
+export function budgetsIn(namespace: string): string {
+  return `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`
+}
 
 export function named(objects: readonly KubeObject[], name: string): KubeObject | undefined {
   return objects.find(({ metadata }) => metadata.name === name)
 }
 
 /** Creates a PersistentVolume with its claim. Returns the volumes of a pod that uses it. */
-export async function networkVolume(api: Api, name: string, accessMode = 'ReadWriteOnce'): Promise<object[]> {
+export async function networkVolume(
+  api: Api,
+  name: string,
+  accessMode = 'ReadWriteOnce',
+  namespace = 'default',
+): Promise<object[]> {
   const shared = { accessModes: [accessMode], storageClassName: 'network' }
   const source =
     accessMode === 'ReadWriteOnce'
@@ -24,9 +37,9 @@ export async function networkVolume(api: Api, name: string, accessMode = 'ReadWr
       : { nfs: { server: 'files.example', path: `/${name}` } }
   await api.call('POST', '/api/v1/persistentvolumes', {
     metadata: { name },
-    spec: { ...shared, ...source, capacity: { storage: '1Gi' }, claimRef: { namespace: 'default', name } },
+    spec: { ...shared, ...source, capacity: { storage: '1Gi' }, claimRef: { namespace, name } },
   })
-  await api.call('POST', '/api/v1/namespaces/default/persistentvolumeclaims', {
+  await api.call('POST', `/api/v1/namespaces/${namespace}/persistentvolumeclaims`, {
     metadata: { name },
     spec: { ...shared, volumeName: name, resources: { requests: { storage: '1Gi' } } },
   })

@@ -14,6 +14,17 @@ it.each([...DEMOS, '--fail drain', ...PROVIDERS.map((name) => `--provider ${name
   },
 )
 
+it.each([
+  ['office', '--cluster takes shop or home; not office'],
+  ['home --provider ssh', 'goes with --provider simulated, azure-vm, cloudstack; not ssh'],
+  ['home --provider azure-vmss --notice', 'not azure-vmss'],
+  ['home --kubernetes real', 'does not go with --kubernetes real'],
+  ['home --fail drain', 'does not go with --fail'],
+  ['home --keep --two-clusters', 'does not go with --two-clusters'],
+])('the demo refuses --cluster %s', (options, why) => {
+  expect(() => demoArguments(['--cluster', ...options.split(' ')])).toThrow(why)
+})
+
 it('the cleanup stops the last part first, and continues after an error', async () => {
   const cleanup = new Cleanup()
   const stopped: string[] = []

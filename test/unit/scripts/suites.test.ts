@@ -111,6 +111,7 @@ describe('the suites', () => {
 
     expect(new Set(demos.map(({ provider }) => provider))).toEqual(new Set(PROVIDERS))
     expect(new Set(demos.map(({ fail }) => fail))).toEqual(new Set([null, ...FAILURES]))
+    expect(demos.some(({ workloads }) => workloads === 'home')).toBe(true)
     expect(demos.some(({ notice }) => notice)).toBe(true)
     expect(demos.some(({ kubernetes }) => kubernetes === 'real')).toBe(true)
   })

@@ -1,0 +1,72 @@
+import type { KubeApi } from '../../simulation/kube-api.js'
+import { RetryLoop } from '../../simulation/kubelets/retry-loop.js'
+import { CloudNativePg } from '../../test/support/operators/cloud-native-pg.js'
+import { Longhorn } from '../../test/support/operators/longhorn.js'
+import { NODES, podsIn } from '../../test/support/operators/operator.js'
+import { waitUntil } from '../../test/support/wait.js'
+import { isReady } from '../applications.js'
+import type { Cleanup } from '../cleanup.js'
+import { APPS, type App, NODE_LABELS } from './apps.js'
+import { BackupJob } from './backup-job.js'
+import { createApp, QUICK_STOP } from './create-app.js'
+
+const WORKERS = ['w-1', 'w-2', 'w-3', 'w-4']
+const RECONCILE_MS = 500
+
+export const HOME_SIZE = { cluster: 'home', control: 1, workers: WORKERS.length }
+export const POSTGRES = { namespace: 'database', name: 'postgres', replicas: 3 }
+
+/** Starts one workload after the other, so that the scheduler places the pods alike in each run. */
+export async function startHomeWorkloads(api: KubeApi, cleanup: Cleanup): Promise<void> {
+  for (const [node, label] of Object.entries(NODE_LABELS)) {
+    await api.ok('PATCH', `${NODES}/${node}`, { metadata: { labels: { [label]: 'true' } } })
+  }
+  for (const [namespace, apps] of Object.entries(APPS)) {
+    if (namespace !== 'kube-system') await api.ok('POST', '/api/v1/namespaces', { metadata: { name: namespace } })
+    for (const [name, app] of Object.entries(apps)) {
+      await createApp(api, namespace, name, app)
+      await waitUntil(() => hasStarted(api, namespace, name, app), { for: `the pods of ${namespace}/${name}` })
+    }
+  }
+  await api.ok('POST', podsIn('default'), {
+    metadata: { name: 'netshoot', annotations: QUICK_STOP },
+    spec: { nodeName: 'w-3', containers: [{ name: 'netshoot', image: 'registry.example/netshoot:1' }] },
+  })
+  await startOperators(api, cleanup)
+  await waitUntil(() => hasSettled(api), { for: 'the pods and budgets of the operators' })
+}
+
+async function hasStarted(api: KubeApi, namespace: string, name: string, app: App): Promise<boolean> {
+  const pods = await api.list(`${podsIn(namespace)}?labelSelector=app=${name}`)
+  const started = pods.filter((pod) => (app.isNeverReady ? pod.status.conditions?.length > 0 : isReady(pod)))
+  return started.length === (app.kind === 'DaemonSet' ? WORKERS.length : (app.replicas ?? 1))
+}
+
+async function startOperators(api: KubeApi, cleanup: Cleanup): Promise<void> {
+  const operators = [
+    new Longhorn({ namespace: 'longhorn-system', nodes: WORKERS, claims: /-longhorn$|^postgres-/ }),
+    new CloudNativePg({ ...POSTGRES, on: WORKERS.slice(0, POSTGRES.replicas), primary: 1 }),
+    new BackupJob(),
+  ]
+  const reconcile = async (): Promise<void> => {
+    for (const operator of operators) await operator.reconcile(api)
+  }
+  await reconcile()
+  // Longhorn adds the budget of a pod in its next round.
+  await reconcile()
+  const loop = new RetryLoop(reconcile)
+  const timer = setInterval(() => loop.wake(), RECONCILE_MS)
+  cleanup.add(() => {
+    clearInterval(timer)
+    loop.close()
+  })
+}
+
+async function hasSettled(api: KubeApi): Promise<boolean> {
+  const [pods, budgets] = [await api.list('/api/v1/pods'), await api.list('/apis/policy/v1/poddisruptionbudgets')]
+  const neverReady = Object.values(APPS).flatMap((apps) => Object.values(apps).filter((app) => app.isNeverReady))
+  return (
+    pods.filter((pod) => !isReady(pod)).length === neverReady.length &&
+    budgets.every(({ status }) => status.expectedPods > 0 && status.currentHealthy === status.expectedPods)
+  )
+}

@@ -1,0 +1,69 @@
+// To renew the texts: npx vitest run test/demo/home-plan --update
+import { readFile } from 'node:fs/promises'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { parseAllDocuments } from 'yaml'
+import { Cleanup } from '../../demo/cleanup.js'
+import { applyRemedies, REMEDIES } from '../../demo/home/remedies.js'
+import { HOME_SIZE, startHomeWorkloads } from '../../demo/home/workloads.js'
+import { simulatedMachines } from '../../demo/machines.js'
+import { KubeApi, type KubeApiAccess } from '../../simulation/kube-api.js'
+import { type EmbeddedKubernetes, startEmbeddedKubernetes } from '../../simulation/kubernetes/embedded-kubernetes.js'
+import { foldLines } from '../../src/cli/output/layout.js'
+import { succeeded } from '../support/recipes/demo-bed.js'
+import { CommandBed } from '../support/rollout/command.js'
+import { temporalCli } from '../support/rollout/local-commands.js'
+import { freePort } from '../support/run/ports.js'
+import { workflowBundle } from '../support/temporal/bundle.js'
+import { withDefaultPortAt } from '../support/temporal/default-port.js'
+
+const READER = 'system:serviceaccount:kube-system:noderoll-read-only'
+const COLUMNS = 120
+
+const cleanup = new Cleanup()
+let embedded: EmbeddedKubernetes
+let kubernetes: KubeApiAccess
+let commands: CommandBed
+
+beforeAll(async () => {
+  const objects = parseAllDocuments(await readFile(new URL('../../deploy/read-only.yaml', import.meta.url), 'utf8'))
+    .map((one) => one.toJS())
+    .filter(({ kind }) => kind !== 'ServiceAccount')
+  embedded = await cleanup.open(() => startEmbeddedKubernetes({ users: [{ name: READER }], objects }))
+  kubernetes = { url: embedded.url, ca: embedded.ca, token: embedded.token('admin') }
+  await simulatedMachines({ ...HOME_SIZE, kubernetes, fail: null, folder: await cleanup.folder() }, cleanup)
+  await startHomeWorkloads(await cleanup.open(async () => new KubeApi(kubernetes)), cleanup)
+  const env = {
+    ...withDefaultPortAt(await freePort()),
+    TEMPORAL_CLI: await temporalCli(),
+    NODEROLL_WORKFLOW_BUNDLE: (await workflowBundle()).codePath,
+  }
+  commands = await cleanup.open(() => CommandBed.open(env))
+})
+afterAll(() => cleanup.run())
+
+/** Saves the spec that `init` writes for this user, with this size. Returns the user's variables. */
+async function initAs(user: string, offering: string): Promise<Record<string, string>> {
+  const env = { KUBECONFIG: await commands.file('kubeconfig', embedded.kubeconfig({ user, name: 'home' })) }
+  const spec = succeeded(await commands.run(['init', '--file', '-'], env))
+  expect(/^ +startFirst: auto/m.test(spec)).toBe(user === 'admin')
+  await commands.file('rollout.yaml', spec.replace(/(worker:.*?offering:) small/s, `$1 ${offering}`))
+  return env
+}
+
+it('plans a reboot of the home cluster with a read-only kubeconfig', async () => {
+  const { code, stdout } = await commands.run(['plan', '--reboot'], await initAs(READER, 'small'))
+
+  await expect(foldLines(stdout, COLUMNS)).toMatchFileSnapshot('home-plan-read-only.txt')
+  expect(code).toBe(3)
+})
+
+it('plans a resize of the home cluster, and expects no failure after its remedies', async () => {
+  const env = await initAs('admin', 'large')
+
+  const plan = succeeded(await commands.run(['plan'], env))
+
+  await expect(foldLines(plan, COLUMNS)).toMatchFileSnapshot('home-plan.txt')
+  expect(plan).toContain(REMEDIES[0])
+  await applyRemedies(kubernetes)
+  succeeded(await commands.run(['plan', '--strict'], env))
+})
