@@ -9,8 +9,8 @@ import type { Cleanup } from '../cleanup.js'
 import { APPS, type App, NODE_LABELS } from './apps.js'
 import { BackupJob } from './backup-job.js'
 import { createApp, QUICK_STOP } from './create-app.js'
+import { Placement, WORKERS } from './placement.js'
 
-const WORKERS = ['w-1', 'w-2', 'w-3', 'w-4']
 const RECONCILE_MS = 500
 
 export const HOME_SIZE = { cluster: 'home', control: 1, workers: WORKERS.length }
@@ -21,9 +21,11 @@ export async function startHomeWorkloads(api: KubeApi, cleanup: Cleanup): Promis
   for (const [node, label] of Object.entries(NODE_LABELS)) {
     await api.ok('PATCH', `${NODES}/${node}`, { metadata: { labels: { [label]: 'true' } } })
   }
+  const placement = new Placement(api)
   for (const [namespace, apps] of Object.entries(APPS)) {
     if (namespace !== 'kube-system') await api.ok('POST', '/api/v1/namespaces', { metadata: { name: namespace } })
     for (const [name, app] of Object.entries(apps)) {
+      if (app.kind !== 'DaemonSet') await placement.prepareFor(app.replicas ?? 1)
       await createApp(api, namespace, name, app)
       await waitUntil(() => hasStarted(api, namespace, name, app), { for: `the pods of ${namespace}/${name}` })
     }
@@ -32,8 +34,11 @@ export async function startHomeWorkloads(api: KubeApi, cleanup: Cleanup): Promis
     metadata: { name: 'netshoot', annotations: QUICK_STOP },
     spec: { nodeName: 'w-3', containers: [{ name: 'netshoot', image: 'registry.example/netshoot:1' }] },
   })
+  // For the pod of the backup job. The operators name the nodes of their pods.
+  await placement.prepareFor(1)
   await startOperators(api, cleanup)
   await waitUntil(() => hasSettled(api), { for: 'the pods and budgets of the operators' })
+  await placement.end()
 }
 
 async function hasStarted(api: KubeApi, namespace: string, name: string, app: App): Promise<boolean> {

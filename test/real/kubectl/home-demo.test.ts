@@ -27,6 +27,6 @@ it('a user of the demo resizes the home cluster, and the plan has named each out
   const down = availability.applications.filter((one) => one.readyBefore > 0 && wentDown(one)).map(nameOf)
   expect(await bed.sizes()).toEqual(Array(4).fill('large'))
   expect(areAllBack(availability)).toBe(true)
-  expect(down).toHaveLength(17)
+  expect(down).toHaveLength(18)
   expect(down.filter((name) => !plan.includes(name))).toEqual([])
 })
