@@ -3,6 +3,7 @@ import type { NodeRecord } from '../model/node.js'
 import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { sizeInName } from '../program/size-name.js'
 import {
   APPS_KINDS,
   isDaemonSet,
@@ -99,11 +100,12 @@ export function resizeWarnings(before: Offer, { node, machine }: NodeNow, mayLos
     )
 }
 
-/** Devices belong to the size of a machine, and so do the labels that describe them. */
+/** Devices and their labels can belong to a named size. A size such as `4cpu-8gib` includes none. */
 function forSize(offer: Offer, machine: Machine | null): Offer {
   const hasDevices = Object.keys(offer.resources ?? {}).length > 0
   const isResized = machine !== null && machine.offering !== offer.offering
-  return hasDevices && isResized ? { ...offer, resources: {}, labels: [] } : offer
+  const isOnlyCpusAndMemory = [offer.offering, machine?.offering].every((name = '') => sizeInName(name) !== null)
+  return hasDevices && isResized && !isOnlyCpusAndMemory ? { ...offer, resources: {}, labels: [] } : offer
 }
 
 function lostStaticPods({ staticPods = [] }: Offer, node: NodeRecord, pods: readonly PodRecord[]): Loss[] {

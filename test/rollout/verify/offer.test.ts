@@ -27,13 +27,13 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     bed.cluster.cloud.onRequest({ call: 'start' }, boot, 'arrival')
   }
 
-  async function start(workers: number): Promise<void> {
-    await bed.startCluster({ workers })
+  async function start(workers: number, sizes = {}): Promise<void> {
+    await bed.startCluster({ workers, ...sizes })
     await bed.startWorker()
   }
 
-  async function startWithGpus(): Promise<void> {
-    await start(2)
+  async function startWithGpus(sizes = {}): Promise<void> {
+    await start(2, sizes)
     for (const name of ['w-1', 'w-2']) bed.cluster.kubelets.script(name, ONE)
     await waitUntil(async () => (await usableGpus()) === 2, { for: 'the GPUs' })
   }
@@ -46,6 +46,20 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     bed.cluster.cloud.onRequest({ call: 'stop' }, async () => void left.push(await usableGpus()), 'arrival')
 
     expect([outcomeOf(await bed.roll(REBOOT)), left]).toEqual(['done', [1, 1]])
+  })
+
+  it('B52 a resize by CPUs and memory waits for a late GPU, and stops at a lost one', async () => {
+    const offerings = [2, 4].map((cpu) => ({ name: `${cpu}cpu-4gib`, cpu, memoryMiB: 4096 }))
+    await startWithGpus({ offerings, machine: { offering: '2cpu-4gib' } })
+    const { kubelets } = bed.cluster
+    afterBoot(NONE, (machine) => machine === 'w-1' && setTimeout(() => kubelets.script(machine, ONE), 2_000))
+    const spec = { pools: { worker: { offering: '4cpu-4gib' } } }
+
+    const late = sayEnd(await bed.roll({ ...spec, nodes: ['w-1'] }))
+    expect([late, await usableGpus()]).toEqual([expect.stringMatching(/^done(?!.*nvidia)/s), 2])
+
+    expect(sayEnd(await bed.roll({ ...spec, ...SHORT }))).toMatch(/^VerifyFailed.*w-2.*0 of nvidia.com\/gpu/)
+    expect(await cordoned()).toEqual(['w-2'])
   })
 
   it('B52, CKS-30 stops each retry at the node without its GPU, until the driver is repaired', async () => {

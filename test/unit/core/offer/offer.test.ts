@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import type { Offer } from '../../../../src/core/model/offer.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { isLostOnPurpose, lossesOf } from '../../../../src/core/offer/losses.js'
+import { isLostOnPurpose, lossesOf, resizeWarnings } from '../../../../src/core/offer/losses.js'
 import { offerOfGroup } from '../../../../src/core/offer/offer-of-group.js'
 import { offerBefore, offerOf } from '../../../../src/core/offer/offer-of-node.js'
 import type { Workload } from '../../../../src/core/workloads/workload.js'
@@ -55,6 +55,21 @@ describe('the losses of a node', () => {
     const losses = lossesOf(offered(OLD), { node: { ...OLD, ...change }, machine: aMachine('w-1'), pods })
 
     expect(losses.map(({ name }) => name)).toEqual(names)
+  })
+
+  it.each([
+    ['2cpu-4gib', '4cpu-8gib', [GPU, 'role']],
+    ['4cpu-8gib', '4cpu-1536mib', [GPU, 'role']],
+    ['Standard_NC4as_T4_v3', 'Standard_D4s_v5', []],
+    ['gpu-large', '4cpu-8gib', []],
+    ['4cpu-8gib', 'large', []],
+  ])('CKS-18 without its GPUs and labels after a resize from %s to %s', (from, offering, names) => {
+    const before = { ...offered(OLD), offering: from }
+    const node = { ...OLD, labels: {}, resources: { 'hugepages-2Mi': 2 ** 29 } }
+    const now = { node, machine: aMachine('w-1', { offering }), pods: PODS }
+
+    expect(lossesOf(before, now).map(({ name }) => name)).toEqual(names)
+    expect(resizeWarnings(before, now)).toHaveLength(names.length === 0 ? 1 : 0)
   })
 
   it.each<[string, string, Partial<NodeRecord>, Workload | null, boolean]>([
