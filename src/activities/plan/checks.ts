@@ -14,6 +14,7 @@ import { scopeRefusals } from '../../core/pools/pool-scope.js'
 import { lastWorkingInPlan } from '../../core/safety/first-preflight.js'
 import { kuredWarnings } from '../../core/safety/kured.js'
 import { managedNodeWarnings } from '../../core/safety/managed-nodes.js'
+import { microK8sWarnings } from '../../core/safety/microk8s.js'
 import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
 import { datastoreNotes } from '../../core/safety/sql-datastore.js'
 import { canaryNotes, windowRefusals } from '../../core/steering/plan-notes.js'
@@ -87,6 +88,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ plan, facts }) => alreadyUnavailable(plan.groups, facts.members)),
   at('plan', ({ workloads }) => kuredWarnings(workloads.disturbed)),
   at('plan', ({ works }) => managedNodeWarnings(works.map(({ member }) => member))),
+  at('plan', ({ works }) => microK8sWarnings(works)),
   at('plan', preflightInPlan),
   at('plan', ({ facts, works }) => datastoreNotes(facts, works)),
   at('plan', ({ works, rollout }) => lastWorkingInPlan(works, rollout)),
