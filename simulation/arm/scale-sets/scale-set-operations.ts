@@ -5,7 +5,7 @@ import { type ArmChange, type ArmOperation, type ArmState, keyOf, keyOfVm } from
 import { type InstanceVm, instancesOf, membersOf, newInstance } from './instances.js'
 import { type ScaleSetUpdate, updateScaleSet } from './scale-set-model.js'
 import type { ArmScaleSet, InstanceChange, ScaleSetChange } from './scale-set-state.js'
-import { chosenForScaleIn, extraPositions, zoneForNew } from './scaling.js'
+import { chosenForScaleIn, extraPositions, unkindZoneForNew, zoneForNew } from './scaling.js'
 
 /** The number of the request that started an operation, and the fault that a test has added for this request. */
 export interface Cause {
@@ -47,6 +47,7 @@ export class ScaleSetOperations {
       const until = Date.now() + this.#settings.delays.capacityLagMs
       set.staleCapacity = { capacity: capacityShownBy(set), until }
       set.capacity -= count
+      set.zoneOfLastDeletion = vms.at(-1)?.zone ?? null
       set.etag += 1
     }
     return this.#begin(set, 'deleteInstances', this.#delete(vms, cause), false, cause)
@@ -97,7 +98,9 @@ export class ScaleSetOperations {
   #create(set: ArmScaleSet, count: number, cause: Cause): string[] {
     const extras = extraPositions(set.properties.overprovision === true ? count : 0)
     return Array.from({ length: count + extras.size }, (_, at) => {
-      const zone = zoneForNew(set.zones, instancesOf(this.#state, set))
+      const instances = instancesOf(this.#state, set)
+      // A test must know the zones of the instances that it adds itself.
+      const zone = cause === NO_REQUEST ? zoneForNew(set.zones, instances) : unkindZoneForNew(set, instances)
       const { vm, disks } = newInstance(this.#settings, set, zone, extras.has(at) ? 'extra' : 'member')
       for (const disk of disks) this.#state.disks[keyOf(disk.resourceGroup, disk.name)] = disk
       this.#state.vms[keyOfVm(vm)] = vm

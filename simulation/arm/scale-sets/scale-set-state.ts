@@ -18,6 +18,7 @@ export interface ArmScaleSet {
   /** What Azure Monitor reports of this autoscaling: the maximum of each profile. */
   autoscaleSetting?: { readonly enabled: boolean; readonly maxima: readonly number[] }
   readonly zones: readonly string[]
+  zoneOfLastDeletion?: string | null
   /** The field `properties` in ARM's format, without the fields that only Azure can set. */
   properties: ArmFields
   /** Increases with each change of the VM size, the tags or the field `virtualMachineProfile`. */

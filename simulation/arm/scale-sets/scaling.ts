@@ -1,9 +1,30 @@
 import type { InstanceVm } from './instances.js'
+import type { ArmScaleSet } from './scale-set-state.js'
 
 /** Returns the zone of a new instance: the zone with the fewest instances. */
 export function zoneForNew(zones: readonly string[], instances: readonly InstanceVm[]): string | null {
   const count = (zone: string) => instances.filter((vm) => vm.zone === zone).length
   return [...zones].sort((one, other) => count(one) - count(other))[0] ?? null
+}
+
+/**
+ * Like `zoneForNew`, but breaks a tie against a replacement. Microsoft's "Zone balancing in Virtual Machine Scale Sets"
+ * promises only an under-provisioned zone. So this avoids the zones whose instances will go, then the zone that has
+ * just lost one, and then the zones with which a rollout begins and ends.
+ */
+export function unkindZoneForNew(set: ArmScaleSet, instances: readonly InstanceVm[]): string | null {
+  const inZone = (zone: string): InstanceVm[] => instances.filter((vm) => vm.zone === zone)
+  const ranks: ((zone: string) => number)[] = [
+    (zone) => inZone(zone).length,
+    (zone) => inZone(zone).filter(({ instance }) => instance.modelVersion !== set.modelVersion).length,
+    (zone) => Number(zone === set.zoneOfLastDeletion),
+  ]
+  let tied = set.zones
+  for (const rank of ranks) {
+    const lowest = Math.min(...tied.map(rank))
+    tied = tied.filter((zone) => rank(zone) === lowest)
+  }
+  return tied[Math.floor((tied.length - 1) / 2)] ?? null
 }
 
 /**

@@ -93,6 +93,18 @@ describe('scale sets of the simulated ARM API, used with the Azure SDK', () => {
     expect(await instances()).toMatchObject([{ instanceId: '2', protectionPolicy, latestModelApplied: true }])
   })
 
+  it.each([
+    ['the zone that has just lost an instance', 2, ['0'], 2, ['2', '3']],
+    ['the first and the last zone', 3, [], 4, ['1', '2', '3', '2']],
+  ])('breaks a tie against %s', async (_, capacity, deleted, raised, wanted) => {
+    await start({ capacity, zones: ['1', '2', '3'] })
+    for (const id of deleted) await remove(id)
+
+    await scale(raised)
+
+    expect((await instances()).map(({ zones }) => zones?.[0])).toEqual(wanted)
+  })
+
   it('distributes instances evenly over the availability zones', async () => {
     await start({ capacity: 5, zones: ['1', '2'] })
     expect((await instances()).map(({ zones }) => zones?.[0])).toEqual(['1', '2', '1', '2', '1'])
