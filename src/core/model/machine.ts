@@ -69,6 +69,10 @@ export interface GroupFacts {
   readonly bootstrap?: string
   /** True if an autoscaler at the provider must not delete the machine. */
   readonly isProtected?: boolean
+  /** The zones among which the provider chooses for a new machine. Missing if there are fewer than two. */
+  readonly zones?: readonly string[]
+  /** Which of `zones` this machine is in. The label of its Node can hold a fault domain instead. */
+  readonly zone?: string
 }
 
 /** The facts about one role of a host, whose operating system noderoll can reach. */

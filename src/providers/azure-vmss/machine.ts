@@ -1,4 +1,4 @@
-import type { Machine } from '../../core/model/machine.js'
+import type { GroupFacts, Machine } from '../../core/model/machine.js'
 import type { MachineGroup } from '../../ports/machines.js'
 import { affinityGroupsOf } from '../azure/ids.js'
 import { cpuAndMemoryOf, type Size } from '../azure/sizes.js'
@@ -42,8 +42,18 @@ export function toMachine(
       ...(imageVersion === null ? {} : { imageVersion }),
       ...(bootstrap === undefined ? {} : { bootstrap }),
       ...(instance.protectionPolicy?.protectFromScaleIn ? { isProtected: true } : {}),
+      ...zonesOf(instance, scaleSet),
     },
   }
+}
+
+/** Names the zones as the labels of Nodes do, such as `westeurope-1`. */
+function zonesOf(instance: Instance, scaleSet: ScaleSet): Pick<GroupFacts, 'zones' | 'zone'> {
+  const region = scaleSet.location.toLowerCase().replaceAll(' ', '')
+  const named = ({ zones }: Instance | ScaleSet): string[] => (zones ?? []).map((zone) => `${region}-${zone}`).sort()
+  const zones = named(scaleSet)
+  const zone = named(instance).find((one) => zones.includes(one))
+  return zones.length < 2 ? {} : { zones, ...(zone !== undefined && { zone }) }
 }
 
 export function toGroup(scaleSet: ScaleSet): MachineGroup {

@@ -71,6 +71,7 @@ export type ScaleSet = z.output<typeof scaleSetAnswer>
 export const instanceAnswer = z.object({
   ...resource,
   instanceId: z.string(),
+  zones: texts,
   timeCreated: time,
   latestModelApplied: z.boolean().nullish(),
   sku: z.object({ name: z.string() }),
