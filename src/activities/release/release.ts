@@ -8,6 +8,7 @@ import { comparedWith } from '../../core/goals/need.js'
 import { withoutRefused } from '../../core/goals/refused-settings.js'
 import { bootstrapToStore } from '../../core/groups/bootstrap.js'
 import { emptyGroupWarnings, keptModelWarnings } from '../../core/groups/model-changes.js'
+import { zoneLosses } from '../../core/groups/zone-losses.js'
 import { clearMarksChange } from '../../core/marks/marks.js'
 import { backToQuarantineChange } from '../../core/marks/quarantine.js'
 import { isInSight } from '../../core/model/change.js'
@@ -30,6 +31,7 @@ import { defineStep, type Step } from '../run/define-step.js'
 import { normal } from '../run/node-events.js'
 import { updateRecord } from '../run/update-record.js'
 import { releaseStrategies } from '../strategies/once-per-rollout.js'
+import { runningChanges } from '../workloads/changed-facts.js'
 import { lossesSinceMark } from '../workloads/read-losses.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 
@@ -67,6 +69,7 @@ export const release = defineStep<'release', 'needsLease'>(
     const { facts, ended, report } = await look(step, input)
     const groups = facts.machineGroups
     surplus.push(
+      ...runningChanges(facts).flatMap((change) => zoneLosses(change, facts.members)),
       ...emptyGroupWarnings(groups, facts).map(sayFinding),
       ...(input.outcome?.lastError ? keptModelWarnings(groups, facts) : []),
     )

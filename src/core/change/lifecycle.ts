@@ -70,6 +70,10 @@ const LIFECYCLE: { readonly [Field in keyof Required<Change>]: Rules<Change[Fiel
   touched: { ...joined((own, other) => union(own.touched, other.touched)), newRound: stillTouched },
   groups: { ...KEPT, merge: (own, other) => union(own.groups, other.groups) },
   before: { ...KEPT, merge: (own, other) => union(own.before, other.before) },
+  zoneNodes: {
+    ...KEPT,
+    merge: (own, other) => (other.zoneNodes ? { ...other.zoneNodes, ...own.zoneNodes } : own.zoneNodes),
+  },
   touchedAt: joined((own, other) => oldestFirst(own.touchedAt, other.touchedAt).at(-1)),
   baseline: joined((own, other) => oldestFirst(own.baseline, other.baseline).at(0)),
   workloads: {

@@ -1,6 +1,7 @@
 import { hasTraces, isDown, isLeft, reachedBy } from '../cluster/reach.js'
 import type { Goal, GoalFacts, Wanted } from '../goals/goal.js'
 import { isSame } from '../goals/last-change.js'
+import { nodesByZone } from '../groups/zone-losses.js'
 import { type Change, FIRST_STAGE, hasWayBack, newChange, union } from '../model/change.js'
 import { keyOf, keysOf } from '../model/machine-key.js'
 import { isOutOfDate, type Member } from '../model/member.js'
@@ -119,8 +120,14 @@ function withGroups(change: Change, facts: GoalFacts): Change {
   )
   // A spare that an earlier rollout has left is new, too.
   const old = fresh.filter(({ id, group }) => facts.record.value.groups?.[group]?.machines.includes(id) ?? true)
+  const oldIds = new Set(old.map(({ id }) => id))
+  const zoneNodes = {
+    ...change.zoneNodes,
+    ...nodesByZone(facts.members.filter(({ machine }) => oldIds.has(machine.id))),
+  }
   return {
     ...change,
+    ...(Object.keys(zoneNodes).length > 0 && { zoneNodes }),
     groups: union(
       change.groups,
       fresh.map(({ group }) => group),

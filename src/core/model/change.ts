@@ -54,6 +54,8 @@ export interface Change {
   /** Each machine of these groups that is not in `before` was created with the change. */
   readonly groups: readonly string[]
   readonly before: readonly MachineKey[]
+  /** By group and zone: the number of nodes before the change. Versions up to 0.8.0 omit this field. */
+  readonly zoneNodes?: Readonly<Record<string, Readonly<Record<string, number>>>> | undefined
   /** When it has last touched a machine. Versions up to 0.5.0 omit this field, and the next one. */
   readonly touchedAt?: string | undefined
   /** Names one of the record's `baselines`. */

@@ -133,6 +133,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   touched: TEXTS,
   groups: TEXTS,
   before: TEXTS,
+  zoneNodes: z.record(z.string(), z.record(z.string(), z.number())).optional(),
   touchedAt: z.string().optional(),
   baseline: z.string().optional(),
   workloads: z.array(DISTURBED),

@@ -1,0 +1,34 @@
+import type { Change } from '../model/change.js'
+import { isBeingDeleted } from '../model/machine.js'
+import type { Member } from '../model/member.js'
+import { counted } from '../text/lists.js'
+
+/** Counts the nodes in each zone, for the groups with several zones whose machines noderoll replaces. */
+export function nodesByZone(members: readonly Member[]): NonNullable<Change['zoneNodes']> {
+  const groups: Record<string, Record<string, number>> = {}
+  for (const { machine, node } of members) {
+    const { group } = machine
+    if (group?.zones === undefined || group.updatesBy !== 'replace') continue
+    const counts = groups[group.id] ?? Object.fromEntries(group.zones.map((zone) => [zone, 0]))
+    const runsNode = node !== null && machine.power !== 'stopped' && !isBeingDeleted(machine)
+    if (runsNode && group.zone !== undefined) counts[group.zone] = (counts[group.zone] ?? 0) + 1
+    groups[group.id] = counts
+  }
+  return groups
+}
+
+/** Names each zone that has fewer nodes than before the change (VMSS-15). */
+export function zoneLosses({ pool, groups, zoneNodes }: Change, members: readonly Member[]): string[] {
+  const now = nodesByZone(members.filter((member) => member.pool === pool))
+  return groups.flatMap((group) =>
+    Object.entries(now[group] ?? {}).flatMap(([zone, nodes]) => {
+      const before = zoneNodes?.[group]?.[zone]
+      // The change of an older version has no counts. Then only an empty zone stands out.
+      const hasLost = before === undefined ? nodes === 0 : nodes < before
+      if (!hasLost) return []
+      const had = before === undefined ? '' : `, and had ${before} before the change`
+      const fix = 'If its pods need more, raise the capacity: Azure adds instances to the zone with the fewest'
+      return `zone ${zone} of scale set ${group} has ${counted(nodes, 'node')}${had}. ${fix}`
+    }),
+  )
+}

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest'
+import { nodesByZone, zoneLosses } from '../../../../../src/core/groups/zone-losses.js'
+import { newChange } from '../../../../../src/core/model/change.js'
+import type { Member } from '../../../../../src/core/model/member.js'
+import { type Layout, membersOf } from './zone-model.js'
+
+const NOT_JOINED = membersOf(['n', 'n']).map((one, at) => (at === 0 ? { ...one, node: null } : one))
+
+it.each<[string, Layout | undefined, Member[], string[]]>([
+  ['no zone that was empty before', ['oo', 'o', ''], membersOf(['nn', 'n', '']), []],
+  [
+    'a smaller zone',
+    ['oo', 'oo'],
+    membersOf(['nnn', 'n']),
+    ['zone z2 of scale set workers has 1 node, and had 2 before the change'],
+  ],
+  [
+    'a zone whose instance has no Node',
+    ['o', 'o'],
+    NOT_JOINED,
+    ['zone z1 of scale set workers has 0 nodes, and had 1 before the change'],
+  ],
+  [
+    'an empty zone if an older version began the change',
+    undefined,
+    membersOf(['nn', 'n', '']),
+    ['zone z3 of scale set workers has 0 nodes'],
+  ],
+])('VMSS-15 the result names %s', (_, before, members, losses) => {
+  const zoneNodes = before && nodesByZone(membersOf(before))
+  const change = { ...newChange('worker', 'settings', ''), groups: ['workers'], zoneNodes }
+
+  expect(zoneLosses(change, members)).toEqual(
+    losses.map(
+      (loss) => `${loss}. If its pods need more, raise the capacity: Azure adds instances to the zone with the fewest`,
+    ),
+  )
+})
