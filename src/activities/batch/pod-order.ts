@@ -1,4 +1,4 @@
-import { COST_OF_FAILOVER, costOfDrain, getsSpare } from '../../core/choice/room.js'
+import { COST_OF_FAILOVER, costOfDrain, poolsWithSpares } from '../../core/choice/room.js'
 import { openWork, type RolloutFacts } from '../../core/choice/work.js'
 import { START_POSITION } from '../../core/model/batch.js'
 import type { Member } from '../../core/model/member.js'
@@ -38,8 +38,8 @@ async function cheaperNode(
   pods: PodLookup,
 ): Promise<string | undefined> {
   const due = openWork(facts, START_POSITION).outOfDate.map(({ member }) => member)
-  const needsRoom = (one: Member): boolean =>
-    one.pool === due[0]?.pool && one.need.drains && !getsSpare(one, facts.pools)
+  const withSpares = poolsWithSpares(facts)
+  const needsRoom = (one: Member): boolean => one.pool === due[0]?.pool && one.need.drains && !withSpares.has(one.pool)
   const names = due.filter(needsRoom).flatMap(({ node }) => node?.name ?? [])
   if (names.length < 2) return undefined
   const tryDrain = await drainTrials(step, spec, pods, new WorkloadReader(step))

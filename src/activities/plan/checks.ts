@@ -37,6 +37,7 @@ import { preflightInPlan } from './preflight-in-plan.js'
 import { selfHostingRefusals } from './self-hosting-in-plan.js'
 import { strandedInPlan } from './stranded-in-plan.js'
 import { autoscalerRefusals, autoscalerWarnings } from './strategies/check-autoscalers.js'
+import { emptyZoneRefusals, emptyZoneWarnings } from './strategies/check-empty-zones.js'
 import { hostRefusals } from './strategies/host-refusals.js'
 import { zoneRefusals } from './strategies/zone-refusals.js'
 
@@ -75,6 +76,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('start', hostRefusals),
   at('start', autoscalerRefusals),
   at('start', zoneRefusals),
+  at('start', emptyZoneRefusals),
 
   at('plan', ({ spec }) => (spec.rollout ? [] : [ONLY_STORED])),
   at('plan', ({ reservedPools }) => reservedPools),
@@ -104,6 +106,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', lockOutWarnings),
   at('plan', dataWarnings),
   at('plan', autoscalerWarnings),
+  at('plan', emptyZoneWarnings),
   at('plan', startFirstWarnings),
   at('plan', budgetsInPlan),
   at('plan', ({ workloads }) => workloads.unchecked),

@@ -1,7 +1,7 @@
 import { type PoolCapacity, poolCapacities } from '../../core/capacity/pool-capacity.js'
 import type { Resize } from '../../core/capacity/resize.js'
 import { shortageFindings, undoShortageWarnings } from '../../core/capacity/shortage.js'
-import { getsSpare } from '../../core/choice/room.js'
+import { poolsWithSpares } from '../../core/choice/room.js'
 import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { asReturned, asWorking } from '../../core/drain/ties.js'
@@ -88,7 +88,7 @@ export async function readImpact(
     existingDaemonSets(step, disturbed),
     missingPermissions(step, spec, disturbed),
   ])
-  const drains = plannedDrains(facts.pools, members, resizes)
+  const drains = plannedDrains(poolsWithSpares(facts), members, resizes)
   const exposed = exposedWorkloads({ pods, drains })
   const budgets = drains.size > 0 ? await readBudgets() : []
   const { nodes } = facts
@@ -133,7 +133,7 @@ export async function readImpact(
 }
 
 function plannedDrains(
-  pools: RolloutFacts['pools'],
+  withSpares: ReadonlySet<string>,
   members: readonly Member[],
   resizes: readonly Resize[],
 ): Map<string, PlannedDrain> {
@@ -143,7 +143,8 @@ function plannedDrains(
     const { node, machine, need } = member
     if (node === null || !need.drains) continue
     const newSizes = new Map(sizes.get(node.name)?.map((size) => [size.offering, size]))
-    drains.set(node.name, { hasSpare: getsSpare(member, pools), erasesDisk: isErased(need), size: machine, newSizes })
+    const hasSpare = withSpares.has(member.pool)
+    drains.set(node.name, { hasSpare, erasesDisk: isErased(need), size: machine, newSizes })
   }
   return drains
 }

@@ -2,9 +2,8 @@
 
 import { type Comebacks, surelyMoves } from '../drain/comeback.js'
 import type { Urgency } from '../drain/urgency.js'
-import type { Member } from '../model/member.js'
-import type { EffectivePool } from '../pools/settings.js'
-import { isToDelete } from '../strategies/rules.js'
+import type { Fleet } from '../pools/budget.js'
+import { rulesOfPool } from '../strategies/rules.js'
 
 /** A blocked drain changes nothing, so it is worse than the outage of all pods that a node can have. */
 const COSTS: Readonly<Record<Urgency, number>> = { budget: 1_000, lastPod: 1, none: 0 }
@@ -22,8 +21,8 @@ export function mayDrainTogether({ unsure, byUid }: Comebacks): boolean {
   return unsure.every(({ uid }) => byUid.get(uid)?.urgency === 'none')
 }
 
-/** True if noderoll adds a node before it drains this one. */
-export function getsSpare({ need, pool }: Member, pools: readonly EffectivePool[]): boolean {
-  const surge = pools.find(({ name }) => name === pool)?.limits?.maxSurge
-  return isToDelete({ ...need, how: 'roll' }) && !(surge && 'count' in surge && surge.count === 0)
+/** Returns the pools in which noderoll adds a node before it drains one. */
+export function poolsWithSpares(fleet: Fleet): Set<string> {
+  const names = fleet.pools.map(({ name }) => name)
+  return new Set(names.filter((name) => rulesOfPool(fleet.members, name).addsSpares?.(fleet, name)))
 }

@@ -1,5 +1,6 @@
 import { inRollOrder, type PodOrder } from '../cluster/order.js'
 import { cannotLoseANode } from '../cluster/quorum.js'
+import { yieldingToEmptyZones } from '../groups/zone-spread.js'
 import { inRoleOrder } from '../hosts/role-order.js'
 import { withoutEarlyReturns, withSharedNode } from '../hosts/shared-node.js'
 import { isSilentWorker } from '../hosts/silent-worker.js'
@@ -57,7 +58,7 @@ export function openWork(facts: RolloutFacts, position: Position) {
   const silent: string[] = []
   const running = new Set(facts.running?.map(({ machineId }) => machineId))
   const poolOrder = facts.pools.map((pool) => pool.name)
-  const goLast = [...facts.goLast, ...yieldingToBroken(facts)]
+  const goLast = [...facts.goLast, ...yieldingToBroken(facts), ...yieldingToEmptyZones(facts)]
   for (const member of inRollOrder(facts.members, poolOrder, goLast, facts.zones, facts.byPods)) {
     if (running.has(member.machine.id)) continue
     const skip = (why: string) => skipped.push({ name: nameOf(member), pool: member.pool, why })

@@ -7,6 +7,7 @@ import type { StrategyName } from '../model/machine.js'
 import { type Member, nameOf } from '../model/member.js'
 import type { Job } from '../model/spec.js'
 import { minorOf } from '../model/version.js'
+import { rulesOfPool } from '../strategies/rules.js'
 import { bounded } from '../text/lists.js'
 import { mergedValues, reasonsOf, valuesOf } from './values.js'
 
@@ -27,15 +28,15 @@ const KINDS: Readonly<Record<StrategyName, ActionKind>> = {
 
 /** Describes what the planned groups do to their machines. */
 export function describeChange(
-  { members, pools }: Pick<RolloutFacts, 'members' | 'pools'>,
+  facts: Pick<RolloutFacts, 'members' | 'pools' | 'groups'>,
   groups: readonly PlanGroup[],
   job: Job = {},
 ): ChangeDescription {
+  const { members, pools } = facts
   const works = groups.flatMap((group) => group.works)
   const ofPool = (pool: string, own: readonly PlanGroup[]): PoolAction[] => {
     const effective = pools.find(({ name }) => name === pool)
-    const surge = effective?.limits?.maxSurge
-    const hasNoSpares = surge !== undefined && Object.values(surge).includes(0)
+    const hasNoSpares = rulesOfPool(members, pool).addsSpares?.(facts, pool) === false
     return byKind(own.flatMap((group) => group.works)).map(([kind, alike]) => {
       const limits = own.filter((group) => group.works.some((work) => kindOf(work) === kind))
       return {

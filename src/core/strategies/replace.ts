@@ -6,6 +6,7 @@ import { type NodeRecovery, type RecoveryOptions, sayUnreadable } from '../safet
 import { nextReplacements } from './replace/next-replacements.js'
 import { isInService, isOld, mustWaitForSpare, replacePoolNow } from './replace/replace-pool.js'
 import { poolProblems } from './replace/surge-bounds.js'
+import { sayLoweredSurge } from './replace/zone-bounds.js'
 import type { StrategyRules } from './strategy.js'
 
 /** Adds a new machine from the model of the group, and deletes the old machine. */
@@ -21,9 +22,10 @@ export const replace: StrategyRules = {
   recoveryOf,
   poolProblems,
   limitOf: (fleet, position, pool) => {
-    const { surge, unavailable } = replacePoolNow(fleet, position, pool).bounds
-    return { count: Math.max(1, surge + unavailable), clamped: null }
+    const { bounds } = replacePoolNow(fleet, position, pool)
+    return { count: Math.max(1, bounds.surge + bounds.unavailable), clamped: sayLoweredSurge(bounds) }
   },
+  addsSpares: (fleet, pool) => replacePoolNow(fleet, START_POSITION, pool).bounds.surge > 0,
   choose: (candidates, fleet, position) => {
     const [first] = candidates
     if (first === undefined) return []
@@ -40,7 +42,8 @@ export const replace: StrategyRules = {
   whyNone: (next, fleet, position) => {
     const { bounds, members } = replacePoolNow(fleet, position, next.pool)
     const ready = members.filter(isInService).length
-    const limits = `maxSurge is ${bounds.surge} and maxUnavailable is ${bounds.unavailable}`
+    const forZones = bounds.askedSurge === undefined ? '' : ' (lowered to keep a node in each zone)'
+    const limits = `maxSurge is ${bounds.surge}${forZones} and maxUnavailable is ${bounds.unavailable}`
     return `the limits of pool ${next.pool} do not allow noderoll to replace ${nameOf(next)} yet: ${ready} of ${bounds.wanted} nodes are in service, ${limits}`
   },
   // Checks that enough new nodes are Ready (VMSS-03).

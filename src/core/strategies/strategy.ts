@@ -44,6 +44,8 @@ export interface StrategyRules {
   poolProblems(pool: EffectivePool, members: readonly Member[]): Problem[]
   /** Returns how many nodes of a pool may be rolled at the same time. */
   limitOf(fleet: Fleet, position: Position, pool: string): Clamp
+  /** True if the pool gets a new node before a drain. Missing if the strategy never adds machines. */
+  addsSpares?(fleet: Fleet, pool: string): boolean
   /**
    * Chooses the nodes of a pool that go out of service next. `candidates` are in the order of the rollout. `limit` is the
    * result of `limitOf`.

@@ -57,7 +57,9 @@ describeRollout('a replacement of machines with volumes', { keepsWorker: true },
     await attach('regional', first, [await zoneOf(first), await zoneOf(second)])
     await bed.startWorker()
 
-    const plan = await bed.endOf(await bed.startType('planRollout', azure.spec({ pools: { worker: {} } })))
+    const plan = await bed.endOf(
+      await bed.startType('planRollout', azure.spec({ pools: { worker: { maxUnavailable: 1 } } })),
+    )
 
     expect(plan).toMatchObject({ kind: 'completed', result: { refusals: [], nodeCount: 5 } })
   })

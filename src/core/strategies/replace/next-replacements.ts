@@ -8,7 +8,9 @@ export function nextReplacements(pool: ReplacePool): Required<Chosen>[] {
   const { members, old, running, bounds } = pool
   const inService = members.filter(isInService)
   // Surplus nodes that already exist are spares too, even if there are more of them than `maxSurge` allows.
-  const spares = Math.max(bounds.surge, inService.length - bounds.wanted)
+  // But they may be in another group, so they must not raise a surge that the zones have lowered.
+  const surplus = bounds.askedSurge === undefined ? inService.length - bounds.wanted : 0
+  const spares = Math.max(bounds.surge, surplus)
   const free = Math.min(spares + bounds.unavailable, LARGEST_BATCH) - running.length
 
   // Replace broken nodes first, because this takes no working node out of service. The limits still apply to broken

@@ -8,6 +8,7 @@ import type { Fleet, TooMany } from '../../pools/budget.js'
 import { whyUnfitForPods } from '../../safety/fit-for-pods.js'
 import { sayNames } from '../../text/lists.js'
 import { type SurgeBounds, surgeBounds } from './surge-bounds.js'
+import { withinZones } from './zone-bounds.js'
 
 /** An old machine that noderoll is replacing. If `surge` is true, noderoll adds a machine before the drain. */
 export type Replacing = Pick<RunningNode, 'machineId' | 'surge'>
@@ -25,18 +26,15 @@ export interface ReplacePool {
 }
 
 /** Returns the state of the pool `name`. `group` is a group of this pool that may have no machines now. */
-export function replacePoolNow(
-  { pools, members: all, groups = {}, running = [] }: Fleet,
-  position: Position,
-  name: string,
-  group?: string,
-): ReplacePool {
+export function replacePoolNow(fleet: Fleet, position: Position, name: string, group?: string): ReplacePool {
+  const { pools, members: all, groups = {}, running = [] } = fleet
   const members = all.filter(({ pool }) => pool === name)
   const isOurs = (id: string) => id === group || members.some(({ machine }) => machine.group?.id === id)
   const recorded = Object.entries(groups).flatMap(([id, { wanted }]) => (isOurs(id) ? [wanted] : []))
   const others = members.filter(({ machine }) => machine.group === undefined || groups[machine.group.id] === undefined)
   const wanted = recorded.reduce((sum, count) => sum + count, others.length)
-  const bounds = surgeBounds(pools.find((pool) => pool.name === name) ?? { name }, wanted, position)
+  const asked = surgeBounds(pools.find((pool) => pool.name === name) ?? { name }, wanted, position)
+  const bounds = withinZones(asked, fleet, position, name)
 
   const idle = members.filter(({ machine }) => !running.some(({ machineId }) => machineId === machine.id))
   const quarantined = idle.filter(({ node }) => node?.marks.quarantine)

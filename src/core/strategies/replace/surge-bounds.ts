@@ -11,6 +11,8 @@ export interface SurgeBounds {
   readonly wanted: number
   /** How many machines noderoll may add at the same time. */
   readonly surge: number
+  /** Set if the limits allow a larger surge than the zones do. */
+  readonly askedSurge?: number
   /** How many nodes noderoll may take out of service before their replacements are Ready. */
   readonly unavailable: number
 }

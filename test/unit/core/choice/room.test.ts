@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { getsSpare } from '../../../../src/core/choice/room.js'
+import { poolsWithSpares } from '../../../../src/core/choice/room.js'
 import type { PoolLimits } from '../../../../src/core/model/pool.js'
 import { aPool, aWorker, inGroup, OLD_IMAGE } from '../../../support/builders.js'
 
@@ -14,5 +14,5 @@ it.each<[string, boolean, PoolLimits | undefined, boolean]>([
   const member = aWorker('w-1', { machine: isReplaced ? { group: inGroup({ behind: [OLD_IMAGE] }) } : {} })
   const pools = [aPool('other', { limits: { maxSurge: { count: 0 } } }), aPool('worker', limits && { limits })]
 
-  expect(getsSpare(member, pools)).toBe(gets)
+  expect(poolsWithSpares({ members: [member], pools }).has('worker')).toBe(gets)
 })
