@@ -2,6 +2,7 @@ import { parse, stringify } from 'yaml'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { parseStrictRollout } from '../../client/strict-spec.js'
 import { USUAL_LIMIT } from '../../core/choice/slow-start.js'
+import { emptyZones, safeSurge, spreadsOfMachines, zonesBeyondLimits } from '../../core/groups/zone-spread.js'
 import { settingsOfToday } from '../../core/pools/settings.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { printableLine } from '../../core/text/printable.js'
@@ -70,7 +71,7 @@ function poolLines(pool: SurveyedPool): string[] {
     ...(select.kind === 'labels' ? fields({ select: { labels: select.labels } }) : []),
     ...(select.kind === 'machines' ? fields({ select: { machines: select.names } }) : []),
     ...settingLines(pool),
-    ...(type === 'worker' ? [paceLine(pool)] : []),
+    ...(type === 'worker' ? paceLines(pool) : []),
   ]
   const lines = [`${stringify(name, YAML).trim()}:`, ...indented(body)]
   const names = machines.map((machine) => machine.name)
@@ -103,10 +104,22 @@ function settingLines({ machines }: SurveyedPool): string[] {
   ]
 }
 
-function paceLine({ machines }: SurveyedPool): string {
-  return machines.some(({ group }) => group?.updatesBy === 'replace')
-    ? `maxSurge: ${USUAL_LIMIT}  # most new machines at the same time; at least 1`
-    : `maxUnavailable: ${USUAL_LIMIT}  # most nodes at the same time; at least 1`
+function paceLines({ machines }: SurveyedPool): string[] {
+  const replaced = machines.filter(({ group }) => group?.updatesBy === 'replace')
+  if (replaced.length === 0) return [`maxUnavailable: ${USUAL_LIMIT}  # most nodes at the same time; at least 1`]
+  const spreads = spreadsOfMachines(machines, replaced)
+  if (safeSurge(spreads, 1) > 0) return [`maxSurge: ${USUAL_LIMIT}  # most new machines at the same time; at least 1`]
+  const tooSmall = spreads.filter((spread) => zonesBeyondLimits(spread).length > 0)
+  return [
+    ...comments(
+      tooSmall.map(
+        (spread) =>
+          `Before a replacement, raise the capacity of ${spread.group} to ${spread.wanted + emptyZones(spread).length}, so that each zone has an instance.`,
+      ),
+    ),
+    ...explained({ maxSurge: 0 }, 'delete first, because a spare could leave a zone without a node'),
+    ...explained({ maxUnavailable: 1 }, 'most nodes at the same time'),
+  ]
 }
 
 function drainLines(mayStartFirst: boolean): string[] {

@@ -20,6 +20,8 @@ export interface WorkloadOptions {
   readonly priorityClass?: string
   /** If true, each pod of the workload must run on a different node. */
   readonly apart?: boolean
+  /** The topology key for `apart`. Only the real scheduler reads it. */
+  readonly apartBy?: string
   /** If false, do not wait until the pods are ready. They may stay pending. */
   readonly untilReady?: boolean
 }
@@ -89,9 +91,9 @@ export async function addBarePod(api: KubeApi, name: string, node: string): Prom
 
 function podSpec(
   app: string,
-  { on, graceSeconds = 0, tolerations = [], preferred, priorityClass, apart = false }: WorkloadOptions,
+  { on, graceSeconds = 0, tolerations = [], preferred, priorityClass, apart = false, apartBy }: WorkloadOptions,
 ) {
-  const others = { labelSelector: { matchLabels: { app } }, topologyKey: 'kubernetes.io/hostname' }
+  const others = { labelSelector: { matchLabels: { app } }, topologyKey: apartBy ?? 'kubernetes.io/hostname' }
   const preference = {
     matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: [preferred] }],
   }
