@@ -44,4 +44,6 @@ export const CHANGED_AFTER: Partial<Record<Release, Differences>> = {
   },
   // A single pod is either down, or its budget blocks the drain. Other findings say so. The other codes are new.
   '1b2718d7': { codes: ['podWithoutRoom', 'alreadyCordoned', 'alreadyUnavailable'] },
+  // The surge is lowered, so that each zone keeps a node.
+  '7b956485': { questions: [/^azure-vmss, changed: (several at once|zones together.*|stages|limit)$/] },
 }
