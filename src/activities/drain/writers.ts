@@ -19,12 +19,12 @@ const STOPPING: RemovalAnswer = { kind: 'stopping' }
 export class Writers {
   readonly warnings = new Set<string>()
   readonly #context: DrainContext
-  readonly #isTied: (pod: PodRecord) => boolean
+  readonly #suitsOnlyItsNode: (pod: PodRecord) => boolean
   readonly #stopped = new Set<string>()
 
-  constructor(context: DrainContext, isTied: (pod: PodRecord) => boolean) {
+  constructor(context: DrainContext, suitsOnlyItsNode: (pod: PodRecord) => boolean) {
     this.#context = context
-    this.#isTied = isTied
+    this.#suitsOnlyItsNode = suitsOnlyItsNode
   }
 
   async stopOrEvict(pod: PodRecord): Promise<RemovalAnswer> {
@@ -78,7 +78,7 @@ export class Writers {
   }
 
   async #warnOfOverlap(pod: PodRecord, way: WayToMove): Promise<void> {
-    if (way.kind !== 'evict' || way.overlap === undefined || !mayMeetSuccessor(pod, this.#isTied(pod))) return
+    if (way.kind !== 'evict' || way.overlap === undefined || !mayMeetSuccessor(pod, this.#suitsOnlyItsNode(pod))) return
     const { step, node } = this.#context
     const finding = twoWriters(pod, way.overlap)
     this.warnings.add(sayFinding(finding))

@@ -103,7 +103,7 @@ export async function readImpact(
   const services = mayCutOffBalancers(drained, spec.drain) ? await readExternalServices(step, null) : []
   const returning = new Set(works.filter((work) => !takesDown(work)).map(({ member }) => member.node?.name))
   const trial = await withPauses(step.attempt, tryDrains(read))
-  const writers = await writersInPlan(step, { ...read, obstacles }, trial)
+  const writers = await writersInPlan(step, { ...read, obstacles })
   const placed = pods.filter(({ nodeName }) => nodeName !== null)
   const worked = new Set(works.map(({ member }) => member.node?.name))
   const afterwards = nodes.map((node) => (worked.has(node.name) ? asWorking(node) : asReturned(node)))

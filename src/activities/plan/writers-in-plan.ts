@@ -1,10 +1,10 @@
 import { budgetsNear } from '../../core/drain/budget-index.js'
 import { startsFirst } from '../../core/drain/start-first.js'
+import { asWorking, tiedPods } from '../../core/drain/ties.js'
 import { mayMeetSuccessor, type Overlap, twoWriters } from '../../core/drain/two-writers.js'
 import { mayStopFirst, type WayToMove, wayToMove } from '../../core/drain/way-to-move.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { type ImpactFacts, isEvicted } from '../../core/forecast/impact-facts.js'
-import type { DrainTrial } from '../../core/forecast/trial.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { sayNames } from '../../core/text/lists.js'
@@ -23,7 +23,7 @@ export interface PlannedWriters {
 }
 
 /** Finds out how the planned drains move the only writers of volumes. Changes nothing. */
-export async function writersInPlan(step: Step, facts: ImpactFacts, trial: DrainTrial): Promise<PlannedWriters> {
+export async function writersInPlan(step: Step, facts: ImpactFacts): Promise<PlannedWriters> {
   const reader = new WorkloadReader(step)
   const nodes = new Map(facts.nodes.map((node) => [node.name, node]))
   const writers = facts.pods.filter((pod) => mayStopFirst(pod) && isEvicted(pod, facts))
@@ -36,10 +36,15 @@ export async function writersInPlan(step: Step, facts: ImpactFacts, trial: Drain
 
   const stopped = new Set(moves.flatMap(({ id, way }) => (way.kind === 'stopFirst' ? id : [])))
   const ofWorkers = stopped.size > 0 ? await overlapOfWorkers(step) : undefined
-  const tied = new Set(trial.tied.flatMap(({ uid }) => (trial.guessed.has(uid) ? [] : uid)))
+  const tied = new Set(
+    tiedPods(
+      moves.map(({ pod }) => pod),
+      facts.nodes.map(asWorking),
+    ),
+  )
   const warnings = moves.flatMap(({ id, pod, way }) => {
     const overlap = way.kind === 'evict' ? way.overlap : stopped.has(id) && ofWorkers
-    return overlap && mayMeetSuccessor(pod, tied.has(pod.uid)) ? twoWriters(pod, overlap) : []
+    return overlap && mayMeetSuccessor(pod, tied.has(pod)) ? twoWriters(pod, overlap) : []
   })
   return { stopped, warnings }
 

@@ -24,9 +24,9 @@ export interface Overlap {
   readonly detail?: string
 }
 
-/** A pod that only its own node can run gets no successor during the cordon. */
-export function mayMeetSuccessor(pod: PodRecord, isTied: boolean): boolean {
-  return !isTied || toleratesCordon(pod)
+/** A pod that suits no other node gets no successor during the cordon. A lack of room does not count: it can end. */
+export function mayMeetSuccessor(pod: PodRecord, suitsOnlyItsNode: boolean): boolean {
+  return !suitsOnlyItsNode || toleratesCordon(pod)
 }
 
 /** The plan and the drain say the same sentence, so a rollout shows it once. */

@@ -157,11 +157,10 @@ it('warns of two writers also if the new pod may lack room', async () => {
       { name: 'wiki', on: ['w-1'], volume: 'ReadWriteMany' },
       { name: 'web', on: ['w-2'] },
     ],
-    spec: { nodes: ['w-1'] },
+    spec: { nodes: ['w-1'], drain: { gracePeriod: '10s' } },
   })
 
-  const warned = { remedy: expect.stringContaining('still stopping') }
-  expect(end?.plan?.findings?.filter(({ code }) => code === 'workloadDown')).toMatchObject([warned, warned])
+  expect(end?.plan?.findings?.filter(({ code }) => code === 'twoWriters')).toHaveLength(2)
 })
 
 describe('an undo', () => {
