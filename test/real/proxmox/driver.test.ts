@@ -93,7 +93,6 @@ it.each([
   ['only 4 CPUs', '', '6cpu-2gib'],
   ['more memory', '', '2cpu-9gib'],
   ['2 sockets', "vm.config.update(sockets='2')", '3cpu-2gib'],
-  ['balloon', "vm.config.update(balloon='2048')", '2cpu-1gib'],
   ['NUMA', "vm.config.update(numa0='cpus=0-1,memory=2048')", '2cpu-4gib'],
 ])('refuses a size in the plan: %s', async (why, python, offering) => {
   await pve.vmAfter(python)

@@ -35,6 +35,12 @@ class Proxmox(FakePve):
         config = json.loads((await super()._config_get(request)).text)['data']
         return ok(config if request.query.get('current') == '1' else {**config, **self._vm(request).pending})
 
+    async def _apply_config(self, vm, user, p):
+        new = {**vm.config, **vm.pending, **p}
+        if int(new.get('balloon', 0)) > int(str(new['memory']).removeprefix('current=')):
+            raise PveError(500, 'balloon value too large (must be smaller than assigned memory)')
+        return await super()._apply_config(vm, user, p)
+
     async def _do_start(self, vm, user, p):
         if int(vm.config['memory']) <= self.free_mib:
             return await super()._do_start(vm, user, p)
