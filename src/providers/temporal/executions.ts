@@ -1,4 +1,4 @@
-import { createRequire } from 'node:module'
+import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { Connection } from '@temporalio/client'
 import type { NativeConnection } from '@temporalio/worker'
@@ -171,7 +171,9 @@ function runningIdentities(pollers: readonly Poller[]): string[] {
 
 /** The identity of a worker. It contains the pod and node, so that a rollout can find the nodes that run noderoll. */
 export function workerIdentity(place: PodPlace | null): string {
-  const { version } = createRequire(import.meta.url)('../../../package.json') as { version: string }
+  const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
+    version: string
+  }
   const process_ = `${process.pid}@${hostname()} version=${version}`
   return place === null ? process_ : `${process_} pod=${place.namespace}/${place.pod} node=${place.node}`
 }
