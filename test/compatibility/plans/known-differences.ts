@@ -43,7 +43,16 @@ export const CHANGED_AFTER: Partial<Record<Release, Differences>> = {
         : value,
   },
   // A single pod is either down, or its budget blocks the drain. Other findings say so. The other codes are new.
-  '1b2718d7': { codes: ['podWithoutRoom', 'alreadyCordoned', 'alreadyUnavailable'] },
-  // The surge is lowered, so that each zone keeps a node.
-  '7b956485': { questions: [/^azure-vmss, changed: (several at once|zones together.*|stages|limit)$/] },
+  '1b2718d7': {
+    codes: ['podWithoutRoom', 'alreadyCordoned', 'alreadyUnavailable'],
+    // These rollouts were recorded with four instances in three zones, which noderoll now refuses.
+    questions: [/^azure-vmss: \{/],
+  },
+  '7b956485': {
+    // The surge is lowered, so that each zone keeps a node.
+    questions: [/^azure-vmss, changed: (several at once|zones together.*|stages|limit)$/],
+    // The result names each zone that has fewer nodes.
+    comparable: (key, value) =>
+      key === 'warnings' && Array.isArray(value) ? value.filter((one) => !/^zone \S+ of scale set/.test(one)) : value,
+  },
 }

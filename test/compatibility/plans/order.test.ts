@@ -23,7 +23,9 @@ describeRollout('rollouts change the same machines in the same order as the rele
 
   it.each(CASES)('%s', async (name, control, oddities, jobs) => {
     const dice = new Dice(`${name}/order`)
-    const platform = await PLATFORMS[name](bed, dice, { control, worker: 4, batch: 0 })
+    // With fewer instances, a spare could leave a zone empty.
+    const worker = name === 'azure-vmss' ? 7 : 4
+    const platform = await PLATFORMS[name](bed, dice, { control, worker, batch: 0 })
     const nodes = dice.shuffle(platform.workers)
     for (const [at, oddity] of oddities.entries()) await ODDITIES[oddity](bed, nodes[at] ?? '', platform)
     await answers.startWorker()
