@@ -93,6 +93,23 @@ describeRollout('the replacement of a scale set with several zones', { keepsWork
     expect([outcomeOf(end), spread()], sayEnd(end)).toEqual(['done', [1, 1, 1]])
   })
 
+  it('VMSS-15 a retry fills the zone in which Azure had no capacity', async () => {
+    await start(2, ['1', '2'])
+    await runWorkload(bed.kube.api, 'Deployment', 'app', { on: { [ZONE]: 'southcentralus-1' } })
+    useNewImage(azure)
+    const error = { code: 'ZonalAllocationFailed', message: 'no capacity' }
+    azure.arm.faults.add({ call: 'updateScaleSet', count: null, effect: { kind: 'operationFails', error } })
+    const spec = { pools: { worker: { maxSurge: 0, maxUnavailable: 1 } } }
+    const failed = [await azure.roll(spec), await azure.roll(spec)]
+    azure.arm.faults.clear()
+
+    const end = await azure.roll(spec)
+
+    expect(failed.map(outcomeOf)).toEqual(['CapacityUnavailable', 'CapacityUnavailable'])
+    expect([outcomeOf(end), spread(), azure.capacity()], sayEnd(end)).toEqual(['done', [1, 1, 0], 2])
+    expect(await serving(bed.kube.api, 'app')).toHaveLength(1)
+  })
+
   it('VMSS-15 does not take fault domains for zones', async () => {
     await start(3, [])
     useNewImage(azure)

@@ -1,13 +1,16 @@
+import { failure } from '../../../api/failures.js'
 import { reachedBy } from '../../../core/cluster/reach.js'
 import type { Member } from '../../../core/model/member.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
+import { neverCreated } from '../../../core/strategies/replace/never-created.js'
 import { needsVerification, surplusMachines } from '../../../core/strategies/replace/spares-to-verify.js'
 import { portErrorKind } from '../../../ports/errors.js'
 import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
+import { mayHoldData } from '../../data/data-loss.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
 import { timeLimit, waitFor } from '../../run/wait.js'
 import { runningChanges } from '../../workloads/changed-facts.js'
-import { adjustGroup } from './adjust-group.js'
+import { adjustGroup, removeUnused } from './adjust-group.js'
 
 /** An earlier rollout may have deleted a machine, and ended before its replacement was there. */
 export const completeGroups = defineStep<'completeGroups', 'needsLease'>(
@@ -16,6 +19,7 @@ export const completeGroups = defineStep<'completeGroups', 'needsLease'>(
     const seconds = spec.limits.machineSeconds + spec.limits.verifySeconds
     /** An autoscaler may always have a machine that boots. So noderoll waits only for those that it sees first. */
     let awaited: ReadonlySet<string> | null = null
+    const renewal = { hasRemoved: false }
     await waitFor<true>(step.attempt, {
       leastSeconds: 1,
       partlyWatched: true,
@@ -25,6 +29,8 @@ export const completeGroups = defineStep<'completeGroups', 'needsLease'>(
         const facts = await readFacts(step, spec.pools, 'now', 'recent')
         const short = awaited === null ? await whyShort(step, facts) : []
         if (short.length > 0) return { why: short }
+        const renewing = awaited === null ? await whyRenewing(step, facts, renewal) : []
+        if (renewing.length > 0) return { why: renewing }
         const missing = notJoined(facts).filter(({ id }) => awaited?.has(id) ?? true)
         awaited ??= new Set(missing.map(({ id }) => id))
         return missing.length === 0 ? { done: true } : { why: missing.map(({ why }) => why) }
@@ -46,6 +52,27 @@ async function whyShort(step: LeaseStep, facts: ClusterFacts): Promise<string[]>
       return whyShort(step, await readFacts(step, step.spec?.pools ?? [], 'now', 'recent'))
   }
   return []
+}
+
+/** Deletes the machines that never ran, so that `whyShort` asks for others. Throws if those get no capacity either. */
+async function whyRenewing(step: LeaseStep, facts: ClusterFacts, renewal: { hasRemoved: boolean }): Promise<string[]> {
+  const failed = runningChanges(facts).flatMap((change) => neverCreated(change, facts.members, facts.record.value))
+  const why: string[] = []
+  for (const member of failed) {
+    const { id, name, group, failure: cause } = member.machine
+    if (group === undefined || (await mayHoldData(step, member))) continue
+    if (renewal.hasRemoved)
+      throw failure('CapacityUnavailable', `the provider has no capacity for ${name}: ${cause?.why}`)
+    // The size of the group must be stored before a deletion lowers it.
+    if (facts.record.value.groups?.[group.id] === undefined) {
+      await adjustGroup(step, group.id, [], 0)
+      return [`noderoll stores the size of ${group.id}`]
+    }
+    await removeUnused(step, group.id, id)
+    why.push(`noderoll replaces ${name}, for which the provider had no capacity`)
+  }
+  renewal.hasRemoved ||= why.length > 0
+  return why
 }
 
 /** The final cleanup deletes a spare that has not joined. */
