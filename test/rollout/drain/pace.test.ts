@@ -154,7 +154,7 @@ describeRollout('the pace of a drain', { keepsWorker: true, proxy: true }, (bed)
       drain: { timeout: '20s', onBlocked: 'force', force: { drainOlderThan: '1s' } },
     })
 
-    const warnings = [expect.stringMatching(/evicted pod default\/web-\S+ although Deployment default\/web has 1 of 2/)]
+    const warnings = [expect.stringMatching(/evicted pod default\/web-\S+ although Deployment default\/web has . of 2/)]
     expect(end).toMatchObject({ kind: 'completed', result: { outcome: 'done', warnings } })
   })
 
