@@ -47,7 +47,7 @@ export class Evictor {
     this.#context = context
     this.#pods = pods
     this.#order = input.policy.order
-    this.#writers = new Writers(context, pods.last.suitsOnlyItsNode)
+    this.#writers = new Writers(context)
     this.#requests = evictions(step, input.policy, (pod) => this.#writers.stopOrEvict(pod), wake)
     this.#forced = forcedDeletion(step, input.policy, this.#writers)
     this.#guards = {

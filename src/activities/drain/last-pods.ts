@@ -60,11 +60,6 @@ export class LastPods {
 
   readonly isTied = ({ uid }: PodRecord): boolean => this.#found.byUid.get(uid)?.kind === 'onlyHere'
 
-  readonly suitsOnlyItsNode = ({ uid }: PodRecord): boolean => {
-    const comeback = this.#found.byUid.get(uid)
-    return comeback?.kind === 'onlyHere' && comeback.lacks === 'node'
-  }
-
   readonly goesLast = (pod: PodRecord): boolean =>
     this.isTied(pod) && !this.#freed.has(pod.uid) && this.#context.owner.mayWait?.(pod) !== false
 

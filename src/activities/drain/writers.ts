@@ -1,5 +1,5 @@
 import { isDetached } from '../../core/drain/detached.js'
-import { mayMeetSuccessor, type Overlap, twoWriters } from '../../core/drain/two-writers.js'
+import { type Overlap, twoWriters } from '../../core/drain/two-writers.js'
 import { type MoveFacts, mayStopFirst, type WayToMove, wayToMove } from '../../core/drain/way-to-move.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/model/pods.js'
@@ -19,12 +19,10 @@ const STOPPING: RemovalAnswer = { kind: 'stopping' }
 export class Writers {
   readonly warnings = new Set<string>()
   readonly #context: DrainContext
-  readonly #suitsOnlyItsNode: (pod: PodRecord) => boolean
   readonly #stopped = new Set<string>()
 
-  constructor(context: DrainContext, suitsOnlyItsNode: (pod: PodRecord) => boolean) {
+  constructor(context: DrainContext) {
     this.#context = context
-    this.#suitsOnlyItsNode = suitsOnlyItsNode
   }
 
   async stopOrEvict(pod: PodRecord): Promise<RemovalAnswer> {
@@ -78,7 +76,7 @@ export class Writers {
   }
 
   async #warnOfOverlap(pod: PodRecord, way: WayToMove): Promise<void> {
-    if (way.kind !== 'evict' || way.overlap === undefined || !mayMeetSuccessor(pod, this.#suitsOnlyItsNode(pod))) return
+    if (way.kind !== 'evict' || way.overlap === undefined) return
     const { step, node } = this.#context
     const finding = twoWriters(pod, way.overlap)
     this.warnings.add(sayFinding(finding))

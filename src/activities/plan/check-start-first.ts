@@ -8,7 +8,7 @@ import { withSummary } from '../../core/findings/summaries.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { podName } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
-import { isServing } from '../../core/workloads/workload.js'
+import { isFinished, isServing } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { BIND_THE_ROLE, deploymentOf, whyEvictedFirst } from '../drain/successors.js'
@@ -50,7 +50,7 @@ export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanIn
   const nodes = new Set<string | null>(drainedNodes(plan.groups))
   const evicted = selected
     .flat()
-    .filter((pod) => nodes.has(pod.nodeName) && isServing(pod) && !pod.mirror && daemonSetOf(pod) === null)
+    .filter((pod) => nodes.has(pod.nodeName) && mayServe(pod) && !pod.mirror && daemonSetOf(pod) === null)
   const samples = [...new Map(evicted.map((pod) => [ownerOf(pod) ?? pod.uid, pod])).values()]
   const check = async (pod: PodRecord) => {
     const deployment = await deploymentOf(step, pod)
@@ -74,6 +74,11 @@ export async function startFirstWarnings({ step, spec: { drain }, plan }: PlanIn
   }
   const warnings = await inParallel(samples, REQUESTS_AT_ONCE, check).catch((error) => [forbidden(warning, error)])
   return [...unused, ...warnings.flatMap((one) => one ?? [])]
+}
+
+/** A writer that is not Ready can heal before its drain, or through it. */
+function mayServe(pod: PodRecord): boolean {
+  return isServing(pod) || (pod.writesTo !== undefined && !isFinished(pod))
 }
 
 /** `auto` has no selectors, and refuses no rollout. The impact of a plan names the workloads that it cannot move. */

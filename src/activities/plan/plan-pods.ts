@@ -23,8 +23,15 @@ export async function readPlanPods(step: Step, facts: RolloutFacts): Promise<Pla
   const isNeeded = planRollout(facts, START_POSITION).groups.some(({ works }) => works.some(takesDown))
   const { pods: listed, notes } = isNeeded ? await readPods(step) : { pods: [], notes: [] }
   const volumes = volumeReader(step)
-  const pods = await volumes.addTo(listed)
+  const pods = await volumes.addTo(listed.map(asSuccessor))
   return { pods, lookup: new ListedPods(pods), notes, unchecked: volumes.unchecked }
+}
+
+/** A pod that an earlier rollout has stopped stands for its successor, which does not exist yet. */
+function asSuccessor(pod: PodRecord): PodRecord {
+  if (pod.stop !== 'stopping') return pod
+  const { stop: _, ...running } = pod
+  return { ...running, terminating: false, ready: true }
 }
 
 async function readPods({ connections, attempt }: Step): Promise<{ pods: PodRecord[]; notes: Finding[] }> {

@@ -1,9 +1,9 @@
 import { budgetsNear } from '../../core/drain/budget-index.js'
 import { startsFirst } from '../../core/drain/start-first.js'
-import { asWorking, tiedPods } from '../../core/drain/ties.js'
-import { mayMeetSuccessor, type Overlap, twoWriters } from '../../core/drain/two-writers.js'
+import { type Overlap, twoWriters } from '../../core/drain/two-writers.js'
 import { mayStopFirst, type WayToMove, wayToMove } from '../../core/drain/way-to-move.js'
-import type { Finding } from '../../core/findings/finding.js'
+import { type Finding, warning } from '../../core/findings/finding.js'
+import { withSummary } from '../../core/findings/summaries.js'
 import { type ImpactFacts, isEvicted } from '../../core/forecast/impact-facts.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
@@ -25,6 +25,7 @@ export interface PlannedWriters {
 /** Finds out how the planned drains move the only writers of volumes. Changes nothing. */
 export async function writersInPlan(step: Step, facts: ImpactFacts): Promise<PlannedWriters> {
   const reader = new WorkloadReader(step)
+  const faults: Finding[] = []
   const nodes = new Map(facts.nodes.map((node) => [node.name, node]))
   const writers = facts.pods.filter((pod) => mayStopFirst(pod) && isEvicted(pod, facts))
   const samples = [...new Map(writers.map((pod) => [workloadOf(pod) ?? '', pod]))]
@@ -36,17 +37,11 @@ export async function writersInPlan(step: Step, facts: ImpactFacts): Promise<Pla
 
   const stopped = new Set(moves.flatMap(({ id, way }) => (way.kind === 'stopFirst' ? id : [])))
   const ofWorkers = stopped.size > 0 ? await overlapOfWorkers(step) : undefined
-  const tied = new Set(
-    tiedPods(
-      moves.map(({ pod }) => pod),
-      facts.nodes.map(asWorking),
-    ),
-  )
   const warnings = moves.flatMap(({ id, pod, way }) => {
     const overlap = way.kind === 'evict' ? way.overlap : stopped.has(id) && ofWorkers
-    return overlap && mayMeetSuccessor(pod, tied.has(pod)) ? twoWriters(pod, overlap) : []
+    return overlap ? twoWriters(pod, overlap) : []
   })
-  return { stopped, warnings }
+  return { stopped, warnings: [...warnings, ...faults] }
 
   async function readWay(id: WorkloadId, pod: PodRecord): Promise<WayToMove> {
     const way = wayToMove(pod, {
@@ -58,11 +53,19 @@ export async function writersInPlan(step: Step, facts: ImpactFacts): Promise<Pla
     })
     if (way.kind !== 'stopFirst') return way
     return tryToStop(step, pod, 'dryRun').catch((error: unknown) => {
-      // The drain waits for the end of such a fault, for example of a webhook.
       if (!isTemporary(error)) throw error
+      faults.push(stopFails(id, error))
       return way
     })
   }
+}
+
+function stopFails(id: WorkloadId, { message }: Error): Finding {
+  const reason = 'drains will wait, because the API server fails to stop a pod that writes to a volume'
+  return withSummary(
+    warning('stopFails', id, `${reason} (${message})`, 'If a webhook is down, repair it first'),
+    reason,
+  )
 }
 
 async function overlapOfWorkers({ world }: Step): Promise<Overlap | undefined> {

@@ -2,14 +2,13 @@ import { type Finding, warning } from '../findings/finding.js'
 import { withSummary } from '../findings/summaries.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import { withoutKind, workloadOf } from '../workloads/workload.js'
-import { toleratesCordon } from './returning.js'
 import { GRANT_ROLE } from './start-first.js'
 
 const CAUSES = {
   noRole: { why: 'noderoll may not patch pods', fix: GRANT_ROLE },
   refused: {
-    why: 'the API server refuses to stop the old pod',
-    fix: 'Let your admission policy allow noderoll to patch the pod',
+    why: 'an admission policy or a quota refuses to stop the old pod',
+    fix: 'Let it allow activeDeadlineSeconds on this pod',
   },
   nodeNotReady: { why: 'the node is not Ready', fix: 'Repair the node' },
   oldKubelet: { why: 'the kubelet is older than 1.24', fix: 'Upgrade the kubelet' },
@@ -22,11 +21,6 @@ const CAUSES = {
 export interface Overlap {
   readonly cause: keyof typeof CAUSES
   readonly detail?: string
-}
-
-/** A pod that suits no other node gets no successor during the cordon. A lack of room does not count: it can end. */
-export function mayMeetSuccessor(pod: PodRecord, suitsOnlyItsNode: boolean): boolean {
-  return !suitsOnlyItsNode || toleratesCordon(pod)
 }
 
 /** The plan and the drain say the same sentence, so a rollout shows it once. */

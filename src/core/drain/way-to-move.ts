@@ -5,6 +5,7 @@ import type { BudgetRecord, PodRecord } from '../model/pods.js'
 import { minorOf } from '../model/version.js'
 import { isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
 import { selectsPod } from './disruption-budgets.js'
+import { operatorKind } from './operator-budgets.js'
 import { whySecondWriter } from './start-first.js'
 import type { Overlap } from './two-writers.js'
 
@@ -35,7 +36,7 @@ export function mayStopFirst(pod: PodRecord): boolean {
 export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
   if (facts.startsFirst) return { kind: 'startFirst' }
   const isOnlyWriter = mayStopFirst(pod) && whySecondWriter(pod, facts.replicas ?? 1) !== null
-  if (!isOnlyWriter) return { kind: 'evict' }
+  if (!isOnlyWriter || isMovedByOperator(pod, facts)) return { kind: 'evict' }
   const cause = whyNotStopped(pod, facts)
   return cause === null ? { kind: 'stopFirst' } : { kind: 'evict', overlap: { cause } }
 }
@@ -45,7 +46,14 @@ function whyNotStopped(pod: PodRecord, { node, graceSeconds, budgets }: MoveFact
   if ((minorOf(node.kubeletVersion ?? null) ?? OLDEST_KUBELET) < OLDEST_KUBELET) return 'oldKubelet'
   if (graceSeconds !== null && graceSeconds !== pod.graceSeconds) return 'otherGracePeriod'
   // A dry run takes nothing from a budget, so another of its pods could go at the same moment.
-  const guardsOthers = ({ expectedPods, desiredHealthy }: BudgetRecord): boolean =>
-    expectedPods > 1 && desiredHealthy > 0
-  return budgets.some((budget) => guardsOthers(budget) && selectsPod(budget, pod)) ? 'sharedBudget' : null
+  return sharedBudgetsOf(pod, budgets).length > 0 ? 'sharedBudget' : null
+}
+
+/** An operator such as Rook places its daemons itself, and expects evictions. No plan may advise to leave its budget. */
+function isMovedByOperator(pod: PodRecord, { budgets }: MoveFacts): boolean {
+  return pod.nodeTerms.length > 0 && sharedBudgetsOf(pod, budgets).some(({ owner }) => operatorKind(owner) !== null)
+}
+
+function sharedBudgetsOf(pod: PodRecord, budgets: readonly BudgetRecord[]): BudgetRecord[] {
+  return budgets.filter((one) => one.expectedPods > 1 && one.desiredHealthy > 0 && selectsPod(one, pod))
 }

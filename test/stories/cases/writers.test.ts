@@ -46,6 +46,40 @@ it('lets a cancel end before a very slow writer, whose pod the next drain remove
   ])
 })
 
+it('waits only once for a node that dies under a writer', async () => {
+  const spec = { nodes: ['w-1'], drain: { timeout: '10m' } }
+
+  const ends = await play({ apps: [WIKI], life: [{ what: 'node dies', on: 'w-1', at: -5 }], spec })
+
+  expect(ends).toMatchObject([{ stopped: ['w-1'], ready: { wiki: 1 } }])
+})
+
+it.each<[string, Story, string]>([
+  [
+    'needs its node, which a cancel returns at once',
+    { apps: [{ ...WIKI, pinnedTo: 'w-1' }], spec: { drain: { gracePeriod: '60s' } } },
+    'twoWriters',
+  ],
+  [
+    'is selected to start first, and is not Ready yet',
+    {
+      apps: [WIKI],
+      life: [{ what: 'pod fails', at: -500 }],
+      spec: { nodes: ['w-1'], drain: { startFirst: [{ namespace: 'default' }] } },
+    },
+    'sharedVolume',
+  ],
+  [
+    'is still stopping at a retry',
+    { apps: [{ ...WIKI, stop: 120 }], life: [{ what: 'cancel now', ...IN_ITS_STOP }], runs: [{}, { pause: 5 }] },
+    'workloadDown',
+  ],
+])('names a writer that %s', async (_, story, code) => {
+  const ends = await play(story)
+
+  expect(ends.at(-1)?.plan?.findings).toContainEqual(expect.objectContaining({ code }))
+})
+
 it('counts two writers after a plain eviction as damage', async () => {
   const played = play({ apps: [WIKI], spec: { drain: { gracePeriod: '26s' } } })
 

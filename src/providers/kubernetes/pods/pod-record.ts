@@ -105,14 +105,16 @@ function endOf({ metadata, spec, status }: WirePod, nowMs: number): End {
     deletionAgeSeconds: secondsSince(beganAtMs, nowMs),
     overdueSeconds: secondsSince(beganAtMs + graceMs, nowMs),
   })
+  const stoppedAtMs = stoppedAtMsOf(metadata, spec?.activeDeadlineSeconds)
+  const hasEnded = status?.phase === 'Failed' || status?.phase === 'Succeeded'
   if (typeof metadata.deletionTimestamp === 'string') {
     // `deletionTimestamp` is the time when the grace period ends, not the time of the delete request.
     const graceMs = (metadata.deletionGracePeriodSeconds ?? 0) * 1000
-    return ending(Date.parse(metadata.deletionTimestamp) - graceMs, graceMs)
+    const deletedAtMs = Date.parse(metadata.deletionTimestamp) - graceMs
+    return ending(hasEnded ? deletedAtMs : (stoppedAtMs ?? deletedAtMs), graceMs)
   }
-  const stoppedAtMs = stoppedAtMsOf(metadata, spec?.activeDeadlineSeconds)
   if (stoppedAtMs === null) return NOT_ENDING
-  if (status?.phase === 'Failed' || status?.phase === 'Succeeded') return { ...NOT_ENDING, stop: 'stopped' }
+  if (hasEnded) return { ...NOT_ENDING, stop: 'stopped' }
   return { ...ending(stoppedAtMs, (spec?.terminationGracePeriodSeconds ?? 0) * 1000), stop: 'stopping' }
 }
 

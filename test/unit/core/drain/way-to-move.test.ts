@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { podVerdict } from '../../../../src/core/drain/filters.js'
-import { mayMeetSuccessor } from '../../../../src/core/drain/two-writers.js'
 import { type MoveFacts, wayToMove } from '../../../../src/core/drain/way-to-move.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { podRecord, readPod } from '../../../../src/providers/kubernetes/pods/pod-record.js'
@@ -15,9 +14,16 @@ const FACTS: MoveFacts = {
   budgets: [],
 }
 
-function withBudget(desiredHealthy: number, expectedPods: number, namespace = 'shop'): Partial<MoveFacts> {
+const PINNED = { nodeTerms: [{ matchLabels: { 'kubernetes.io/hostname': 'w-1' }, matchExpressions: [] }] }
+const OF_ROOK = { owner: { apiVersion: 'ceph.rook.io/v1', kind: 'CephCluster', name: 'ceph' } }
+
+function withBudget(desiredHealthy: number, expectedPods: number, more = {}): Partial<MoveFacts> {
   const counts = { desiredHealthy, expectedPods, currentHealthy: expectedPods, disruptionsAllowed: 1 }
-  return { budgets: [{ namespace, name: 'web', selector: { matchLabels: {}, matchExpressions: [] }, ...counts }] }
+  return {
+    budgets: [
+      { namespace: 'shop', name: 'web', selector: { matchLabels: {}, matchExpressions: [] }, ...counts, ...more },
+    ],
+  }
 }
 
 it.each<[string, Partial<PodRecord>, Partial<MoveFacts>, string]>([
@@ -27,7 +33,7 @@ it.each<[string, Partial<PodRecord>, Partial<MoveFacts>, string]>([
   ['its own grace period', {}, { graceSeconds: 30 }, 'stopFirst'],
   ['its own PDB', {}, withBudget(1, 1), 'stopFirst'],
   ['a PDB that needs none of its pods', {}, withBudget(0, 3), 'stopFirst'],
-  ['a PDB of other pods', {}, withBudget(2, 3, 'mail'), 'stopFirst'],
+  ['a PDB of other pods', {}, withBudget(2, 3, { namespace: 'mail' }), 'stopFirst'],
   ['a selector of drain.startFirst', {}, { startsFirst: true }, 'startFirst'],
   ['two replicas', {}, { replicas: 2 }, 'evict'],
   ['a StatefulSet', { controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' } }, {}, 'evict'],
@@ -36,6 +42,9 @@ it.each<[string, Partial<PodRecord>, Partial<MoveFacts>, string]>([
   ['an old kubelet', {}, { node: { ready: 'ready', kubeletVersion: 'v1.23.17' } }, 'oldKubelet'],
   ['another grace period', {}, { graceSeconds: 0 }, 'otherGracePeriod'],
   ['a shared PDB', {}, withBudget(2, 3), 'sharedBudget'],
+  ['a shared PDB and a node selector', PINNED, withBudget(2, 3), 'sharedBudget'],
+  ['the shared PDB of an operator', {}, withBudget(2, 3, OF_ROOK), 'sharedBudget'],
+  ['a daemon of Rook', PINNED, withBudget(2, 3, OF_ROOK), 'evict'],
 ])('the way to move a writer: %s', (_, pod, facts, expected) => {
   const way = wayToMove(aPod({ writesTo: 'claim data', graceSeconds: 30, ...pod }), { ...FACTS, ...facts })
 
@@ -44,12 +53,6 @@ it.each<[string, Partial<PodRecord>, Partial<MoveFacts>, string]>([
 
 it('evicts a pod that writes to no volume', () => {
   expect(wayToMove(aPod(), FACTS)).toEqual({ kind: 'evict' })
-})
-
-it('sees no second writer for a pod that needs its node, unless it tolerates the cordon', () => {
-  const tolerations = [{ key: '', operator: 'Exists', value: '', effect: '' }]
-
-  expect([aPod(), aPod({ tolerations })].map((pod) => mayMeetSuccessor(pod, true))).toEqual([false, true])
 })
 
 it.each([
