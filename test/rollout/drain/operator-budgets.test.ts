@@ -54,7 +54,10 @@ describeRollout('the budgets of operators', {}, (bed) => {
 
     await withOperator(bed, database, 3, async () => {
       const fewest = await fewestAvailable(bed, 'pg')
-      expect(await plan()).toMatchObject({ predictedFailures: [], impact: [] })
+      expect(await plan()).toMatchObject({
+        predictedFailures: [],
+        impact: [expect.stringContaining('only scratch files')],
+      })
       const end = await bed.roll(SPEC)
       expect([outcomeOf(end), database.switchovers, fewest()], sayEnd(end)).toEqual(['done', 1, 2])
     })
