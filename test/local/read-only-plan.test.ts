@@ -65,7 +65,7 @@ describeRollout('a read-only kubeconfig', {}, (bed) => {
     await commands.file('rollout.yaml', init.stdout)
     const json = await commands.run(['plan', '--reboot', '-o', 'json'])
     await commands.file('rollout.yaml', init.stdout.replace('offering: small', 'offering: large'))
-    const text = await commands.run(['plan'])
+    const text = await commands.run(['plan', '--verbose'])
 
     const [findings, permissions] = text.stdout.split('refused: a rollout needs more permissions')
     expect([text.code, json.code]).toEqual([3, 3])

@@ -62,7 +62,7 @@ export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_
     itemLines('Notes', '-', verbose ? notes : capped(notes, FEW_NOTES, (count) => `and ${count} more`)),
     verbose && plan.change !== undefined ? orderLines(plan) : [],
     verbose ? poolLines(plan.pools, account) : [],
-    permissionLines(missingPermissions, verbose),
+    permissionLines(report, missingPermissions, verbose),
   ).join('\n')
 }
 
@@ -72,9 +72,10 @@ function outageTitle(outages: readonly Finding[]): string {
   return count === 0 ? 'Outages' : `Outages: ${counted(count, 'workload')}`
 }
 
-function permissionLines(missing: readonly string[], isVerbose: boolean): string[] {
+function permissionLines({ findings = [] }: PlanReport, missing: readonly string[], isVerbose: boolean): string[] {
   if (isVerbose || missing.length <= FEW_PERMISSIONS) return itemLines(styleText('red', NOT_ALLOWED), '-', missing)
-  return [styleText('red', `${NOT_ALLOWED}. --verbose lists all ${missing.length}`)]
+  const records = findings.some(({ code }) => code === 'missingRecord') ? ', and apply deploy/records.yaml' : ''
+  return [styleText('red', `${NOT_ALLOWED}${records} (--verbose)`)]
 }
 
 function headLines(plan: PlanReport): string[] {

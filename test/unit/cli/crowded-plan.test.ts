@@ -51,7 +51,7 @@ it('counts the failures that it leaves out, and keeps one of another kind', () =
 it('ends with one line if many permissions are missing', () => {
   const findings = many(9, (namespace) => missingPermission({ permission: { ...EVICT, namespace } }))
 
-  expect(textOf(findings)).toMatch(/\n\nrefused: a rollout needs more permissions.*lists all 9$/)
+  expect(textOf(findings)).toMatch(/\n\nrefused: a rollout needs more permissions.*rbac.yaml\) \(--verbose\)$/)
   expect(textOf(findings, true)).toContain('app-8')
 })
 
