@@ -1,4 +1,4 @@
-import { Writable } from 'node:stream'
+import { PassThrough, Writable } from 'node:stream'
 import headless from '@xterm/headless'
 import { describe, expect, it } from 'vitest'
 import { type Frame, liveText } from '../../src/cli/output/live-text.js'
@@ -126,6 +126,17 @@ describe('the live progress screen', () => {
 })
 
 describe('the live view in a terminal', () => {
+  it('repeats no warning of the plan', () => {
+    const [output, stream] = [createOutput('text'), new PassThrough({ encoding: 'utf8' })]
+    output.hasShownPlan({ warnings: ['planned'] })
+    const view = liveView(output, stream as unknown as NodeJS.WriteStream)
+
+    view.show(progress({ notes: ['planned', 'unforeseen'] }))
+    view.close('ended')
+
+    expect(stream.read().match(/planned|unforeseen/g)).toEqual(['unforeseen'])
+  })
+
   it('shows only the last progress, and keeps the text above it, when lines in its middle come and go', async () => {
     const terminal = new headless.Terminal({ cols: 80, rows: 24, convertEol: true, allowProposedApi: true })
     const write = (chunk: Buffer, _: string, done: () => void): void => {

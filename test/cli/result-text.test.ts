@@ -1,6 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { RolloutResult } from '../../src/api/results.js'
+import { createOutput } from '../../src/cli/output/output.js'
 import { failureText, resultText } from '../../src/cli/output/result-text.js'
+import { followToEnd } from '../../src/cli/session/follow-rollout.js'
 import { ACCEPTANCE, FAILED_CHANGE, FAILURE, OPEN_CHANGE } from './open-changes.js'
 
 const result = (changes: Partial<RolloutResult>): RolloutResult => ({
@@ -23,6 +25,21 @@ describe('the printed result of a rollout', () => {
   const reason = 'the host has a broken disk'
   const failed = [{ node: 'w-2', step: 'start', type: 'MachineFailed', reason, outcome: 'it stays cordoned' }]
   const pools = [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 1, settings: null }] as const
+
+  it.each([true, false])('repeats no warning of the plan (terminal: %s)', async (live) => {
+    const output = { ...createOutput('text'), live }
+    output.hasShownPlan({ warnings: ['planned'] })
+    const ended = result({ outcome: 'done', warnings: ['planned', 'unforeseen'] })
+    const rollout = { result: async () => ended, progress: () => Promise.reject(new Error('ended')) }
+    const view = { request: () => ({}), show: vi.fn(), note: vi.fn(), close: vi.fn() }
+    const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+
+    await followToEnd(rollout as never, output, view, {})
+    const printed = write.mock.calls.join('')
+    write.mockRestore()
+
+    expect(printed.match(/planned|unforeseen|still apply/g)).toEqual(['unforeseen', 'still apply'])
+  })
 
   it('names lost pods in its first line, instead of a healthy cluster', () => {
     const lostPods = [{ workload: 'Deployment shop/api', lost: 1, ready: 1, wanted: 2 }]

@@ -26,8 +26,10 @@ export class Writers {
   }
 
   async stopOrEvict(pod: PodRecord): Promise<RemovalAnswer> {
-    const { step, owner } = this.#context
+    const { step, owner, node } = this.#context
     const [{ cluster }, { signal }] = [step.connections, step.attempt]
+    const isStopUnconfirmed = pod.stop === 'stopping' && node.current.ready !== 'ready'
+    if (isStopUnconfirmed) return this.#evict(pod, { kind: 'evict', overlap: { cause: 'nodeNotReady' } })
     if (!mayStopFirst(pod)) return cluster.evict(pod, owner.graceOf(pod), signal)
     // The watch does not show the stop yet.
     if (this.#stopped.has(pod.uid)) return STOPPING
@@ -39,12 +41,7 @@ export class Writers {
       if (allowed.kind !== 'accepted') return allowed
       way = await this.#stop(pod)
     }
-    if (way.kind === 'stopFirst') return STOPPING
-
-    step.attempt.mayStillAct()
-    const answer = await cluster.evict(pod, owner.graceOf(pod), signal)
-    if (answer.kind === 'accepted') await this.#warnOfOverlap(pod, way)
-    return answer
+    return way.kind === 'stopFirst' ? STOPPING : this.#evict(pod, way)
   }
 
   /** For `drain.onBlocked: force`, which ignores the budgets, and leaves the pod its own grace period. */
@@ -73,6 +70,14 @@ export class Writers {
     const way = await tryToStop(step, pod, 'now')
     if (way.kind === 'stopFirst') this.#stopped.add(pod.uid)
     return way
+  }
+
+  async #evict(pod: PodRecord, way: WayToMove): Promise<EvictionAnswer> {
+    const { step, owner } = this.#context
+    step.attempt.mayStillAct()
+    const answer = await step.connections.cluster.evict(pod, owner.graceOf(pod), step.attempt.signal)
+    if (answer.kind === 'accepted') await this.#warnOfOverlap(pod, way)
+    return answer
   }
 
   async #warnOfOverlap(pod: PodRecord, way: WayToMove): Promise<void> {

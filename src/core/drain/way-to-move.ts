@@ -36,7 +36,7 @@ export function mayStopFirst(pod: PodRecord): boolean {
 export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
   if (facts.startsFirst) return { kind: 'startFirst' }
   const isOnlyWriter = mayStopFirst(pod) && whySecondWriter(pod, facts.replicas ?? 1) !== null
-  if (!isOnlyWriter || isMovedByOperator(pod, facts)) return { kind: 'evict' }
+  if (!isOnlyWriter || isRookDaemon(pod, facts)) return { kind: 'evict' }
   const cause = whyNotStopped(pod, facts)
   return cause === null ? { kind: 'stopFirst' } : { kind: 'evict', overlap: { cause } }
 }
@@ -49,9 +49,9 @@ function whyNotStopped(pod: PodRecord, { node, graceSeconds, budgets }: MoveFact
   return sharedBudgetsOf(pod, budgets).length > 0 ? 'sharedBudget' : null
 }
 
-/** An operator such as Rook places its daemons itself, and expects evictions. No plan may advise to leave its budget. */
-function isMovedByOperator(pod: PodRecord, { budgets }: MoveFacts): boolean {
-  return pod.nodeTerms.length > 0 && sharedBudgetsOf(pod, budgets).some(({ owner }) => operatorKind(owner) !== null)
+/** Rook places its daemons itself, and expects evictions. No plan may advise to leave its budget. */
+function isRookDaemon(pod: PodRecord, { budgets }: MoveFacts): boolean {
+  return sharedBudgetsOf(pod, budgets).some(({ owner }) => operatorKind(owner)?.endsWith('.ceph.rook.io'))
 }
 
 function sharedBudgetsOf(pod: PodRecord, budgets: readonly BudgetRecord[]): BudgetRecord[] {

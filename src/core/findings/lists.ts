@@ -48,9 +48,10 @@ function firstOfEachLevel(findings: readonly Finding[]): Finding[] {
     const hasOwnLimit = summary !== undefined || level === 'impact'
     if (hasOwnLimit) return true
     const kind = `${level} ${code} ${fails}`
-    const [first, count] = [firstOfKind.get(kind) ?? one, (counts.get(level) ?? 0) + 1]
+    const list = fails === undefined ? level : 'failure'
+    const [first, count] = [firstOfKind.get(kind) ?? one, (counts.get(list) ?? 0) + 1]
     firstOfKind.set(kind, first)
-    counts.set(level, count)
+    counts.set(list, count)
     if (first === one || count <= MOST_NAMES) return true
     omitted.set(first, (omitted.get(first) ?? 0) + 1)
     return false

@@ -95,10 +95,14 @@ describeRollout('the only writer of a volume', {}, (bed) => {
     const pool = await startOldPool(bed, way, 2)
     await allowStartFirst(bed)
     const most = await placeWriter(bed, 'db', { node: (await bed.nodes()).at(-1)?.metadata.name ?? '' })
+    const [old] = await podsOf(bed.kube.api, 'db')
     await bed.startWorker()
 
     const end = await bed.endOf(await bed.start(pool.spec(1, { drain: { timeout: '60s' }, batchTimeout: '5m' })))
 
     expect([outcomeOf(end), most(), await isStopped()], sayEnd(end)).toEqual(['done', 1, false])
+    expect((await podsOf(bed.kube.api, 'db')).map(({ metadata }) => metadata.uid === old?.metadata.uid)).toEqual([
+      false,
+    ])
   })
 })

@@ -106,6 +106,7 @@ describeRollout('the replacement of a scale set with several zones', { keepsWork
     const end = await azure.roll(spec)
 
     expect(failed.map(outcomeOf)).toEqual(['CapacityUnavailable', 'CapacityUnavailable'])
+    expect(JSON.stringify(failed)).toContain('Its instance workers000002 runs no node')
     expect([outcomeOf(end), spread(), azure.capacity()], sayEnd(end)).toEqual(['done', [1, 1, 0], 2])
     expect(await serving(bed.kube.api, 'app')).toHaveLength(1)
   })

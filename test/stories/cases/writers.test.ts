@@ -51,7 +51,7 @@ it('waits only once for a node that dies under a writer', async () => {
 
   const ends = await play({ apps: [WIKI], life: [{ what: 'node dies', on: 'w-1', at: -5 }], spec })
 
-  expect(ends).toMatchObject([{ stopped: ['w-1'], ready: { wiki: 1 } }])
+  expect(ends).toMatchObject([{ stopped: ['w-1'], ready: { wiki: 1 }, said: expect.stringContaining('two pods') }])
 })
 
 it.each<[string, Story, string]>([

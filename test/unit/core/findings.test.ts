@@ -46,6 +46,13 @@ it('keeps a refusal, a predicted failure and another kind of warning that come a
   expect([warnings.length, refusals.length, predictedFailures.length]).toEqual([101, 1, 2])
 })
 
+it('keeps each predicted failure that comes after too many other warnings', () => {
+  const many = Array.from({ length: 500 }, (_, index) => warning('emptyPool', `p-${index}`, 'no machine'))
+  const budgets = ['api', 'web'].map((name) => failingAt('budget', warning('budgetNeverAllows', name, name)))
+
+  expect(listsOf([...many, ...budgets]).predictedFailures.map(({ why }) => why)).toEqual(['api', 'web'])
+})
+
 it('keeps the warnings of a request that changes no node, and predicts no failure', () => {
   expect(listsOf(withoutPredictions(FINDINGS))).toMatchObject({
     warnings: ['a budget blocks; add a replica'],

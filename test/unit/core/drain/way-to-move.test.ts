@@ -15,6 +15,7 @@ const FACTS: MoveFacts = {
 }
 
 const PINNED = { nodeTerms: [{ matchLabels: { 'kubernetes.io/hostname': 'w-1' }, matchExpressions: [] }] }
+const OF_WIKI = { owner: { apiVersion: 'example.com/v1', kind: 'Wiki', name: 'wiki' } }
 const OF_ROOK = { owner: { apiVersion: 'ceph.rook.io/v1', kind: 'CephCluster', name: 'ceph' } }
 
 function withBudget(desiredHealthy: number, expectedPods: number, more = {}): Partial<MoveFacts> {
@@ -42,8 +43,7 @@ it.each<[string, Partial<PodRecord>, Partial<MoveFacts>, string]>([
   ['an old kubelet', {}, { node: { ready: 'ready', kubeletVersion: 'v1.23.17' } }, 'oldKubelet'],
   ['another grace period', {}, { graceSeconds: 0 }, 'otherGracePeriod'],
   ['a shared PDB', {}, withBudget(2, 3), 'sharedBudget'],
-  ['a shared PDB and a node selector', PINNED, withBudget(2, 3), 'sharedBudget'],
-  ['the shared PDB of an operator', {}, withBudget(2, 3, OF_ROOK), 'sharedBudget'],
+  ['the shared PDB of another operator', PINNED, withBudget(2, 3, OF_WIKI), 'sharedBudget'],
   ['a daemon of Rook', PINNED, withBudget(2, 3, OF_ROOK), 'evict'],
 ])('the way to move a writer: %s', (_, pod, facts, expected) => {
   const way = wayToMove(aPod({ writesTo: 'claim data', graceSeconds: 30, ...pod }), { ...FACTS, ...facts })
