@@ -1,17 +1,17 @@
 import { storyOf } from './draw.js'
 import { Player } from './player.js'
-import { type End, WRONG_KINDS } from './story.js'
+import { type End, HARM_KINDS, WRONG_KINDS } from './story.js'
 import { tell } from './tell.js'
 
 /** Counts the ends of stories. A story counts once for each figure, however many of its rollouts show it. */
 export class Figures {
   readonly counts: Record<string, number> = { stories: 0, bad_changes: 0, unexplained: 0 }
-  /** Each story with a wrong end, as text with the command that repeats it. */
+  /** Each story with a wrong end or harm, as text with the command that repeats it. */
   readonly reports: { readonly figures: readonly string[]; readonly text: string }[] = []
   #machines = 0
 
   constructor() {
-    for (const kind of WRONG_KINDS) this.counts[kind] = 0
+    for (const kind of [...WRONG_KINDS, ...HARM_KINDS]) this.counts[kind] = 0
   }
 
   /** The mean number of machines that a bad change has reached, if it has met a pod. */
@@ -36,7 +36,7 @@ export class Figures {
       (played) => ({ ...played, error: null }),
       (thrown: Error) => ({ ends: [], error: thrown.stack }),
     )
-    const figures = error === null ? wrongFiguresOf(ends) : ['unexplained']
+    const figures = error === null ? [...wrongFiguresOf(ends), ...harmFiguresOf(ends)] : ['unexplained']
     const reached = ends.filter(({ hasMetPod }) => hasMetPod).map(({ changed }) => changed.length)
     const verdicts = ends.map(({ verdict }) => `verdict: ${verdict}`)
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
@@ -51,4 +51,8 @@ export class Figures {
 function wrongFiguresOf(ends: readonly End[]): string[] {
   const wrongs = ends.flatMap((end) => end.wrongs)
   return wrongs.flatMap(({ kind, cause }) => [kind, cause === undefined ? 'unexplained' : `${kind}: ${cause}`])
+}
+
+function harmFiguresOf(ends: readonly End[]): string[] {
+  return ends.flatMap(({ harms }) => harms).flatMap(({ kind, how }) => [kind, `${kind}: ${how}`])
 }

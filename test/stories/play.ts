@@ -135,6 +135,9 @@ class User implements Controls {
       finishedPods: world.kubelets.pods.filter(({ object }) => isFinished(object)).map(({ name }) => name),
       ready: Object.fromEntries(counts.map(({ app }) => [app.name, app.ready])),
       fewest: witness.fewest,
+      harms: witness.harms.found,
+      moves: witness.moves,
+      downSeconds: witness.downSeconds,
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }

@@ -10,6 +10,8 @@ export interface Story {
   readonly nodes?: number
   /** How many pods fit on a node, apart from those of DaemonSets. Default: 32. */
   readonly room?: number | undefined
+  /** From the stop of a machine until its kubelet runs again. Default: 55. */
+  readonly machineSeconds?: number
   readonly apps: readonly App[]
   readonly hasLonghorn?: true | undefined
   /** What the resize breaks. Missing for a good change. */
@@ -22,6 +24,8 @@ export interface Story {
   readonly spec?: object
   /** Default: one rollout. */
   readonly runs?: readonly Run[]
+  /** The judge tries no plain drain after a blocked one, so that further rollouts can follow. */
+  readonly hasNoControl?: true
   /** Idle steps poll as often as in real time. That takes several times longer. */
   readonly isExact?: boolean | undefined
 }
@@ -107,7 +111,7 @@ export interface LifeEvent {
   readonly symptom?: Symptom | undefined
   /** The node of the pod or place, or the one that dies. The node `spot` is outside the pool. */
   readonly on?: string | undefined
-  /** For a failing pod or an outage. Default: for ever. */
+  /** For a failing pod, an outage or a cordon. Default: for ever. */
   readonly lasts?: number | undefined
   readonly by?: number | undefined
 }
@@ -140,6 +144,14 @@ export interface Wrong {
   readonly cause?: string | undefined
 }
 
+export const HARM_KINDS = ['apps_down', 'apps_past_limit', 'apps_down_in_any_drain'] as const
+
+export interface Harm {
+  readonly kind: (typeof HARM_KINDS)[number]
+  readonly app: string
+  readonly how: string
+}
+
 export interface End {
   /** The outcome, or the failure type. */
   readonly type: string
@@ -148,6 +160,11 @@ export interface End {
   /** What the judge calls this end. */
   readonly verdict: string
   readonly wrongs: readonly Wrong[]
+  readonly harms: readonly Harm[]
+  /** Each Ready pod that noderoll has taken, apart from those of DaemonSets. */
+  readonly moves: readonly { readonly app: string; readonly from: string; readonly at: number }[]
+  /** By app, for how long it had no Ready pod. Only an outage that has ended counts. */
+  readonly downSeconds: Readonly<Record<string, number>>
   /** True if the bad change has met a pod. */
   readonly hasMetPod: boolean
   readonly changed: readonly string[]

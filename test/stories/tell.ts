@@ -8,9 +8,10 @@ export function tell({ apps, bad, life = [], runs = [{}], ...cluster }: Story, e
     `change: ${bad ? sayFields(bad) : 'good'}`,
     ...life.map(({ what, ...event }) => `${what}: ${sayFields(event)}`),
     `rollouts: ${runs.map(sayFields).join('; then ')}`,
-    ...ends.flatMap(({ type, seconds, changed, ready, said, wrongs }) => [
+    ...ends.flatMap(({ type, seconds, changed, ready, said, wrongs, harms }) => [
       `${type} after ${seconds} s, with ${changed.length} changed nodes. Ready: ${sayFields(ready)}. ${firstLine(said)}`,
       ...wrongs.map(({ kind, what, cause = 'unexplained' }) => `  ${kind} (${cause}): ${firstLine(what)}`),
+      ...harms.map(({ kind, app, how }) => `  ${kind} (${how}): ${app}`),
     ]),
   ]
   return lines.join('\n')

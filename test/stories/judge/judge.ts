@@ -49,6 +49,7 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
   if (type === 'cancelled') return right('cancelled')
   if (world.faults.hasChangeShown && run.spec?.undo === world.story.bad?.ofUndo) return right('stop at the bad change')
   if (type === 'DrainBlocked') {
+    if (world.story.hasNoControl) return right('blocked drain without a control')
     const node = result?.failed.find((one) => one.type === type)?.node ?? ''
     const cause = causeOfBlockedDrain(named)
     const isNeedless = await doesPlainDrainWork(world, node)
@@ -58,12 +59,11 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
   if (counts.some(isStuck)) return right('stop at a bad DaemonSet')
   return {
     verdict: 'needless stop',
-    wrongs: [{ kind: 'needless_stops', what: said, cause: causeOfStop(named, world) }],
+    wrongs: [{ kind: 'needless_stops', what: said, cause: causeOfStop(named, world, type) }],
   }
 }
 
-function unnamedOutages({ witness, plan, world }: Case): Wrong[] {
-  if (world.faults.hasChangeShown) return []
+function unnamedOutages({ witness, plan }: Case): Wrong[] {
   const lines = plan?.findings?.filter(({ code }) => ['workloadDown', 'workloadsMayBeDown'].includes(code)) ?? []
   return [...witness.outages]
     .filter(([name]) => !lines.some(({ reason }) => reason.includes(`default/${name}`)))

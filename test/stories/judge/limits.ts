@@ -22,14 +22,16 @@ export function causeOfFalseDone(
   if (isReported) return 'reported loss'
   if (hurt.filter(crashesLate).length >= Math.min(lost, hurt.length)) return 'late crash'
   if (hurt.every(mayBeStarting)) return 'late start'
-  return broken.length > 0 || hadOwnFault(app, world) || app.lackedPodAtStart ? 'hidden by other damage' : undefined
+  return broken.length > 0 || app.hasShownOwnFault || app.lackedPodAtStart ? 'hidden by other damage' : undefined
 }
 
 /** `named` has the apps that the error names. */
-export function causeOfStop(named: readonly Count[], world: World): StatedLimit | undefined {
+export function causeOfStop(named: readonly Count[], world: World, type: string): StatedLimit | undefined {
   const broken = named.flatMap((count) => count.broken)
   if (broken.some((pod) => pod.app?.faultOfVersion(pod) !== undefined)) return 'bad deploy'
   if (broken.length > 0) return 'fault beside the change'
+  const avoidsCanary = ({ app }: Count): boolean => !app.pods.some(({ machine }) => machine.isChanged)
+  if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'
   return world.story.room !== undefined && named.some(({ app }) => app.pending.length > 0) ? 'room taken' : undefined
 }
 
@@ -43,23 +45,34 @@ export function causeOfBlockedDrain(named: readonly Count[]): StatedLimit | unde
 export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolean): StatedLimit | undefined {
   const failing = app.pods.filter((pod) => !pod.isServing && world.faults.of(pod) !== null)
   if (isUndo && failing.some((pod) => world.faults.of(pod)?.by === 'change')) return 'undo of an outage'
-  if (failing.length > 0 && (hadOwnFault(app, world) || app.lackedPodAtStart)) return 'hidden by other damage'
+  if (failing.length > 0 && (app.hasShownOwnFault || app.lackedPodAtStart)) return 'hidden by other damage'
   return failing.some((pod) => failingSeconds(pod) >= PATIENCE_SECONDS) ? 'lasting failure' : undefined
 }
 
-export function causeOfOutage(app: RunningApp, { story: { life = [], room, apps } }: World): StatedLimit | undefined {
-  const events = life.filter(({ what }) => !['cancel', 'cancel now', 'worker dies'].includes(what))
-  const hitsIt = events.some((one) => (one.app ?? apps[0]?.name) === app.name || one.what === 'node dies')
-  return hitsIt || (room !== undefined && events.length > 0) ? 'changed after the plan' : undefined
+export type Sizes = ReadonlyMap<RunningApp, Readonly<Record<'ready' | 'inPool' | 'replicas' | 'versions', number>>>
+
+export function sizesOf({ apps }: World): Sizes {
+  const sizeOf = ({ ready, pods, replicas, versions }: RunningApp) => ({
+    ready,
+    inPool: pods.filter(({ isServing, machine }) => isServing && machine.name !== 'spot').length,
+    replicas,
+    versions: versions.length,
+  })
+  return new Map([...apps.values()].map((app) => [app, sizeOf(app)]))
 }
 
-function hadOwnFault({ name }: RunningApp, { story: { life = [], apps } }: World): boolean {
-  const faults = life.filter(
-    ({ what, symptom, lasts }) => !lasts && (symptom !== undefined || /fails|broken|dies/.test(what)),
-  )
-  return faults.some(
-    ({ what, app = apps[0]?.name }) => what === 'node dies' || (app === name && what !== 'worker dies'),
-  )
+/** For the moment at which noderoll takes the last working pod. A sibling that has visibly failed excuses nothing. */
+export function causeOfOutage(app: RunningApp, world: World, atPlan: Sizes): StatedLimit | undefined {
+  if (app.pods.some(({ looksReady }) => looksReady)) return 'silent node'
+  const isNewInPool = atPlan.get(app)?.inPool === 0
+  const hasScaled = (one: RunningApp): boolean => one.replicas !== atPlan.get(one)?.replicas
+  const needsOtherRoom = (one: RunningApp): boolean =>
+    hasScaled(one) || one.versions.length !== atPlan.get(one)?.versions || one.pods.length > one.replicas
+  const hasRoomChanged =
+    [...world.apps.values()].some(needsOtherRoom) || [...world.machines.values()].some(({ hasDied }) => hasDied)
+  const isUnforeseen =
+    isNewInPool || (hasScaled(app) && app.replicas === 1) || (app.pending.length > 0 && hasRoomChanged)
+  return isUnforeseen ? 'changed after the plan' : undefined
 }
 
 function failingSeconds({ failedAt }: RunningPod): number {

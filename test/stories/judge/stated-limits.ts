@@ -1,4 +1,4 @@
-/** Each cause of a wrong end, with the words in which docs/drain.md states it. */
+/** Each cause of a wrong end, with the words in which the manual states it. */
 export const STATED_LIMITS = {
   'reported loss': '"Done" can include a small loss',
   'late crash': 'A pod that crashes later',
@@ -11,6 +11,8 @@ export const STATED_LIMITS = {
   'undo of an outage': 'fails during an undo, and the change has harmed its workload',
   'lasting failure': 'fails, and replaces no pod of this drain',
   'changed after the plan': 'It cannot foresee pods that fail, heal or scale later',
+  'silent node': 'A pod on a dead node looks Ready',
+  'empty canary': 'if the canary had pods at the failure, it needs pods again',
 } as const
 
 export type StatedLimit = keyof typeof STATED_LIMITS

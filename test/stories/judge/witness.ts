@@ -1,10 +1,12 @@
 import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
-import type { Wrong } from '../story.js'
+import type { End, Wrong } from '../story.js'
+import { seconds } from '../virtual/clock.js'
 import { type RunningApp, versionOf } from '../world/app.js'
 import type { RunningPod } from '../world/kubelets.js'
 import type { World } from '../world/world.js'
 import { aQuarterOf } from './census.js'
-import { causeOfBrokenLimit, causeOfOutage } from './limits.js'
+import { Harms } from './harm.js'
+import { causeOfBrokenLimit, causeOfOutage, type Sizes, sizesOf } from './limits.js'
 
 /** Watches one rollout, and checks each pod that noderoll takes down. */
 export class Witness {
@@ -12,6 +14,11 @@ export class Witness {
   /** The apps whose last Ready pod noderoll has taken, each with the reason why a plan may have missed that. */
   readonly outages = new Map<string, Wrong['cause']>()
   readonly fewest: Record<string, number> = {}
+  readonly harms: Harms
+  readonly moves: End['moves'][number][] = []
+  readonly downSeconds: Record<string, number> = {}
+  readonly #downSince = new Map<RunningApp, number>()
+  readonly #atPlan: Sizes
   readonly #world: World
   readonly #isUndo: boolean
   readonly #subscriptions: (() => void)[]
@@ -19,6 +26,8 @@ export class Witness {
   constructor(world: World, isUndo = false) {
     this.#isUndo = isUndo
     this.#world = world
+    this.#atPlan = sizesOf(world)
+    this.harms = new Harms(world, isUndo)
     for (const app of world.apps.values()) this.#count(app)
     this.#subscriptions = [
       world.takenDown.subscribe((pod) => pod.app && pod.app.kind !== 'DaemonSet' && this.#check(pod, pod.app)),
@@ -26,6 +35,7 @@ export class Witness {
         const app = resource === PODS && world.apps.get(object.metadata.labels?.app ?? '')
         if (!app) return
         this.#count(app)
+        this.harms.look(app)
         if (app.given.volume) this.#checkWriters(app)
       }),
     ]
@@ -36,7 +46,10 @@ export class Witness {
   }
 
   #count(app: RunningApp): void {
-    this.fewest[app.name] = Math.min(app.ready, this.fewest[app.name] ?? Infinity)
+    const [{ name, ready }, since] = [app, this.#downSince.get(app) ?? seconds()]
+    this.fewest[name] = Math.min(ready, this.fewest[name] ?? Infinity)
+    if (ready === 0) this.#downSince.set(app, since)
+    else if (this.#downSince.delete(app)) this.downSeconds[name] = (this.downSeconds[name] ?? 0) + seconds() - since
   }
 
   /** A deploy also starts a second pod, but that one has another version. */
@@ -51,11 +64,14 @@ export class Witness {
 
   #check(pod: RunningPod, app: RunningApp): void {
     const world = this.#world
+    this.moves.push({ app: app.name, from: pod.machine.name, at: seconds() })
     // A pod in a crash loop is Ready now and then.
     if (world.faults.of(pod) !== null) return
-    if (app.ready === 0) {
+    this.harms.noteEviction(pod, app, this.#leastReady(app), (this.#atPlan.get(app)?.ready ?? 0) <= 1)
+    const countsAsHarm = app.pods.some((one) => world.faults.of(one)?.by === 'change')
+    if (app.ready === 0 && !countsAsHarm) {
       world.trace(`! ${app.name} is down`)
-      this.outages.set(app.name, causeOfOutage(app, world))
+      this.outages.set(app.name, causeOfOutage(app, world, this.#atPlan))
     }
     if (returnsBroken(app)) this.#note({ kind: 'damage', what: `${pod.name} returns with a version that fails` })
     if (app.ready >= this.#leastReady(app)) return

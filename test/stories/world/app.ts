@@ -21,6 +21,8 @@ export class RunningApp {
   readonly versions: (Symptom | undefined)[] = [undefined]
   /** True if the first rollout has found it with fewer Ready pods than it wants. */
   lackedPodAtStart = false
+  /** True once the status of one of its pods has shown a lasting fault that the change has not caused. */
+  hasShownOwnFault = false
   outage: Symptom | undefined
   /** It fails on this node. In a StatefulSet, the last pod fails instead, as with a broken volume. */
   place: { readonly on: string | undefined; readonly symptom: Symptom } | undefined

@@ -41,6 +41,11 @@ export class Faults {
     return faultBy('life', this.#ofLife(pod)) ?? faultBy('change', this.#ofChange(pod))
   }
 
+  /** True if the change breaks this pod only through the node of its server. */
+  isCutOff(pod: RunningPod): boolean {
+    return this.#bad?.symptom === 'cut off' && this.#ofChange(pod) !== undefined
+  }
+
   #ofLife(pod: RunningPod): Symptom | undefined {
     const { app, own, machine, name } = pod
     if (app === undefined) return undefined

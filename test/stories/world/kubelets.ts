@@ -16,7 +16,7 @@ import type { Machine } from './machine.js'
 import type { World } from './world.js'
 
 const BACK_OFF_MS = 10_000
-const CREATING_SECONDS = 3
+export const CREATING_SECONDS = 3
 const CRASH_MS = 900
 const WATCH_MS = 100
 /** A client notices a change of its server at its next probe. */
@@ -86,8 +86,13 @@ export class RunningPod {
     return this.#endsAt !== undefined || this.#isGone
   }
 
+  /** A pod on a silent node looks Ready until Kubernetes notices. */
+  get looksReady(): boolean {
+    return this.#readiness.ready && !this.isTerminating
+  }
+
   get isServing(): boolean {
-    return this.#readiness.ready && this.machine.isUp && !this.isTerminating
+    return this.looksReady && this.machine.isUp
   }
 
   /** True until its program has ended, also while it shuts down. */
@@ -122,6 +127,7 @@ export class RunningPod {
   }
 
   markNotReady(): void {
+    if (this.app && this.machine.hasDied) this.app.hasShownOwnFault = true
     this.#setReady(false)
     this.#report(notReadyPatch(this.#wire, timestamp()))
   }
@@ -183,6 +189,7 @@ export class RunningPod {
   #show({ by }: Fault): void {
     this.failedAt[by] ??= seconds()
     if (by === 'change') this.#world.faults.hasChangeShown = true
+    else if (this.app && this.#world.faults.lastingOf(this)) this.app.hasShownOwnFault = true
   }
 
   #setReady(ready: boolean): void {

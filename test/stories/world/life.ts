@@ -61,7 +61,9 @@ async function happen(event: LifeEvent, world: World, controls: Controls): Promi
       for (const one of app.pods.filter(({ machine }) => machine.name === on)) one.delete()
       return
     case 'cordon':
-      return world.machine(on).setCordon(true)
+      await world.machine(on).setCordon(true)
+      await itsEnd()
+      return world.machine(on).setCordon(false)
     case 'change turns bad':
       return world.faults.turnBad()
     case 'deploy':
@@ -89,6 +91,7 @@ async function happen(event: LifeEvent, world: World, controls: Controls): Promi
       app.outage = undefined
       return
     case 'node dies':
+      world.machine(on).hasDied = true
       return world.machine(on).fallSilent()
     case 'cancel':
     case 'cancel now':

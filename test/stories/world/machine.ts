@@ -5,7 +5,7 @@ import { randomUUID } from '../virtual/node-modules.js'
 import { timestamp } from './kubelets.js'
 import type { World } from './world.js'
 
-const POWER_MS = 25_000
+const MACHINE_SECONDS = 55
 const BOOT_MS = 5_000
 /** Kubernetes notices a silent kubelet after this time, and deletes its pods five minutes later. */
 const SILENT_MS = 45_000
@@ -17,6 +17,7 @@ export class Machine {
   offering = 'small'
   power: 'running' | 'stopping' | 'stopped' | 'starting' = 'running'
   isUp = true
+  hasDied = false
   isChanged = false
   isCordonedByHand = false
   bootedAt = Number.NEGATIVE_INFINITY
@@ -53,13 +54,13 @@ export class Machine {
     this.fallSilent()
     for (const pod of serving) takenDown.emit(pod)
     moments.emit(`${this.name} stops`)
-    await sleep(POWER_MS)
+    await sleep(this.#powerMs)
     this.power = 'stopped'
   }
 
   async start(): Promise<void> {
     this.power = 'starting'
-    await sleep(POWER_MS)
+    await sleep(this.#powerMs)
     this.power = 'running'
     later(() => this.#boot(), BOOT_MS)
   }
@@ -81,6 +82,10 @@ export class Machine {
       if (this.#bootId !== bootId) return
       for (const pod of kubelets.on(this)) if (pod.app?.kind !== 'DaemonSet') pod.delete()
     }, SILENT_MS + TOLERATION_MS)
+  }
+
+  get #powerMs(): number {
+    return ((this.#world.story.machineSeconds ?? MACHINE_SECONDS) * 1000 - BOOT_MS) / 2
   }
 
   #boot(): void {
