@@ -17,6 +17,9 @@ const NOT_YET_MS = 1_000
 /** Maximum number of requests if the provider accepts each request, but the machine does not change (B26). */
 const MOST_SENDS = 2
 
+/** Shares of the time limit. In a restore with the defaults, noderoll asks each 30 s for 7.5 minutes. */
+const LAST_WAY = { repeats: 1 / 4, pause: 1 / 60 }
+
 /** How many milliseconds the last change took, by pool and kind of change. An example of a key is `worker stop`. */
 const lastTimes = new WeakMap<Machines, Map<string, number>>()
 
@@ -45,6 +48,8 @@ export interface MachineAct {
   before?(attempt: Attempt): Promise<readonly string[]>
   /** True if it is certain that the provider accepted no request for this change, not even from an earlier attempt. */
   isUntouched?(): boolean
+  /** True if the machine stays off without this change. It must then outlast a short fault of the provider. */
+  readonly isLastWay?: boolean
   /** Time limit for this change. If the activity has less time left, noderoll uses that time instead. */
   readonly withinSeconds?: number | undefined
 }
@@ -67,6 +72,7 @@ export async function ensureMachine(
   // After this time, do not repeat a refused stop request. The response to the new request could arrive too late, and
   // noderoll would not know whether the machine was stopped.
   const lastRetryAt = performance.now() + 1000 * (seconds - Math.min(seconds / 5, SLOWEST_SECONDS))
+  const repeatsUntil = act.isLastWay ? performance.now() + 1000 * seconds * LAST_WAY.repeats : 0
   const times = lastTimes.get(machines) ?? new Map<string, number>()
   lastTimes.set(machines, times)
   const timeOf = `${node.pool} ${act.act}`
@@ -151,11 +157,13 @@ export async function ensureMachine(
       return { why: [state + refused], ...(shown === null ? { isError: true } : { shown }) }
     }
     if (!isIdle || !act.ready(machine) || seconds <= 0) return { why: [state + refused] }
-    if (sent === MOST_SENDS)
+    if (sent >= MOST_SENDS && performance.now() >= repeatsUntil)
       throw refusal(
         'MachineFailed',
         `the provider accepted ${sent} requests to ${act.does}, but they had no effect: ${state}${lastError}`,
       )
+    if (sent >= MOST_SENDS && performance.now() - (sentAt ?? 0) < 1000 * seconds * LAST_WAY.pause)
+      return { why: [`${state}, so noderoll will repeat ${request}`] }
     if (refused !== '' && act.isUntouched !== undefined && performance.now() > lastRetryAt) return notAccepted()
     if (!isMyTurn()) return waitsForTurn()
     const notYet = (await act.before?.(within)) ?? []

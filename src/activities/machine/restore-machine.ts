@@ -33,7 +33,7 @@ export const restoreMachine = defineStep<'restoreMachine'>(
     // An earlier attempt may have restored and started the machine.
     wasDown ||= !step.attempt.isFirst && hasOldSettings(job, settled)
     const restored = await restoreSettings(step, job, settled)
-    const started = await ensureStarted(step, job)
+    const started = await ensureStarted(step, job, { isLastWay: true })
     if (started.kind === 'running' || 'notRestored' in restored) return { ...started, wasDown, ...restored }
     // The provider had no capacity to start the machine. If the machine still has the new offering, restore the
     // previous offering and start it again.
@@ -41,7 +41,7 @@ export const restoreMachine = defineStep<'restoreMachine'>(
     if (!needsRestore(job, now)) return { ...started, wasDown }
     const again = await restoreSettings(step, job, now)
     const attempt = { ...step.attempt, before: {} }
-    return { ...(await ensureStarted({ ...step, attempt }, job)), wasDown, ...again }
+    return { ...(await ensureStarted({ ...step, attempt }, job, { isLastWay: true })), wasDown, ...again }
   },
 )
 

@@ -6,7 +6,7 @@ import { ensureStarted } from './start-machine.js'
 export const startApiServer = defineStep<'startApiServer'>(
   { does: 'start', refusedAs: 'MachineFailed', logAs: 'start' },
   async (job, step) => {
-    const started = await ensureStarted(step, job)
+    const started = await ensureStarted(step, job, { isLastWay: true })
     if (started.kind === 'noCapacity') throw failure('CapacityUnavailable', started.why)
     await step.connections.records.lease(step.attempt.signal)
   },

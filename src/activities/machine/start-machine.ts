@@ -4,7 +4,7 @@ import { PortError } from '../../ports/errors.js'
 import { capabilityOf } from '../../ports/machines.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type NodeEvent, normal, warning } from '../run/node-events.js'
-import { ensureMachine } from './machine-act.js'
+import { ensureMachine, type MachineAct } from './machine-act.js'
 
 export const START = 'start'
 
@@ -25,8 +25,13 @@ export function startedEvent(started: Started): NodeEvent {
     : warning('NoderollNoCapacity', started.why)
 }
 
-export function ensureStarted(step: Step, { node }: NodeJob): Promise<Started> {
+export function ensureStarted(
+  step: Step,
+  { node }: NodeJob,
+  how: Pick<MachineAct, 'isLastWay'> = {},
+): Promise<Started> {
   const started = ensureMachine(step, node, {
+    ...how,
     act: START,
     does: `start ${batchNodeName(node)}`,
     done: ({ power }) => power === 'running',

@@ -1,16 +1,14 @@
-import { failure } from '../../../api/failures.js'
 import { reachedBy } from '../../../core/cluster/reach.js'
 import type { Member } from '../../../core/model/member.js'
 import { groupMembers, whyNotJoined } from '../../../core/strategies/replace/group-members.js'
-import { neverCreated } from '../../../core/strategies/replace/never-created.js'
 import { needsVerification, surplusMachines } from '../../../core/strategies/replace/spares-to-verify.js'
 import { portErrorKind } from '../../../ports/errors.js'
 import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
-import { mayHoldData } from '../../data/data-loss.js'
 import { defineStep, type LeaseStep } from '../../run/define-step.js'
 import { timeLimit, waitFor } from '../../run/wait.js'
 import { runningChanges } from '../../workloads/changed-facts.js'
-import { adjustGroup, removeUnused } from './adjust-group.js'
+import { adjustGroup } from './adjust-group.js'
+import { Renewal } from './renewal.js'
 
 /** An earlier rollout may have deleted a machine, and ended before its replacement was there. */
 export const completeGroups = defineStep<'completeGroups', 'needsLease'>(
@@ -19,7 +17,7 @@ export const completeGroups = defineStep<'completeGroups', 'needsLease'>(
     const seconds = spec.limits.machineSeconds + spec.limits.verifySeconds
     /** An autoscaler may always have a machine that boots. So noderoll waits only for those that it sees first. */
     let awaited: ReadonlySet<string> | null = null
-    const renewal = { hasRemoved: false }
+    const renewal = new Renewal(step, spec.limits.verifySeconds)
     await waitFor<true>(step.attempt, {
       leastSeconds: 1,
       partlyWatched: true,
@@ -27,9 +25,10 @@ export const completeGroups = defineStep<'completeGroups', 'needsLease'>(
       limit: timeLimit(seconds, 'machineTimeout plus verify.timeout', 'VerifyFailed', 'no new node was Ready'),
       look: async () => {
         const facts = await readFacts(step, spec.pools, 'now', 'recent')
+        renewal.see(facts)
         const short = awaited === null ? await whyShort(step, facts) : []
         if (short.length > 0) return { why: short }
-        const renewing = awaited === null ? await whyRenewing(step, facts, renewal) : []
+        const renewing = awaited === null ? await renewal.advance(facts) : []
         if (renewing.length > 0) return { why: renewing }
         const missing = notJoined(facts).filter(({ id }) => awaited?.has(id) ?? true)
         awaited ??= new Set(missing.map(({ id }) => id))
@@ -52,27 +51,6 @@ async function whyShort(step: LeaseStep, facts: ClusterFacts): Promise<string[]>
       return whyShort(step, await readFacts(step, step.spec?.pools ?? [], 'now', 'recent'))
   }
   return []
-}
-
-/** Deletes the machines that never ran, so that `whyShort` asks for others. Throws if those get no capacity either. */
-async function whyRenewing(step: LeaseStep, facts: ClusterFacts, renewal: { hasRemoved: boolean }): Promise<string[]> {
-  const failed = runningChanges(facts).flatMap((change) => neverCreated(change, facts.members, facts.record.value))
-  const why: string[] = []
-  for (const member of failed) {
-    const { id, name, group, failure: cause } = member.machine
-    if (group === undefined || (await mayHoldData(step, member))) continue
-    if (renewal.hasRemoved)
-      throw failure('CapacityUnavailable', `the provider has no capacity for ${name}: ${cause?.why}`)
-    // The size of the group must be stored before a deletion lowers it.
-    if (facts.record.value.groups?.[group.id] === undefined) {
-      await adjustGroup(step, group.id, [], 0)
-      return [`noderoll stores the size of ${group.id}`]
-    }
-    await removeUnused(step, group.id, id)
-    why.push(`noderoll replaces ${name}, for which the provider had no capacity`)
-  }
-  renewal.hasRemoved ||= why.length > 0
-  return why
 }
 
 /** The final cleanup deletes a spare that has not joined. */

@@ -1,20 +1,21 @@
 import { failure } from '../../../api/failures.js'
+import type { Machine } from '../../../core/model/machine.js'
 import { type Member, nameOf } from '../../../core/model/member.js'
 import type { ClusterRecord } from '../../../core/model/record.js'
-import { groupMembers, mayHaveUnknownNode } from '../../../core/strategies/replace/group-members.js'
+import { groupMembers } from '../../../core/strategies/replace/group-members.js'
 import { protectedByRollout, renewed, withoutRemoval } from '../../../core/strategies/replace/group-record.js'
 import { surplusOf } from '../../../core/strategies/replace/surplus.js'
 import { sayNames, sayReasons } from '../../../core/text/lists.js'
 import { portErrorKind } from '../../../ports/errors.js'
 import { capabilityOf } from '../../../ports/machines.js'
-import { type ClusterFacts, readFacts } from '../../cluster/facts.js'
+import { readFacts } from '../../cluster/facts.js'
 import { listMachines } from '../../cluster/list-machines.js'
-import { mayHoldData } from '../../data/data-loss.js'
 import type { LeaseStep } from '../../run/define-step.js'
 import { updateRecord } from '../../run/update-record.js'
 import { waitFor } from '../../run/wait.js'
-import { adjustGroup, changeGroup, removeUnused, stateOf } from './adjust-group.js'
+import { adjustGroup, changeGroup, stateOf } from './adjust-group.js'
 import { setProtection } from './protect-machines.js'
+import { removeIfUseless } from './useless-machines.js'
 
 /** Maximum time that noderoll waits for the provider to finish its changes to a group. */
 const MOST_SECONDS = 900
@@ -57,7 +58,7 @@ export async function settleGroups(step: LeaseStep): Promise<string[]> {
   const left = new Map<string, string>()
   for (const groupId of groupIds) {
     // If the provider refuses a request, continue with the next group, so that the rollout can release the Lease.
-    const why = await settleGroup(step, groupId).catch(refusalOf)
+    const why = await settleGroup(step, groupId).catch((error) => withProtections(step, groupId, refusalOf(error)))
     if (why !== null) left.set(groupId, `group ${groupId}: ${why}`)
   }
   await updateRecord(step, (record) => {
@@ -93,27 +94,35 @@ export async function settleGroup(step: LeaseStep, groupId: string): Promise<str
       const members = hasSurplus ? groupMembers(groupId, await readFacts(step, [], 'now')) : recent
       const { remove, left } = surplusOf(adjusted.record, members)
       const deleted: string[] = []
-      for (const { machine } of isLate ? [] : remove) {
-        // Read the machine again: its node may have joined the cluster while noderoll deleted other machines.
-        const facts = await readFacts(step, [], 'now')
-        const member = groupMembers(groupId, facts).find((one) => one.machine.id === machine.id)
-        if (member === undefined || !(await isUseless(step, member, facts)) || (await mayHoldData(step, member)))
-          continue
-        await removeUnused(step, groupId, machine.id)
-        deleted.push(nameOf(member))
+      for (const member of isLate ? [] : remove) {
+        if (await removeIfUseless(step, groupId, member.machine.id)) deleted.push(nameOf(member))
       }
       if (deleted.length > 0) return { why: [`noderoll deletes ${sayNames(deleted)}`] }
       const why = remove.length === 0 ? left : sayLeft(remove)
       const machines = members.map(({ machine }) => machine)
       const guarded = protectedByRollout(adjusted.record, machines)
       if (guarded.length === 0) return { done: why }
-      const still = `the provider still protects ${sayNames(guarded.map(({ name }) => name))} from scale-in`
+      const still = sayProtected(guarded)
       if (isLate) return { done: [why, `${still}. End this protection at the provider`].filter(Boolean).join('; ') }
       const idle = guarded.filter(({ operation }) => operation === null)
       await setProtection(step, idle, false)
       return { why: [still] }
     },
   })
+}
+
+/** A refusal ends the cleanup of a group before its protections. */
+async function withProtections(step: LeaseStep, groupId: string, refusal: string): Promise<string> {
+  const { value } = await step.connections.records.read(step.attempt.signal)
+  // This list only completes the message, and the provider may refuse it too.
+  const { machines } = await listMachines(step, 'recent').catch(() => ({ machines: [] }))
+  const [stored, members] = [value.groups?.[groupId], machines.filter(({ group }) => group?.id === groupId)]
+  const guarded = stored ? protectedByRollout(stored, members) : []
+  return guarded.length === 0 ? refusal : `${refusal}; ${sayProtected(guarded)}, until the end of the next rollout`
+}
+
+function sayProtected(machines: readonly Machine[]): string {
+  return `the provider still protects ${sayNames(machines.map(({ name }) => name))} from scale-in`
 }
 
 /** Removes machines from the planned deletions if the provider is not deleting them. */
@@ -125,18 +134,6 @@ async function forgetFailedDeletions(step: LeaseStep, groupId: string): Promise<
     if (machine !== null && machine.operation === null)
       await changeGroup(step, groupId, (record) => withoutRemoval(record, id))
   }
-}
-
-/** True if the node is not Ready and runs no pods, so that noderoll can delete its machine without a drain. */
-async function isUseless(
-  { connections, attempt }: LeaseStep,
-  { node, machine }: Member,
-  facts: ClusterFacts,
-): Promise<boolean> {
-  if (node === null) return !mayHaveUnknownNode(machine, facts)
-  if (node.ready === 'ready') return false
-  const pods = await connections.cluster.podsOn(node.name, attempt.signal)
-  return pods.every(({ controller, mirror }) => mirror || controller?.kind === 'DaemonSet')
 }
 
 function sayLeft(surplus: readonly Member[]): string {
