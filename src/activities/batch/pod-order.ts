@@ -1,7 +1,10 @@
+import { emptiestNodes } from '../../core/choice/emptiest-nodes.js'
 import { COST_OF_FAILOVER, costOfDrain, poolsWithSpares } from '../../core/choice/room.js'
 import { openWork, type RolloutFacts } from '../../core/choice/work.js'
+import { podsToMove } from '../../core/drain/comeback.js'
 import { START_POSITION } from '../../core/model/batch.js'
 import type { Member } from '../../core/model/member.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { nodesWithFailingPods } from '../../core/workloads/awaiting-undo.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
@@ -24,10 +27,25 @@ export async function withPodOrder(
 ): Promise<RolloutFacts> {
   const primaries = primariesIn(pods)
   const failing = spec.job?.undo && nodesWithFailingPods(pods, timingOf(workloadPolicy(spec)))
-  const ordered = { ...facts, byPods: { primaries, ...(failing && { failing }) } }
+  const emptiest = (): string[] =>
+    emptiestNodes(mayGoFirst(facts, primaries), (name) => podsToMove([name], pods, spec.drain).length)
+  const ordered = { ...facts, byPods: { primaries, ...(failing ? { failing } : { emptiest: emptiest() }) } }
   // Beside nodes in progress, only nodes with enough room begin.
   const first = facts.running?.length ? undefined : await cheaperNode(step, spec, ordered, pods)
   return first === undefined ? ordered : { ...facts, byPods: { ...ordered.byPods, first } }
+}
+
+/** Returns the worker nodes of the pools that have not begun. With a spare, no pod must move twice. */
+function mayGoFirst(facts: RolloutFacts, primaries: readonly PodRecord[]): Member[] {
+  const hasHadTurn = ({ reach, lastTurnMs }: Member): boolean => reach !== undefined || lastTurnMs !== undefined
+  const settled = new Set([...poolsWithSpares(facts), ...facts.members.filter(hasHadTurn).map(({ pool }) => pool)])
+  const isOpen = ({ pool, type, need, node }: Member): boolean =>
+    type === 'worker' && need.drains && !settled.has(pool) && !primaries.some(({ nodeName }) => nodeName === node?.name)
+  return facts.members.some(isOpen) ? dueMembers(facts).filter(isOpen) : []
+}
+
+function dueMembers(facts: RolloutFacts): Member[] {
+  return openWork(facts, START_POSITION).outOfDate.map(({ member }) => member)
 }
 
 /** Returns a node of the next pool whose drain does less harm than that of the next node. */
@@ -37,7 +55,7 @@ async function cheaperNode(
   facts: RolloutFacts,
   pods: PodLookup,
 ): Promise<string | undefined> {
-  const due = openWork(facts, START_POSITION).outOfDate.map(({ member }) => member)
+  const due = dueMembers(facts)
   const withSpares = poolsWithSpares(facts)
   const needsRoom = (one: Member): boolean => one.pool === due[0]?.pool && one.need.drains && !withSpares.has(one.pool)
   const names = due.filter(needsRoom).flatMap(({ node }) => node?.name ?? [])
