@@ -50,7 +50,8 @@ export async function owedPods(
   const what = workloads.length > 0 ? `pod of ${sayNames(workloads)}` : 'pod'
   const where = sayNames(nodes.map(({ name }) => name))
   const why = `the last soak failed under pods, so this one needs them too, but no ${what} runs on ${where}`
-  const move = { kind: 'repair', text: `start a ${what} on ${where}` } as const
+  const how = 'cordon the other nodes, delete one such pod that is no primary, and uncordon them when it has moved'
+  const move = { kind: 'repair', text: `start a ${what} on ${where} (${how})` } as const
   // With the id of the workload, a pod that arrives after the end of the soak's time must still become Ready.
   return { workloads, harm: { id: workloads[0] ?? 'owed pods', why, remedies: [...uncordon(nodes), move] } }
 }

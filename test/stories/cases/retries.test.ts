@@ -100,3 +100,27 @@ it('takes no second canary while a pod still fails on the first', async () => {
     DONE,
   ])
 })
+
+it('passes a repeated soak once the user has moved a pod of the failed database to the full canary', async () => {
+  const others = ['w-2', 'w-3', 'w-4']
+  const ends = await play({
+    nodes: 4,
+    apps: [
+      { name: 'pg', kind: 'CloudNativePG', on: ['w-2', 'w-3'], primary: 2 },
+      { name: 'web', replicas: 3, prefers: 'w-1' },
+    ],
+    bad: { app: 'pg', symptom: 'crash' },
+    life: [
+      { what: 'change turns bad', at: 400 },
+      { what: 'create', app: 'web', at: 450 },
+      { what: 'delete pods', on: 'w-1', after: 'run 1 ends', at: 1 },
+      ...others.map((on) => ({ what: 'cordon', on, after: 'run 2 ends', lasts: 60 }) as const),
+      { what: 'delete pods', on: 'w-2', after: 'run 2 ends', at: 5 },
+    ],
+    spec: { stages: [{ nodes: 1, soak: '15m' }] },
+    runs: [{}, { first: 'repair' }, {}],
+  })
+
+  expect(ends.map(({ type }) => type)).toEqual(['SoakFailed', 'SoakFailed', 'done'])
+  expect(ends[1]?.remedies[0]?.text).toMatch(/cordon the other nodes, delete one such pod/)
+})
