@@ -17,7 +17,7 @@ if (process.env.NODEROLL_ISOLATED === undefined) {
     const results: Result[] = []
     for (const scenario of scenarios) {
       console.error(
-        `${tool.name}, ${scenario.name}: starts with short limits: ${tool.describeLimits(scenario.limitSeconds)}`,
+        `${tool.name}, ${scenario.name}: starts with these limits: ${tool.describeLimits(scenario.limitSeconds)}`,
       )
       const result = await runScenario(scenario, tool)
       printResult(tool, result)

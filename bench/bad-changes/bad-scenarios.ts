@@ -7,7 +7,7 @@ import {
   misplaceCniPlugins,
   startHostService,
 } from './host-faults.js'
-import { type BadChange, LIMIT_SECONDS, NODES, WEB } from './scenario.js'
+import { type BadChange, DEFAULT_LIMIT_SECONDS, LIMIT_SECONDS, NODES, WEB } from './scenario.js'
 
 /** noderoll observes a Ready pod for a twentieth of the limit. The kubelet must report the crash within that time. */
 const CRASH_LIMIT_SECONDS = 100
@@ -17,6 +17,14 @@ const QUEUE: Workload = { name: 'queue', replicas: 1, startSeconds: 0, withoutHo
 const CONSUMER: Workload = { ...QUEUE, name: 'consumer', replicas: 4 }
 /** It is not critical, so only the checks of workloads can find its crashes. */
 const LOG_AGENT: Workload = { ...AGENT, withoutHostService: 'crashes', pod: { priorityClassName: undefined } }
+/** It may run on two nodes. So the drain of the second moves all its pods to a changed one. */
+const CART: Workload = {
+  ...CONSUMER,
+  name: 'cart',
+  minAvailable: 3,
+  crashSeconds: 10,
+  pod: { nodeSelector: { app: 'cart' } },
+}
 const DB: Workload = { name: 'db', replicas: 1, startSeconds: 0, withoutHostService: 'fails' }
 
 const BAD = { kind: 'bad', limitSeconds: LIMIT_SECONDS } as const
@@ -51,6 +59,15 @@ export const BAD_CHANGES: readonly BadChange[] = [
     onlyOn: 'w-2',
     victim: CONSUMER,
   },
+  {
+    ...BAD,
+    name: 'crash-after-ready',
+    limitSeconds: DEFAULT_LIMIT_SECONDS,
+    setUp: deployCart,
+    plantFault: disableHostService,
+    victim: CART,
+    keepsAnswering: true,
+  },
 ]
 
 async function deployWeb(cluster: RealCluster): Promise<Workload[]> {
@@ -69,6 +86,13 @@ async function deployConsumers(cluster: RealCluster): Promise<Workload[]> {
   await startHostService(cluster)
   await cluster.deploy([WEB, CONSUMER])
   return [WEB, CONSUMER]
+}
+
+async function deployCart(cluster: RealCluster): Promise<Workload[]> {
+  await startHostService(cluster)
+  await cluster.kubectl('label', 'nodes', 'w-1', 'w-2', 'app=cart')
+  await cluster.deploy([WEB, CART])
+  return [WEB, CART]
 }
 
 async function deployLogAgent(cluster: RealCluster): Promise<Workload[]> {

@@ -25,6 +25,22 @@ export async function findHarmToTrialPod(cluster: RealCluster, victim: Workload,
   return findHarm(cluster, [trial])
 }
 
+export interface Answers {
+  readonly sent: number
+  readonly failed: number
+  /** The longest time without a successful request. */
+  readonly silentSeconds: number
+}
+
+export async function answersDuring(cluster: RealCluster, workload: Workload, end: Promise<unknown>): Promise<Answers> {
+  const [, traffic] = await underTrafficTo(cluster, [await cluster.serviceOf(workload)], () => end)
+  const sent = traffic.sentTo(workload).toSorted((a, b) => Date.parse(a.sentAt) - Date.parse(b.sentAt))
+  const bounds = sent.filter(({ error }, at) => error === undefined || at === 0 || at === sent.length - 1)
+  const times = bounds.map(({ sentAt }) => Date.parse(sentAt) / 1000)
+  const silentSeconds = Math.max(...times.map((time, at) => time - (times[at - 1] ?? time)))
+  return { sent: sent.length, failed: traffic.failuresOf(workload).length, silentSeconds }
+}
+
 async function findFailingServices(cluster: RealCluster, workloads: readonly Workload[]): Promise<string[]> {
   const served = workloads.filter(({ replicas }) => replicas !== 'everyNode')
   const services = await Promise.all(served.map((workload) => cluster.serviceOf(workload)))

@@ -3,10 +3,20 @@ import type { Result } from './run-scenario.js'
 import { NODES } from './scenario.js'
 import type { Tool } from './tool.js'
 
-type Verdict = 'right done' | 'right stop' | 'false done' | 'needless stop' | 'bad change without harm'
+/** A crashed pod stays in its Service for a moment, so some requests in a row can fail. */
+const OUTAGE_SECONDS = 5
 
-function verdictOf({ scenario, end, changed, harm }: Result): Verdict {
+type Verdict =
+  | 'right done'
+  | 'right stop'
+  | 'stop after an outage'
+  | 'false done'
+  | 'needless stop'
+  | 'bad change without harm'
+
+function verdictOf({ scenario, end, changed, harm, answers }: Result): Verdict {
   if (scenario.kind === 'bad' && harm.length === 0) return 'bad change without harm'
+  if (end.kind === 'stopped' && (answers?.silentSeconds ?? 0) > OUTAGE_SECONDS) return 'stop after an outage'
   if (end.kind === 'stopped') return scenario.kind === 'bad' ? 'right stop' : 'needless stop'
   return harm.length === 0 && changed.length === NODES.length ? 'right done' : 'false done'
 }
@@ -34,13 +44,18 @@ export function printFigures({ metricPrefix }: Tool, results: readonly Result[])
   print('needless_stops', count('needless stop'), 'changes')
   for (const { scenario, changed } of bad)
     print(`machines_reached_${scenario.name.replaceAll('-', '_')}`, changed.length, 'machines')
+  for (const { sent, failed, silentSeconds } of bad.flatMap(({ answers }) => answers ?? [])) {
+    print('requests', sent, 'requests')
+    print('failed_requests', failed, 'requests')
+    print('seconds_without_answer', silentSeconds, 's')
+  }
   print('duration', totalSeconds, 's')
 }
 
 /** Returns the reasons to fail the benchmark. A bad change without harm proves nothing about any tool. */
 export function problemsOf(tool: Tool, results: readonly Result[]): string[] {
   const failing: Verdict[] = ['bad change without harm']
-  if (tool.mustBeRight) failing.push('false done', 'needless stop')
+  if (tool.mustBeRight) failing.push('false done', 'needless stop', 'stop after an outage')
   return results
     .filter((result) => failing.includes(verdictOf(result)))
     .map((result) => `${tool.name}, ${result.scenario.name}: ${verdictOf(result)}`)

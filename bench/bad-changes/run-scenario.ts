@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
 import { PATIENTLY, RealCluster } from '../../test/support/cluster/real-cluster.js'
 import { untilServiceAnswers } from '../../test/support/cluster/traffic.js'
-import { findHarm, findHarmToTrialPod } from './harm.js'
+import { type Answers, answersDuring, findHarm, findHarmToTrialPod } from './harm.js'
 import { type BadChange, type ClusterEvent, changedNodes, NODES, type Scenario } from './scenario.js'
 import type { End, Tool } from './tool.js'
 
@@ -11,6 +11,7 @@ export interface Result {
   readonly end: End
   readonly changed: readonly string[]
   readonly harm: readonly string[]
+  readonly answers?: Answers | undefined
   /** Includes the start of the cluster. */
   readonly seconds: number
 }
@@ -26,8 +27,9 @@ export async function runScenario(scenario: Scenario, tool: Tool): Promise<Resul
       await untilServiceAnswers(cluster, await cluster.serviceOf(workload))
 
     const rollout = tool.rebootNodes(cluster, scenario.limitSeconds, healthy)
-    const [end] = await Promise.all([
+    const [end, answers] = await Promise.all([
       rollout,
+      scenario.kind === 'bad' && scenario.keepsAnswering ? answersDuring(cluster, scenario.victim, rollout) : undefined,
       scenario.kind === 'good' && causeEvents(cluster, scenario.events, rollout),
     ])
 
@@ -36,7 +38,7 @@ export async function runScenario(scenario: Scenario, tool: Tool): Promise<Resul
     const broken = changed.find((name) => faulty.includes(name))
     if (scenario.kind === 'bad' && end.kind === 'stopped' && harm.length === 0 && broken !== undefined)
       harm.push(...(await findHarmToTrialPod(cluster, scenario.victim, broken)))
-    return { scenario, end, changed, harm, seconds: (performance.now() - startedAt) / 1000 }
+    return { scenario, end, changed, harm, answers, seconds: (performance.now() - startedAt) / 1000 }
   } finally {
     await cluster.close()
   }

@@ -5,6 +5,7 @@ import type { Workload } from '../../test/support/cluster/workloads.js'
 export const NODES: readonly string[] = ['w-1', 'w-2', 'w-3', 'w-4']
 export const WEB: Workload = { name: 'web', replicas: 4, startSeconds: 2, minAvailable: 3 }
 export const LIMIT_SECONDS = 60
+export const DEFAULT_LIMIT_SECONDS = 600
 
 interface Change {
   readonly name: string
@@ -22,6 +23,8 @@ export interface BadChange extends Change {
   readonly onlyOn?: string
   /** A workload that cannot work on a changed node. */
   readonly victim: Workload
+  /** A client calls the victim during the whole rollout. */
+  readonly keepsAnswering?: true
 }
 
 export interface GoodChange extends Change {

@@ -6,7 +6,7 @@
 //
 // With WITHOUT_HOST_SERVICE, a server needs port 8080 of HOST_IP. The value says what it does if that port is closed:
 //
-//	crashes  exits soon after its first answer to /ready
+//	crashes  exits CRASH_AFTER after its first answer to /ready
 //	fails    answers each request with an error, except /ready
 package main
 
@@ -28,7 +28,6 @@ import (
 const (
 	// A pod gets SIGTERM before every kube-proxy has removed it from its Service.
 	serveAfterSignal = 5 * time.Second
-	crashAfterReady  = 2 * time.Second
 	requestInterval  = 200 * time.Millisecond
 	requestTimeout   = 3 * time.Second
 	longestTraffic   = 2 * time.Hour
@@ -57,7 +56,11 @@ func serve(running context.Context, delayText string) {
 	fault := faultOnThisHost()
 	http.HandleFunc("/ready", func(http.ResponseWriter, *http.Request) {
 		if fault == "crashes" {
-			time.AfterFunc(crashAfterReady, func() { log.Fatal("the service of the host is missing") })
+			delay, err := time.ParseDuration(os.Getenv("CRASH_AFTER"))
+			if err != nil {
+				log.Fatal(err)
+			}
+			time.AfterFunc(delay, func() { log.Fatal("the service of the host is missing") })
 		}
 	})
 	http.HandleFunc("/", func(response http.ResponseWriter, _ *http.Request) {

@@ -14,8 +14,10 @@ export interface Workload {
   readonly claim?: string
   /** The address of a Service without which its pods are not Ready. */
   readonly needs?: string
-  /** What a pod does if its node serves nothing on `PORT`: it crashes 2 s after Ready, or stays Ready and fails requests. */
+  /** What a pod does if its node serves nothing on `PORT`: it crashes after Ready, or stays Ready and fails requests. */
   readonly withoutHostService?: 'crashes' | 'fails'
+  /** From Ready to that crash. Default: 2. */
+  readonly crashSeconds?: number
   /** Fields that replace those in the spec of its pods. */
   readonly pod?: object
   /** Fields that replace those of its container. */
@@ -50,6 +52,7 @@ export function objectsOf(workload: Workload): object[] {
     ...(claim && { volumeMounts: [{ name: claim, mountPath: '/data' }] }),
     env: withoutHostService && [
       { name: 'WITHOUT_HOST_SERVICE', value: withoutHostService },
+      { name: 'CRASH_AFTER', value: `${workload.crashSeconds ?? 2}s` },
       { name: 'HOST_IP', valueFrom: { fieldRef: { fieldPath: 'status.hostIP' } } },
     ],
     ...workload.container,
