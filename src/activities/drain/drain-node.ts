@@ -54,7 +54,13 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
 
 function paceIn(record: ClusterRecord | null, pace: Pace): Pace {
   const changes = record?.changes?.filter((change) => isOwn(change, record.rollout ?? '')) ?? []
-  return { ...pace, awaitingUndo: (record && baselineOf(record, changes)?.awaitingUndo) ?? [] }
+  const change = {
+    baseline: record && baselineOf(record, changes),
+    isUndo: changes.some(({ isUndone }) => isUndone),
+    provenPools: changes.flatMap(({ pool, hasRunPod, hasHarmed }) => (hasRunPod && !hasHarmed ? pool : [])),
+    hasMachines: changes.some(({ touched, groups }) => touched.length + groups.length > 0),
+  }
+  return { ...pace, change }
 }
 
 /** True if the drain failed because another client has begun to delete a machine that noderoll wants to delete too. */

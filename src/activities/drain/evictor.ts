@@ -18,6 +18,7 @@ import { forcedDeletion } from './forced-deletion.js'
 import type { LastPods } from './last-pods.js'
 import type { NodePods } from './node-pods.js'
 import { type Pacer, pacer } from './pacer.js'
+import { Proofs } from './proofs.js'
 import { type Successors, successors } from './successors.js'
 import { Writers } from './writers.js'
 
@@ -50,9 +51,10 @@ export class Evictor {
     this.#writers = new Writers(context)
     this.#requests = evictions(step, input.policy, (pod) => this.#writers.stopOrEvict(pod), wake)
     this.#forced = forcedDeletion(step, input.policy, this.#writers)
+    const proofs = new Proofs(context)
     this.#guards = {
-      starting: successors(step, input, () => node.mustBeMine()),
-      pacing: pacer(step, input, owner, this.#requests, wake),
+      starting: successors(step, input, proofs, () => node.mustBeMine()),
+      pacing: pacer(step, input, owner, this.#requests, proofs, wake),
       last: pods.last,
       balancers,
     }

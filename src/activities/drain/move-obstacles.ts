@@ -15,23 +15,21 @@ export async function moveObstacles(
   step: Step,
   workloads: readonly Exposed[],
   policy: DrainPolicy,
-): Promise<Map<WorkloadId, string>> {
+): Promise<{ readonly obstacles: Map<WorkloadId, string>; readonly mayEndFirst: Set<WorkloadId> }> {
   const { cluster } = step.connections
   const { signal } = step.attempt
   const byNamespace = new Map<string, Promise<QuotaRoom[]>>()
+  const mayEndFirst = new Set<WorkloadId>()
   const found = await inParallel(workloads, READS_AT_ONCE, async ({ id, pod }) => {
-    const why = await obstacleOf(pod).catch(sayRefusal)
+    const why = await obstacleOf(id, pod).catch(sayRefusal)
     return why === null ? [] : [[id, why] as const]
   })
-  return new Map(found.flat())
+  return { obstacles: new Map(found.flat()), mayEndFirst }
 
-  async function obstacleOf(pod: PodRecord): Promise<string | null> {
-    const why = await whyEvictedFirst(
-      step,
-      pod,
-      await deploymentOf(step, pod),
-      startsFirst(pod, policy) ? 'selector' : 'auto',
-    )
+  async function obstacleOf(id: WorkloadId, pod: PodRecord): Promise<string | null> {
+    const deployment = await deploymentOf(step, pod)
+    if (deployment?.mayEndFirst) mayEndFirst.add(id)
+    const why = await whyEvictedFirst(step, pod, deployment, startsFirst(pod, policy) ? 'selector' : 'auto')
     if (why !== null) return why
     const quotas = byNamespace.get(pod.namespace) ?? checkNamespace(pod)
     byNamespace.set(pod.namespace, quotas)

@@ -1,5 +1,7 @@
 import { sizeBeforeDrains } from '../../core/drain/claims.js'
+import { workingAtBaseline } from '../../core/drain/last-pod.js'
 import { needsTurns, type Pace, risen, type Turn, turnOf } from '../../core/drain/pace.js'
+import { needsProof } from '../../core/drain/proof.js'
 import { servesManyNodes } from '../../core/drain/volumes.js'
 import { keyOf } from '../../core/model/machine-key.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -10,11 +12,13 @@ import { limitOf, sharedVolumes } from '../../core/workloads/limit.js'
 import { isOfOperator, isServing, partsOf, templateOf } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import type { WorkloadReader } from '../workloads/workload-reader.js'
+import type { Proofs } from './proofs.js'
 
 /** What the workloads of one drain share. */
 export interface Pacing {
   readonly step: Step
   readonly pace: Pace
+  readonly proofs: Pick<Proofs, 'read'>
   readonly limitSeconds: number
   readonly gaveWayAtMs: ReadonlyMap<string, number>
 }
@@ -38,19 +42,21 @@ export class PacedWorkload {
 
   /** Returns null if the limit does not apply to these pods. */
   async turn(due: readonly PodRecord[], nodes: readonly NodeRecord[], reader: WorkloadReader): Promise<Turn | null> {
-    const [id, { step, pace, limitSeconds, gaveWayAtMs }] = [this.#id, this.#pacing]
+    const [id, { step, pace, proofs, limitSeconds, gaveWayAtMs }] = [this.#id, this.#pacing]
     const budgets = await reader.budgetsFor(due)
     const all = await step.connections.cluster.allPods('recent', step.attempt.signal)
     const limit = limitOf([...due, ...all.of(id)], { budgets, workloads: pace.policy })
     const workload = await reader.workload(id)
-    if (workload === null || !needsTurns(id, workload, due, limit)) return null
+    if (workload === null) return null
     const pods = all.of(id)
     const wanted = isOfOperator(id) ? (this.#before?.wanted ?? sizeBeforeDrains(id, pods, nodes)) : workload.wanted
     if (wanted <= 1) return null
+    const proof = await proofs.read(nodes)
+    if (!needsTurns(id, workload, due, limit) && !needsProof(pods, proof)) return null
     this.#movesTogether ??= await this.#shareOneVolume(pods, due)
     if (this.#movesTogether) return null
     const whole = { id, ready: wanted, wanted, revision: workload.revision, atMs: pace.sinceMs }
-    const { policy } = pace
+    const [{ policy }, baseline] = [pace, pace.change?.baseline ?? null]
     this.#before &&= risen(this.#before, wanted, pods, policy)
     const before = this.#before ?? whole
     this.#followUpdate(pods, due)
@@ -65,7 +71,10 @@ export class PacedWorkload {
       nodes,
       due,
       gaveWayAtMs,
-      awaitsUndo: pace.awaitingUndo?.includes(keyOf(id)),
+      proof,
+      hasFailedFirst: baseline?.failedFirst?.[keyOf(id)] !== undefined,
+      workingAtBaseline: workingAtBaseline(id, baseline),
+      awaitsUndo: baseline?.awaitingUndo?.includes(keyOf(id)),
       waitedSeconds,
       nowMs: Date.now(),
     })

@@ -16,6 +16,7 @@ import { ClaimedTurns, type Turns } from './claimed-turns.js'
 import type { DrainOwner } from './drain-owner.js'
 import type { Evictions } from './evictions.js'
 import { PacedWorkload } from './paced-workload.js'
+import type { Proofs } from './proofs.js'
 
 /** No event reports the end of `minReadySeconds`, or of a wait for the scheduler. These checks send no request. */
 const CHECK_AGAIN_MS = 250
@@ -45,6 +46,7 @@ export function pacer(
   drain: PacedDrain,
   owner: DrainOwner,
   requests: Evictions,
+  proofs: Pick<Proofs, 'read'>,
   onChange: () => void,
 ): Pacer {
   const { policy, limitSeconds } = drain
@@ -132,7 +134,7 @@ export function pacer(
     if (Date.now() - reader.nowMs > READ_AGAIN_MS) reader = new WorkloadReader(step)
     const found = new Map<WorkloadId, Turn>()
     await inParallel([...due], READS_AT_ONCE, async ([id, pods]) => {
-      const workload = workloads.get(id) ?? new PacedWorkload(id, { step, pace, limitSeconds, gaveWayAtMs })
+      const workload = workloads.get(id) ?? new PacedWorkload(id, { step, pace, proofs, limitSeconds, gaveWayAtMs })
       workloads.set(id, workload)
       const turn = forbidden.has(id)
         ? null

@@ -20,6 +20,7 @@ import { isTemporary, PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 import { neededMoves } from './needed-moves.js'
+import type { Proofs } from './proofs.js'
 
 /** Pause between two checks of one pod's successor. */
 export const SUCCESSOR_CHECK_MS = 1_000
@@ -53,7 +54,7 @@ interface Move {
  * Implements `drain.startFirst`: detaches a pod from its ReplicaSet, which then creates a successor. Also completes the
  * move of pods that an earlier attempt or rollout has detached. `mustBeMine` throws if the batch has lost the node.
  */
-export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Promise<void>): Successors {
+export function successors(step: Step, job: SuccessorJob, proofs: Proofs, mustBeMine: () => Promise<void>): Successors {
   const {
     connections: { cluster },
     attempt,
@@ -116,10 +117,15 @@ export function successors(step: Step, job: SuccessorJob, mustBeMine: () => Prom
       await patch(current, detachChange(current, ready))
       return WAITS
     }
-    const successor = successorOf(current, deployment, pods)
+    const successor = successorOf(
+      current,
+      deployment,
+      pods,
+      await proofs.read(await cluster.recentNodes(attempt.signal)),
+    )
     if (successor.kind === 'available') return null
-    // After an eviction, the workload would stay down.
-    if (successor.kind === 'refused') return `${WAITS}: ${successor.why}`
+    // After an eviction, the workload could stay down.
+    if (successor.kind === 'refused' || successor.kind === 'unproven') return `${WAITS}: ${successor.why}`
     const why = waitOrGiveUp(current, successor, beganMs, !deployment.mayEndFirst)
     // A budget with maxUnavailable or a percentage allows no eviction while none of its pods has a controller.
     if (why === null && successor.kind === 'missing') await patch(current, handBackChange(current))

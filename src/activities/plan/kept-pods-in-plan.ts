@@ -1,10 +1,13 @@
 import { drainedNodes } from '../../core/choice/plan.js'
 import { selectsPod } from '../../core/drain/filters.js'
+import { whyLastPodStays, workingAtBaseline } from '../../core/drain/last-pod.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { keptPodFindings, mayKeepPods } from '../../core/forecast/kept-pods.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { isWatched } from '../../core/offer/offer-of-node.js'
+import { baselineOf } from '../../core/workloads/baseline.js'
 import { countOf } from '../../core/workloads/count.js'
+import { limitOf } from '../../core/workloads/limit.js'
 import { WHOLE } from '../../core/workloads/past.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import { surroundingsOf } from '../../core/workloads/surroundings.js'
@@ -13,8 +16,15 @@ import { inParallel } from '../../ports/in-parallel.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import type { PlanInput } from './check-input.js'
 
-/** Finds the pods that a drain will keep, because they would not come back as they are. */
-export async function keptPodsInPlan({ step, spec, facts, plan, workloads }: PlanInput): Promise<Finding[]> {
+/** Finds the pods that a drain will keep, because they would not come back as they are, or are the last working ones. */
+export async function keptPodsInPlan({
+  step,
+  spec,
+  facts,
+  plan,
+  workloads,
+  readBudgets,
+}: PlanInput): Promise<Finding[]> {
   const [policy, reader, names] = [workloadPolicy(spec), new WorkloadReader(step), new Set(drainedNodes(plan.groups))]
   const isSkipped = (pod: PodRecord): boolean => spec.drain.skip.some((selector) => selectsPod(selector, pod))
   const drained = workloads.disturbed.filter(
@@ -23,14 +33,17 @@ export async function keptPodsInPlan({ step, spec, facts, plan, workloads }: Pla
   const around = surroundingsOf(facts.nodes, timingOf(policy), reader.nowMs)
   const listed = drained.length === 0 ? [] : await reader.allWorkloads()
   const refused = new Set(listed === 'forbidden' ? [] : listed.flatMap((one) => (one.getsNoSuccessors ? one.id : [])))
-  const found = await inParallel(mayKeepPods(drained, workloads.pods, refused, around), READS_AT_ONCE, async (id) => {
+  const baseline = spec.job?.undo ? null : baselineOf(facts.record.value, facts.changes)
+  const ids = mayKeepPods(drained, workloads.pods, refused, around, baseline)
+  const guards = { budgets: ids.length === 0 ? [] : await readBudgets(), workloads: policy }
+  const found = await inParallel(ids, READS_AT_ONCE, async (id) => {
     const workload = await reader.workload(id)
     if (workload === null) return []
     const count = countOf({ id, workload, pods: workloads.pods.of(id), past: { ...WHOLE, before: 'asItIs' } }, around)
-    return keptPodFindings(
-      count,
-      drained.filter((pod) => workloadOf(pod) === id),
-    )
+    const own = drained.filter((pod) => workloadOf(pod) === id)
+    const isLast = count.ready === 1 && !own.some(({ uid }) => workloads.moved.has(uid))
+    const asLast = isLast ? whyLastPodStays(count, limitOf(count.pods, guards), workingAtBaseline(id, baseline)) : null
+    return keptPodFindings(count, own, asLast)
   })
   return found.flat()
 }

@@ -94,7 +94,7 @@ export async function readImpact(
   const { nodes } = facts
   const policies = { policy: spec.drain, workloads: workloadPolicy(spec) }
   const read = { nodes, pods, drains, daemonSets, budgets, ...policies, silentSeconds: 0 }
-  const obstacles = await moveObstacles(
+  const { obstacles, mayEndFirst } = await moveObstacles(
     step,
     exposed.filter((one) => wouldMove(one, read)),
     spec.drain,
@@ -116,7 +116,7 @@ export async function readImpact(
     findings: [
       ...shortages,
       ...writers.warnings,
-      ...planImpact({ ...read, obstacles, stopped: writers.stopped }, trial),
+      ...planImpact({ ...read, obstacles, mayEndFirst, stopped: writers.stopped }, trial),
       ...settleAdvice(services ?? []),
       ...notes,
       ...warnings,

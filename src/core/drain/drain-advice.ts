@@ -84,7 +84,9 @@ function budgetAdvice(drain: StoppedDrain, { budget, unready, siblings, lonePrim
 
 function forPacedPods({ standings }: StoppedDrain): Remedy[] {
   const repairs = new Map(
-    standings.flatMap(({ standing }) => (standing.kind === 'kept' ? [[standing.remedy.text, standing.remedy]] : [])),
+    standings
+      .flatMap(({ standing }) => (standing.kind === 'kept' ? standing.remedies : []))
+      .map((one) => [one.text, one]),
   )
   // No longer wait would end this drain.
   if (repairs.size > 0) return [...repairs.values()]

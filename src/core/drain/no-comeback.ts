@@ -4,36 +4,38 @@ import type { Remedy } from '../findings/remedy.js'
 import type { PodRecord } from '../model/pods.js'
 import { podName } from '../model/pods.js'
 import { runsAmong } from '../workloads/blame.js'
-import type { Gap } from '../workloads/causes.js'
+import type { Gap, Lack } from '../workloads/causes.js'
 import type { Count } from '../workloads/count.js'
 import { isOnDeadNode } from '../workloads/surroundings.js'
 import { partsOf, sayUnready, templateOf } from '../workloads/workload.js'
 
-export interface NoComeback {
-  readonly code: 'podsRefused' | 'updateStuck' | 'earlierPodBroken'
+export interface KeptPod {
+  readonly code: 'podsRefused' | 'updateStuck' | 'earlierPodBroken' | 'lastWorkingPod'
   readonly why: string
-  readonly remedy: Remedy
+  readonly remedies: readonly Remedy[]
 }
 
 /** For an available pod: why its controller would not create it again as it is, or null. */
-export function whyNoComeback(pod: PodRecord, count: Count): NoComeback | null {
+export function whyNoComeback(pod: PodRecord, count: Count): KeptPod | null {
   // A pod that this rollout has made wait for a node shows no fault.
   const gaps = [...count.oldGaps, ...count.gaps.filter(({ cause }) => cause !== 'needsNode')]
   return refusedPods(count) ?? stuckUpdate(pod, count, gaps) ?? brokenPodBefore(pod, count, gaps)
 }
 
 /** A new admission policy, or a broken webhook, leaves running pods alone. */
-function refusedPods({ id, workload }: Count): NoComeback | null {
+function refusedPods({ id, workload }: Count): KeptPod | null {
   if (!workload.getsNoSuccessors) return null
   return {
     code: 'podsRefused',
     why: `${id} cannot create pods: ${workload.whyNoPods}`,
-    remedy: { kind: 'repair', text: `fix the pod template of ${id}, or the policy or webhook that refuses its pods` },
+    remedies: [
+      { kind: 'repair', text: `fix the pod template of ${id}, or the policy or webhook that refuses its pods` },
+    ],
   }
 }
 
 /** A StatefulSet gives each new pod its newest version, even if that version has never worked. */
-function stuckUpdate(pod: PodRecord, { id, workload, available }: Count, gaps: readonly Gap[]): NoComeback | null {
+function stuckUpdate(pod: PodRecord, { id, workload, available }: Count, gaps: readonly Gap[]): KeptPod | null {
   const next = workload.nextVersion
   if (next === undefined) return null
   const hasNextVersion = (one: PodRecord): boolean => templateOf(one) === next.template
@@ -47,16 +49,19 @@ function stuckUpdate(pod: PodRecord, { id, workload, available }: Count, gaps: r
   return {
     code: 'updateStuck',
     why: `the update of ${id} has not finished, and an evicted pod would return with a version that runs nowhere: ${evidence}`,
-    remedy: {
-      kind: 'repair',
-      text: `fix the update of ${id}; or roll it back, and then delete its failing pod`,
-      command: ['kubectl', 'rollout', 'undo', `statefulset/${name}`, '-n', namespace],
-    },
+    remedies: [
+      {
+        kind: 'repair',
+        text: `fix the update of ${id}; or roll it back, and then delete its failing pod`,
+        command: ['kubectl', 'rollout', 'undo', `statefulset/${name}`, '-n', namespace],
+      },
+    ],
   }
 }
 
 /** By default, a StatefulSet creates a pod only while all pods with lower numbers are Ready. */
-function brokenPodBefore(pod: PodRecord, { id, workload, around }: Count, gaps: readonly Gap[]): NoComeback | null {
+function brokenPodBefore(pod: PodRecord, count: Count, gaps: readonly Gap[]): KeptPod | null {
+  const { id, workload } = count
   if (!workload.isOrdered) return null
   const broken = gaps.flatMap((gap) => (gap.cause === 'starting' ? [] : (gap.pod ?? [])))
   const earlier = broken.find((one) => numberOf(one) < numberOf(pod))
@@ -64,11 +69,13 @@ function brokenPodBefore(pod: PodRecord, { id, workload, around }: Count, gaps: 
   return {
     code: 'earlierPodBroken',
     why: `${id} would not create it again while ${sayUnready(earlier)}`,
-    remedy: isOnDeadNode(earlier, around) ? freeFromDeadNode(earlier) : repairOf(earlier),
+    remedies: [repairOf(earlier, count)],
   }
 }
 
-function repairOf(pod: PodRecord): Remedy {
+export function repairOf(pod: Lack, { id, around }: Count): Remedy {
+  if (pod === null) return { kind: 'repair', text: `find out why ${id} creates no new pod` }
+  if (isOnDeadNode(pod, around)) return freeFromDeadNode(pod)
   const orChange = pod.nodeName === null ? '' : `. If this change is the fix, begin with --node ${pod.nodeName} (nodes)`
   return { kind: 'repair', text: `fix pod ${podName(pod)}${orChange}` }
 }

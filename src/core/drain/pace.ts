@@ -1,9 +1,11 @@
+import type { Baseline } from '../model/baseline.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import { podName } from '../model/pods.js'
 import type { WorkloadPolicy } from '../model/spec.js'
 import type { Disturbed, WorkloadId } from '../model/workload-state.js'
 import { allowedLoss, gapsInLimit } from '../workloads/allowance.js'
+import { runsAmong } from '../workloads/blame.js'
 import type { Gap } from '../workloads/causes.js'
 import { type Count, countOf } from '../workloads/count.js'
 import { sayGaps } from '../workloads/judgement.js'
@@ -24,12 +26,15 @@ import {
   isOfOperator,
   isReplacedAtOnce,
   partsOf,
+  sayUnready,
   templateOf,
   type Workload,
 } from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 import { isPausing } from './giving-way.js'
-import { type NoComeback, whyNoComeback } from './no-comeback.js'
+import { whyLastPodStays } from './last-pod.js'
+import { type KeptPod, whyNoComeback } from './no-comeback.js'
+import { needsProof, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { inLeavingOrder } from './urgency.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
@@ -37,8 +42,14 @@ export interface Pace {
   readonly policy: WorkloadPolicy
   /** The workloads before their evictions. Each other one counts as whole at `sinceMs`. */
   readonly baselines: readonly Disturbed[]
-  /** The keys of the workloads whose new pods may fail until this undo has ended. */
-  readonly awaitingUndo?: readonly string[]
+  /** The drain of a rollout reads this from the ConfigMap. */
+  readonly change?: {
+    readonly baseline: Baseline | null
+    readonly isUndo: boolean
+    readonly provenPools: readonly string[]
+    /** False if the change cannot have reached a machine yet. */
+    readonly hasMachines: boolean
+  }
   /** A time before the first eviction. */
   readonly sinceMs: number
   /** Only workers of older versions read it. With `continued`, they count the pods before each eviction. */
@@ -59,6 +70,10 @@ export interface PaceFacts {
   /** By UID, when a pod whose eviction was refused last gave its place to the next. */
   readonly gaveWayAtMs?: ReadonlyMap<string, number>
   readonly awaitsUndo?: boolean | undefined
+  readonly proof?: Proof | undefined
+  /** True if one of its pods has failed before the change reached it. That pod fails on a changed node, too. */
+  readonly hasFailedFirst?: boolean
+  readonly workingAtBaseline?: number
   /** How long this gap has held the drain back. */
   waitedSeconds(gap: Gap): number
   readonly nowMs: number
@@ -70,7 +85,7 @@ export interface Turn {
   readonly why: string
   readonly wanted: number
   /** By UID, the pods that must stay, whatever the limit allows. */
-  readonly kept: ReadonlyMap<string, NoComeback>
+  readonly kept: ReadonlyMap<string, KeptPod>
   /** True if further pods of the workload wait on cordoned nodes for the place of those in `next`. */
   readonly hasQueue?: boolean
 }
@@ -92,21 +107,26 @@ function setsPace(pods: readonly PodRecord[], { budget }: Limit): boolean {
 
 /** Counts the pods of a workload right before an eviction. */
 export function turnOf(facts: PaceFacts): Turn {
-  const { before, due, limit } = facts
+  const { before, due, limit, proof } = facts
   const claims = claimsOn(facts.nodes, before.id)
   const count = countWithout(claims, facts)
   const isUp = (pod: PodRecord): boolean => count.available.some(({ uid }) => uid === pod.uid)
-  const kept = new Map<string, NoComeback>()
+  const kept = new Map<string, KeptPod>()
   for (const pod of due.filter(isUp)) {
     const why = whyNoComeback(pod, count)
     if (why !== null) kept.set(pod.uid, why)
   }
   const free = due.filter(({ uid }) => !kept.has(uid))
-  if (!setsPace(facts.pods, limit))
+  if (!setsPace(facts.pods, limit) && !needsProof(facts.pods, proof))
     return { next: free, why: 'another drain is evicting one of its pods', kept, wanted: count.wanted }
 
-  const { room, gaps } = roomInLimit(count, claims, facts)
-  const up = queueOf(free.filter(isUp), claims, facts).slice(0, Math.max(0, room))
+  const unproven = unprovenAmong(count.available, proof)
+  const { room, gaps } = roomInLimit(count, unproven, claims, facts)
+  const allowed = queueOf(free.filter(isUp), claims, facts).slice(0, Math.max(0, room))
+  const last = allowed.length === count.ready - unproven.length && !facts.awaitsUndo ? allowed.at(-1) : undefined
+  const stays = last && whyLastPodStays(count, limit, facts.workingAtBaseline ?? 0)
+  if (stays) kept.set(last.uid, stays)
+  const up = allowed.filter(({ uid }) => !kept.has(uid))
   // A pod that is not available costs nothing, unless another drain has just seen it Ready.
   const isContested = facts.pods.some(
     (pod) => pod.nodeName !== due[0]?.nodeName && !pod.terminating && isClaimed(pod, claims),
@@ -115,7 +135,9 @@ export function turnOf(facts: PaceFacts): Turn {
 
   const available = count.ready - gaps.filter(({ pod }) => pod && isUp(pod)).length
   const source = limit.budget ? `budget ${podName(limit.budget)}` : 'workloads.maxUnavailable'
-  const ownReason = gaps.length > 0 ? sayGaps(count, gaps) : 'another of its pods goes first'
+  const sayPod = (pod: PodRecord): string =>
+    proof && unproven.includes(pod) ? sayUnprovenPod(pod, proof) : sayUnready(pod)
+  const ownReason = gaps.length > 0 ? sayGaps(count, gaps, sayPod) : 'another of its pods goes first'
   const reason = isContested ? 'another drain is evicting one of its pods' : ownReason
   const why = `${before.id} has ${available} of ${count.wanted} pods available (${source}): ${reason}`
   const cordoned = new Set(facts.nodes.flatMap(({ name, unschedulable }) => (unschedulable ? name : [])))
@@ -135,13 +157,18 @@ function queueOf(pods: readonly PodRecord[], claims: ClaimsByNode, { gaveWayAtMs
 /** Returns how many more pods may go, and the gaps that use up the limit. */
 function roomInLimit(
   count: Count,
+  unproven: readonly PodRecord[],
   claims: ClaimsByNode,
   facts: PaceFacts,
 ): { readonly room: number; readonly gaps: Gap[] } {
   const healing = healingGaps(count, claims, facts)
-  const all = [...gapsInLimit(count), ...healing]
+  const all = [...gapsInLimit(count, unproven), ...healing]
+  const doubted = facts.hasFailedFirst ? [] : unprovenAmong(count.pods, facts.proof)
+  const pointsToChange = (gap: Gap): boolean =>
+    !healing.includes(gap) && doubted.some((pod) => pod === gap.pod && runsAmong(count.available, pod))
   const gaps = all.filter(
-    (gap) => facts.waitedSeconds(gap) < patienceSeconds(gap, healing.includes(gap), claims, facts),
+    (gap) =>
+      pointsToChange(gap) || facts.waitedSeconds(gap) < patienceSeconds(gap, healing.includes(gap), claims, facts),
   )
   // Ask for one eviction even if the budget allows none: an operator may act only after such a request.
   return { room: Math.max(1, allowedLoss(count, all, facts.limit)) - gaps.length, gaps }

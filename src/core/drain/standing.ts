@@ -13,8 +13,8 @@ export type Standing =
   | { readonly kind: 'held'; readonly budget: string; readonly why: string }
   /** The workload of the pod cannot lose another pod now. */
   | { readonly kind: 'paced'; readonly why: string }
-  /** The pod would not come back as it was. */
-  | { readonly kind: 'kept'; readonly why: string; readonly remedy: Remedy }
+  /** The pod would not come back as it was, or is the last working one. */
+  | { readonly kind: 'kept'; readonly why: string; readonly remedies: readonly Remedy[] }
   /** More urgent pods get the free room first. */
   | { readonly kind: 'yields' }
   /** More than one disruption budget selects the pod, so the API server refuses every eviction. */

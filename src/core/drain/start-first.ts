@@ -4,6 +4,7 @@ import { isAvailable, timingOf } from '../workloads/pod-health.js'
 import { DEFAULT_POLICY, isFinished, isServing, sayUnready } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
+import { forSingleReplica, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { servesManyNodes } from './volumes.js'
 
 export const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
@@ -74,10 +75,16 @@ export function mayGetReplica(pod: PodRecord, replicas: number): boolean {
 /** How far the successor of a detached pod has come. `why` says what it lacks. */
 export type Successor =
   | { readonly kind: 'available' }
-  | { readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting'; readonly why: string }
+  | { readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting' | 'unproven'; readonly why: string }
 
 /** noderoll may evict the detached pod when its successor is available. `pods` are those of its Deployment. */
-export function successorOf(pod: PodRecord, deployment: DeploymentRecord, pods: readonly PodRecord[]): Successor {
+export function successorOf(
+  pod: PodRecord,
+  deployment: DeploymentRecord,
+  pods: readonly PodRecord[],
+  ofDrain?: Proof,
+): Successor {
+  const proof = ofDrain && deployment.replicas === 1 ? forSingleReplica(ofDrain) : ofDrain
   const wanted = Math.min(deployment.replicas, readyBefore(pod))
   const others = pods.filter(
     (one) => one.uid !== pod.uid && isPodOf(deployment, one) && !isDetached(one) && !one.terminating,
@@ -86,6 +93,10 @@ export function successorOf(pod: PodRecord, deployment: DeploymentRecord, pods: 
   // It also counts a pod that is Ready for a moment of its crash loop.
   const works = (one: PodRecord): boolean => isAvailable(one, timingOf(DEFAULT_POLICY))
   const ready = others.filter(works).length
+  const unproven = unprovenAmong(others, proof).filter((one) => !mayAwaitLock(one))
+  const [doubted] = unproven
+  if (proof && doubted && ready - unproven.filter(works).length < wanted)
+    return { kind: 'unproven', why: works(doubted) ? sayUnprovenPod(doubted, proof) : sayUnready(doubted) }
   if (Math.min(ready, deployment.availableReplicas) >= wanted) return { kind: 'available' }
   if (ready >= wanted) return { kind: 'starting', why: 'the new pod is Ready, but not available yet (minReadySeconds)' }
   const unready = others.filter((one) => !works(one) && !isFinished(one))
@@ -95,6 +106,11 @@ export function successorOf(pod: PodRecord, deployment: DeploymentRecord, pods: 
     return { kind: 'missing', why: `ReplicaSet ${replicaSetOf(pod)} has not created it; check its events` }
   const why = next.ready ? sayUnready(next) : `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
   return { kind: next.nodeName === null && !next.isNominated ? 'unscheduled' : 'starting', why }
+}
+
+/** A standby runs without a fault, and becomes Ready only after the old pod has ended. */
+function mayAwaitLock({ hasStarted, ready, hasFailed, crash }: PodRecord): boolean {
+  return hasStarted && !ready && !hasFailed && crash === undefined
 }
 
 /** The selector of a Deployment can also match the pods of another one, such as a canary. */

@@ -151,6 +151,16 @@ export function furtherOutages(facts: ImpactFacts, trial: DrainTrial, named: Rea
   return [withSummary(finding, 'perhaps down, because the nodes are nearly full', ids.map(withoutKind))]
 }
 
+/** `drain.startFirst: auto` gives up on such a successor, because it may need a lock of the old pod. */
+export function possibleStandbys({ mayEndFirst, policy }: ImpactFacts, named: ReadonlySet<string>): Finding[] {
+  const ids = policy.startFirst === 'auto' ? [...(mayEndFirst ?? [])].filter((id) => !named.has(id)).sort() : []
+  const when = 'down if the new pod does not become Ready beside the old one'
+  const remedy = "To keep the old pod in that case, set maxUnavailable to 0 in the Deployment's strategy"
+  return ids.map((id) =>
+    withSummary(impact('mayEndFirst', id, `${id} will be ${when}`, remedy), when, [withoutKind(id)]),
+  )
+}
+
 /** Names the pods that a selector of `drain.startFirst` selects, but that keep their own successors from starting. */
 export function* repellingPods({ pods, drains, policy }: ImpactFacts, rooms: readonly Room[]): Iterable<Finding> {
   for (const pod of pods) {

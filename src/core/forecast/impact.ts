@@ -15,6 +15,7 @@ import {
   exposedWorkloads,
   furtherOutages,
   isToMove,
+  possibleStandbys,
   repellingPods,
   whyNotMoved,
 } from './down-workloads.js'
@@ -42,6 +43,7 @@ export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
     ...displacedWorkloads(trial.displaced),
     ...down,
     ...furtherOutages(facts, trial, named),
+    ...possibleStandbys(facts, named),
     ...runningJobs(facts),
     ...awaitedJobs(facts),
     ...longGracePeriods(facts),

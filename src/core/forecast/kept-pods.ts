@@ -1,5 +1,7 @@
-import { whyNoComeback } from '../drain/no-comeback.js'
+import { workingAtBaseline } from '../drain/last-pod.js'
+import { type KeptPod, whyNoComeback } from '../drain/no-comeback.js'
 import { type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
+import type { Baseline } from '../model/baseline.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import type { Count } from '../workloads/count.js'
@@ -14,26 +16,32 @@ export function mayKeepPods(
   pods: PodLookup,
   refused: ReadonlySet<WorkloadId>,
   timing: Timing,
+  baseline: Baseline | null = null,
 ): WorkloadId[] {
   const isBroken = (pod: PodRecord): boolean => !isAvailable(pod, timing) && !isStarting(pod, timing)
+  const hasOnePodLeft = (id: WorkloadId): boolean =>
+    workingAtBaseline(id, baseline) > 1 && pods.of(id).filter((pod) => isAvailable(pod, timing)).length === 1
   return [...byWorkload(drained.filter(isServing)).keys()].filter(
-    (id) => refused.has(id) || (['StatefulSet', 'DaemonSet'].includes(partsOf(id).kind) && pods.of(id).some(isBroken)),
+    (id) =>
+      refused.has(id) ||
+      hasOnePodLeft(id) ||
+      (['StatefulSet', 'DaemonSet'].includes(partsOf(id).kind) && pods.of(id).some(isBroken)),
   )
 }
 
-/** `drained` has the pods of this workload on the nodes that the plan drains. */
-export function keptPodFindings(count: Count, drained: readonly PodRecord[]): Finding[] {
+/** `drained` has the pods of this workload on the nodes that the plan drains. `asLast`: why its only working pod stays. */
+export function keptPodFindings(count: Count, drained: readonly PodRecord[], asLast: KeptPod | null = null): Finding[] {
   const { id, available, oldGaps } = count
   if (hasStuckUpdate(count, oldGaps)) {
     const reason = `the update of ${id} is stuck, and each node that restarts gets the failing version`
     return [warning('updateStuck', id, reason, 'Fix that update, or roll it back')]
   }
   for (const pod of drained.filter((one) => available.includes(one))) {
-    const found = whyNoComeback(pod, count)
+    const found = whyNoComeback(pod, count) ?? asLast
     if (found === null) continue
     const reason = `the drain of ${pod.nodeName} will keep pod ${podName(pod)}, because ${found.why}`
-    const finding = withRemedies(warning(found.code, id, reason), [found.remedy])
-    const mayHealWithItsNode = found.code === 'earlierPodBroken'
+    const finding = withRemedies(warning(found.code, id, reason), found.remedies)
+    const mayHealWithItsNode = found.code === 'earlierPodBroken' || found === asLast
     return [mayHealWithItsNode ? finding : failingAt('drain', finding)]
   }
   return []

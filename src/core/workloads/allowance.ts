@@ -27,12 +27,12 @@ export interface Demand {
 }
 
 /** Returns the gaps that use up the limit. A loss that the change has not caused gets `workloads.timeout` to heal. */
-export function gapsInLimit(count: Count): Gap[] {
+export function gapsInLimit(count: Count, unproven: readonly PodRecord[] = []): Gap[] {
   const { id, available, expected, wanted, workload, around } = count
   // A DaemonSet needs no pod on a node that is out of service, and its pods do not stand in for each other.
   if (isDaemonSet(id)) return gapsWith(count, 'starting', 'blamed')
   const mayHeal = ({ pod }: Gap): boolean => pod !== null && brokenSeconds(pod, around) < around.timeoutSeconds
-  const isWarming = (pod: PodRecord): boolean => !isBack(pod, { ...workload, wanted }, around)
+  const isWarming = (pod: PodRecord): boolean => unproven.includes(pod) || !isBack(pod, { ...workload, wanted }, around)
   const warming = available.filter(isWarming).slice(Math.max(0, available.length - expected))
   return [
     ...gapsWith(count, 'starting', 'needsNode', 'blamed'),

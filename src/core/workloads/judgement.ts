@@ -113,8 +113,12 @@ export function sayLack(count: Count, gaps: readonly Gap[]): string {
   return `${count.id} has ${count.ready} of ${count.wanted} pods Ready: ${sayGaps(count, gaps)}`
 }
 
-export function sayGaps({ id, workload, pods }: Count, gaps: readonly Gap[]): string {
-  const reasons = gaps.flatMap(({ pod }) => (pod ? sayUnready(pod) : []))
+export function sayGaps(
+  { id, workload, pods }: Count,
+  gaps: readonly Gap[],
+  sayPod: typeof sayUnready = sayUnready,
+): string {
+  const reasons = gaps.flatMap(({ pod }) => (pod ? sayPod(pod) : []))
   const kept = isReplacedAtOnce(id) ? undefined : pods.find((pod) => pod.terminating && pod.finalizers.length > 0)
   const whyKept = kept && `the finalizer ${kept.finalizers.join(', ')} keeps its old pod ${podName(kept)}`
   return (

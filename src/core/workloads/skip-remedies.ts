@@ -8,13 +8,13 @@ import { isOfOperator, partsOf } from './workload.js'
 const MOST_SKIPPED = 5
 
 /** If many workloads fail together, to skip them is no way out. */
-export function skipRemedies(harmed: readonly Count[]): Remedy[] {
+export function skipRemedies(harmed: readonly Count[], purpose = 'if the change is not the cause'): Remedy[] {
   if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
   // Without its pace, a drain would evict a primary whose replica is down.
   if (harmed.some(({ available }) => available.some(isPrimary))) return []
   const skip = harmed.map(selectorOf)
   const names = sayNames(harmed.map(({ id }) => id))
-  const text = `if the change is not the cause, stop checking and pacing ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  const text = `${purpose}, stop checking and pacing ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
   const remedy: Remedy = { kind: 'relax', text, spec: { workloads: { skip } } }
   return [harmed.some(({ pods }) => pods.some(mayHoldData)) ? withDataWarning(remedy) : remedy]
 }

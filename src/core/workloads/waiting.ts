@@ -2,7 +2,7 @@
 
 import { mayLackOthers, needingMachine } from '../drain/evicted.js'
 import type { LostPods } from '../model/lost-pods.js'
-import { type PodRecord, podName } from '../model/pods.js'
+import { type PodRecord, podName, RESTARTED_AT } from '../model/pods.js'
 import type { Harm } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { sayTimeSpan } from '../time/time-span.js'
@@ -205,11 +205,24 @@ export function harmInSoak(judged: Judged): Harm[] {
   const { id, verdict, why, available, around } = judged
   if (verdict === 'harmed')
     return [{ id, why, remedies: skipRemedies([judged]), ...(failsOnChanged(judged) && { failsOnChanged: true }) }]
+  const hidden = hiddenByRestart(judged)
+  if (hidden.length > 0)
+    return [{ id, why: sayLack(judged, hidden), remedies: skipRemedies([judged]), failsOnChanged: true }]
   // The drain of a donor must wait until it is clear whether these pods are old damage.
   if (undecidedPods(judged).some((pod) => isDownSinceBaseline(pod, judged.past, around))) return [{ id, why }]
   const crashed = available.find((pod) => around.changed.has(pod.nodeName ?? '') && mayCrashAgain(pod, around))
   if (crashed === undefined || !isShaky(judged)) return []
   return [{ id, why: `a pod of ${id} has crashed on ${crashed.nodeName}`, failsOnChanged: true }]
+}
+
+/** A restart can fill a workload on the old nodes. Then only its extra pod fails on the canary. */
+function hiddenByRestart({ oldGaps, past, around }: Judged): Gap[] {
+  if (past.before !== undefined) return []
+  const wasStuckBefore = ({ annotations }: PodRecord): boolean =>
+    Date.parse(annotations[RESTARTED_AT] ?? '') < past.sinceMs
+  return oldGaps.filter(
+    ({ pod, cause }) => cause === 'blamed' && pod && isOnChanged(pod, around) && !wasStuckBefore(pod),
+  )
 }
 
 /** True if a needed pod has just crashed or turned unready. Only time tells a single fault from a lasting one. */

@@ -94,6 +94,7 @@ describeRollout('drain.startFirst: auto', {}, (bed) => {
     const strategy = { rollingUpdate: { maxUnavailable: 1 } }
     await bed.kube.api.ok('PATCH', `${DEPLOYMENTS}/locked`, { spec: { strategy } })
 
+    expect(await plan()).toMatchObject({ impact: [expect.stringMatching(/locked will be down if the new pod/)] })
     const handle = await bed.start(spec('10s'))
     await untilLeft('locked')
     await setReady(bed.kube.api, 'locked', true)

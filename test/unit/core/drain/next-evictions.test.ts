@@ -20,7 +20,7 @@ const ALL = 'a b-1 b-2 dns'
 function decide(names: string, { tied = '', urgent = {}, order = { by: 'criticalLast' }, holds = {}, isKept }: Drain) {
   const evict = names.split(' ').map((name) => ({ pod: podOf(name, 'w-1', 1, { priority: name === 'dns' ? 2e9 : 0 }) }))
   const standing: Standing = isKept
-    ? { kind: 'kept', why: '', remedy: { kind: 'repair', text: '' } }
+    ? { kind: 'kept', why: '', remedies: [{ kind: 'repair', text: '' }] }
     : { kind: 'paced', why: '' }
   const answers: Partial<Record<Guard, Holds>> = {}
   const asked: Partial<Record<Guard, string>> = {}

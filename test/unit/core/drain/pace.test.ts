@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { needsTurns, risen, turnOf } from '../../../../src/core/drain/pace.js'
+import { needsTurns, type PaceFacts, risen, turnOf } from '../../../../src/core/drain/pace.js'
 import { keyOf } from '../../../../src/core/model/machine-key.js'
 import type { BudgetRecord } from '../../../../src/core/model/pods.js'
 import { limitOf, sharedVolumes } from '../../../../src/core/workloads/limit.js'
@@ -18,7 +18,9 @@ import {
   PENDING,
   type Pod,
   PRIMARY,
+  PROOF,
   podsOf,
+  RESTARTED,
   starts,
   UNPROBED,
   V2,
@@ -34,6 +36,7 @@ interface Drain {
   readonly budgets?: BudgetRecord[]
   readonly nextVersion?: Workload['nextVersion']
   readonly minReadySeconds?: number
+  readonly facts?: Partial<PaceFacts>
   /** By node, the UIDs of the claimed pods. */
   readonly claims?: Record<string, string[]>
 }
@@ -47,7 +50,7 @@ const NEVER = undefined
 
 function turn(
   some: Pod[],
-  { id = WEB, wanted = 2, ready = wanted, minReadySeconds = 0, claims = {}, budgets = [], nextVersion }: Drain,
+  { id = WEB, wanted = 2, ready = wanted, minReadySeconds = 0, claims = {}, budgets = [], nextVersion, facts }: Drain,
   waited = 0,
 ) {
   const pods = podsOf(some)
@@ -71,6 +74,7 @@ function turn(
     due: pods.filter(({ nodeName, terminating }) => nodeName === 'old-1' && !terminating),
     waitedSeconds: () => waited,
     nowMs: AROUND.nowMs,
+    ...facts,
   })
 }
 
@@ -267,20 +271,20 @@ describe('the pace of evictions', () => {
       STUCK,
       {
         why: expect.stringContaining('pod shop/web-1 on old-2 is not Ready'),
-        remedy: { command: ['kubectl', 'rollout', 'undo', 'statefulset/db', '-n', 'shop'] },
+        remedies: [{ command: ['kubectl', 'rollout', 'undo', 'statefulset/db', '-n', 'shop'] }],
       },
     ],
     [
       'a broken first pod',
       [fails('old-2'), DUE],
       { id: DB, ready: 1 },
-      { remedy: { text: expect.stringMatching(/^fix pod shop\/web-0.*--node old-2/) } },
+      { remedies: [{ text: expect.stringMatching(/^fix pod shop\/web-0.*--node old-2/) }] },
     ],
     [
       'a first pod without a node',
       [{ ...PENDING, ageSeconds: 8_000 }, DUE],
       { id: DB, ready: 1 },
-      { remedy: { text: 'fix pod shop/web-0' } },
+      { remedies: [{ text: 'fix pod shop/web-0' }] },
     ],
   ])('names the way out of %s', (_, pods, drain, kept) => {
     expect([...turn(pods, drain).kept.values()]).toMatchObject([kept])
@@ -290,5 +294,56 @@ describe('the pace of evictions', () => {
     const pods = podsOf([{ claims: ['data', 'own'] }, { claims: ['data'] }])
 
     expect(sharedVolumes({ pods, due: pods.slice(0, 1) })).toEqual(['data'])
+  })
+})
+
+describe('the proof of a new pod', () => {
+  const readyFor = (readySeconds: number, node = 'new-1', more: Pod = {}): Pod => on(node, { ...more, readySeconds })
+
+  it.each<[string, Pod[], boolean, Drain?]>([
+    ['is young on a changed node', [readyFor(29)], false],
+    ['is young there, and has a budget', [readyFor(29)], false, { budgets: budgetFor(1, 2) }],
+    ['starts there, and has a budget', [starts('new-1')], false, { budgets: budgetFor(1, 2) }],
+    ['has held there', [readyFor(31)], true],
+    ['is young on an unchanged node', [readyFor(1, 'old-2')], true],
+    ['has a proven twin', [readyFor(1), readyFor(31)], true],
+    ['has a twin that was proven in another pool', [readyFor(1), readyFor(31, 'new-2')], false],
+    ['has a twin from before the change of its node', [readyFor(1), readyFor(9_000)], false],
+    ['has a proven twin, but has just crashed', [readyFor(5, 'new-1', RESTARTED), readyFor(99)], false],
+    [
+      'has crashed once, a third of drain.timeout ago',
+      [readyFor(301, 'new-1', { crash: { count: 1, ranSeconds: 290, upSeconds: 301 } })],
+      true,
+    ],
+    ['has long been failing on a changed node', [fails('new-1'), on('old-2')], false],
+    ['fails there with a new version', [fails('new-1', { ...V2, ageSeconds: 9_000 }), on('old-2')], true],
+    ['has failed before the change', [fails('new-1'), on('old-2')], true, { facts: { hasFailedFirst: true } }],
+  ])('decides on the next eviction if that pod %s', (_, others, mayGo, drain = {}) => {
+    const facts = { proof: PROOF, ...drain.facts }
+
+    expect(turn([DUE, ...others], { wanted: others.length + 1, ...drain, facts }, 400).next).toHaveLength(Number(mayGo))
+  })
+
+  it('says what it waits for', () => {
+    expect(turn([DUE, readyFor(3)], { facts: { proof: PROOF } }).why).toMatch(/new-1 must first stay Ready for 30 s$/)
+  })
+})
+
+describe('the last working pod', () => {
+  const limitedTo = (pods: number): Partial<PaceFacts> => ({ limit: { by: 'spec', atOnce: () => pods } })
+
+  it.each<[string, Pod[], number, Drain?]>([
+    ['stays beside a new failure', [DUE, fails('old-2')], 0],
+    ['stays if the limit allows two', [DUE, DUE, fails('old-2')], 1, { wanted: 3, facts: limitedTo(2) }],
+    ['stays if an operator creates no replica', [{ ...DUE, claims: ['data'] }], 0, { id: OPERATED, ...OWN }],
+    ['goes if an operator creates no other pod without data', [DUE], 1, { id: OPERATED, ...OWN }],
+    ['goes beside old damage', [DUE, fails('old-2')], 1, { facts: { workingAtBaseline: 1 } }],
+    ['goes if an undo needs that', [DUE, fails('old-2')], 1, { facts: { awaitsUndo: true } }],
+    ['goes if the limit allows an outage', [DUE, fails('old-2')], 1, { facts: limitedTo(2) }],
+    ['goes if its evicted twin needs this node', [DUE, PENDING], 1, OWN],
+  ])('%s', (_, pods, evicted, drain = {}) => {
+    const facts = { workingAtBaseline: drain.wanted ?? 2, ...drain.facts }
+
+    expect(turn(pods, { ...drain, facts }, 400).next).toHaveLength(evicted)
   })
 })

@@ -54,7 +54,14 @@ async function drain(
       refused.delete(uid)
       void model.evict(uid)
     }
-    const pacing = pacer(model.workerStep(plan.lagMs, diesAtMs), job, {} as DrainOwner, requests, () => undefined)
+    const pacing = pacer(
+      model.workerStep(plan.lagMs, diesAtMs),
+      job,
+      {} as DrainOwner,
+      requests,
+      { read: async () => undefined },
+      () => undefined,
+    )
     try {
       while (Date.now() < diesAtMs && model.pods.some(({ nodeName }) => nodeName === node)) {
         const due = model.podsSeen(plan.lagMs).filter(({ nodeName }) => nodeName === node)

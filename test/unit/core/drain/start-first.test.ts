@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import { type DeploymentRecord, successorOf, whyNoSuccessor } from '../../../../src/core/drain/start-first.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
 import { aPod } from '../../../support/builders.js'
+import { PROOF } from '../workloads/situations.js'
 
 const WEB: DeploymentRecord = {
   name: 'web',
@@ -63,4 +64,18 @@ it.each([
   expect(whyNoSuccessor(aPod(), deployment, [{ name, accessModes: mode.split(',') }])).toEqual(
     why && expect.stringContaining(why),
   )
+})
+
+it.each<[string, Partial<PodRecord>, string, boolean?]>([
+  ['has been Ready for 20 s', { readySeconds: 20 }, 'unproven'],
+  ['has been Ready for 31 s', { readySeconds: 31 }, 'available'],
+  ['has been Ready for 14 s in a proven pool', { readySeconds: 14 }, 'unproven', true],
+  ['has been Ready for 16 s in a proven pool', { readySeconds: 16 }, 'available', true],
+  ['has crashed', { ready: false, hasFailed: true }, 'unproven'],
+  ['cannot start', { ready: false, hasStarted: false }, 'unproven'],
+  ['runs, and may wait for a lock', { ready: false, hasStarted: true }, 'starting'],
+])('judges a successor on a changed node that %s', (_, pod, kind, isPoolProven = false) => {
+  const pods = [OLD, podOf('web-abc', { nodeName: 'new-1', ...pod })]
+
+  expect(successorOf(OLD, WEB, pods, { ...PROOF, isPoolProven }).kind).toBe(kind)
 })

@@ -39,6 +39,17 @@ export const AROUND: Surroundings = {
   waitedSeconds: 0,
   hasSoundNeighbors: () => true,
 }
+export const PROOF = {
+  ...timingOf(DEFAULT_POLICY),
+  changed: new Map([
+    ['new-1', { pool: 'worker', sinceMs: 0 }],
+    ['new-2', { pool: 'gpu', sinceMs: 0 }],
+  ]),
+  changedPool: 'worker',
+  isPoolProven: false,
+  mostSeconds: 300,
+  nowMs: AROUND.nowMs,
+}
 export const BUSY = { inProgress: new Set(['busy']) }
 export const LATE = { waitedSeconds: 600 }
 export const EVICTED = { evicted: { id: WEB, ready: 4, wanted: 4, revision: 'a', template: 'v1', atMs: 0 } }

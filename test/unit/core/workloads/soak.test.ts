@@ -14,11 +14,16 @@ import {
   SINCE_BASELINE,
   type Situation,
   starts,
+  V2,
   WEB,
 } from './situations.js'
 
 const ON_CHANGED = [{ id: WEB, failsOnChanged: true }]
 const ELSEWHERE = [{ id: WEB, failsOnChanged: undefined }]
+const restartedAt = (ms: number): Pod => ({
+  ...V2,
+  annotations: { 'kubectl.kubernetes.io/restartedAt': new Date(ms).toISOString() },
+})
 
 it.each<[string, Pod[], object[], Situation?]>([
   ['a crash loop on the canary', [on('new-1', LOOPS)], ON_CHANGED],
@@ -26,6 +31,8 @@ it.each<[string, Pod[], object[], Situation?]>([
   ['a failure there, beside a successor without room', [fails('new-1'), PENDING], ON_CHANGED, { past: EVICTED }],
   ['a successor that does not exist', [], ELSEWHERE, { ready: 3, past: EVICTED }],
   ['a pod that has been starting since the baseline', [starts('old-1')], ELSEWHERE, SINCE_BASELINE],
+  ['the extra pod of a restart on the canary', [fails('new-1', restartedAt(9_000))], ON_CHANGED, { ready: 4 }],
+  ['that of a restart from before the change', [fails('new-1', restartedAt(-9_000))], [], { ready: 4 }],
   ['a restart elsewhere', [on('old-1', RESTARTED)], []],
   ['an outage elsewhere', [fails('old-1'), fails('old-1')], ELSEWHERE],
   ['a small loss elsewhere', [fails('old-1')], []],

@@ -1,0 +1,44 @@
+// No wait ends with the eviction of a workload's last working pod (docs/adr/0048).
+
+import type { Baseline } from '../model/baseline.js'
+import { keyOf } from '../model/machine-key.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import type { Gap } from '../workloads/causes.js'
+import type { Count } from '../workloads/count.js'
+import { sayGaps } from '../workloads/judgement.js'
+import type { Limit } from '../workloads/limit.js'
+import { isCreatedSince } from '../workloads/pod-health.js'
+import { skipRemedies } from '../workloads/skip-remedies.js'
+import { isOfOperator } from '../workloads/workload.js'
+import { type KeptPod, repairOf } from './no-comeback.js'
+
+/** Returns how many working pods the baseline has for a workload. The plan names the outage of one with a single pod. */
+export function workingAtBaseline(id: WorkloadId, baseline: Baseline | null): number {
+  return baseline?.broken[keyOf(id)]?.[0] ?? baseline?.running?.[keyOf(id)] ?? 0
+}
+
+/** Returns why the last available pod must stay, or null if the workload has lost no pod since the baseline. */
+export function whyLastPodStays(count: Count, limit: Limit, working: number): KeptPod | null {
+  const { id, wanted } = count
+  const lost = [...count.oldGaps, ...count.gaps].filter((gap) => isLost(gap, count))
+  const allowsOutage = limit.atOnce(wanted) >= wanted
+  const hasLostPod = wanted - lost.length < Math.min(working, wanted)
+  if (working <= 1 || !hasLostPod || allowsOutage) return null
+  return {
+    code: 'lastWorkingPod',
+    why: `it is the last working pod of ${id}: ${sayGaps(count, lost)}`,
+    remedies: [
+      repairOf(lost.find(({ pod }) => pod)?.pod ?? null, count),
+      ...skipRemedies([count], 'to accept its outage'),
+    ],
+  }
+}
+
+function isLost({ pod, cause }: Gap, { id, available, past: { evicted }, around }: Count): boolean {
+  // An operator may not want its pod again, such as that of a build. It does want the replica of a database.
+  if (pod === null) return !isOfOperator(id) || available.some(({ claims }) => claims.length > 0)
+  // The plan names the workloads whose evicted pods have no room elsewhere.
+  const isEvictedWithoutRoom =
+    pod.nodeName === null && evicted !== undefined && isCreatedSince(pod, evicted.atMs, around.nowMs)
+  return !isEvictedWithoutRoom && cause !== 'scaled'
+}

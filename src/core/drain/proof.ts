@@ -1,0 +1,70 @@
+// A working pod is not traded for one that has proven nothing (docs/adr/0048).
+
+import { type PodRecord, podName } from '../model/pods.js'
+import { isLooping, mayCrashAgain, ROUNDING_SECONDS, type Timing } from '../workloads/pod-health.js'
+import { isFinished, isServing } from '../workloads/workload.js'
+
+/** By name, the nodes that run with the change, each with a time before its change. */
+export type ChangedNodes = ReadonlyMap<string, { readonly pool: string; readonly sinceMs: number }>
+
+export interface Proof extends Timing {
+  readonly changed: ChangedNodes
+  /** The pool of the drained node, if it has a changed node. Its evicted pods will probably go there. */
+  readonly changedPool: string | undefined
+  /** True once any pod has proven itself on the changed nodes of that pool. */
+  readonly isPoolProven: boolean
+  /** No proof takes longer, so that a short `drain.timeout` does not block a good change. */
+  readonly mostSeconds: number
+  readonly nowMs: number
+}
+
+/** Returns the pods of one workload that must not pay for an eviction yet, even if they are Ready. */
+export function unprovenAmong(pods: readonly PodRecord[], proof: Proof | undefined): PodRecord[] {
+  if (proof === undefined) return []
+  const proven = provenPools(pods, proof)
+  return pods.filter((pod) => {
+    const node = proof.changed.get(pod.nodeName ?? '')
+    if (node === undefined || pod.terminating || isFinished(pod)) return false
+    return proven.has(node.pool) ? hasJustCrashed(pod, proof) : !hasHeld(pod, proof)
+  })
+}
+
+/** True if a pod of this workload is unproven, or its next one may be. A budget would take that pod for healthy. */
+export function needsProof(pods: readonly PodRecord[], proof: Proof | undefined): boolean {
+  const isUntried = proof?.changedPool !== undefined && !provenPools(pods, proof).has(proof.changedPool)
+  return isUntried || unprovenAmong(pods, proof).some(isServing)
+}
+
+/** Nearly each drain of a small cluster has a single replica that starts first. The whole time would slow it by 15 %. */
+export function forSingleReplica(proof: Proof): Proof {
+  return proof.isPoolProven ? { ...proof, proofSeconds: proof.proofSeconds / 2 } : proof
+}
+
+export function sayUnprovenPod(pod: PodRecord, { proofSeconds }: Proof): string {
+  const subject = `pod ${podName(pod)} on the changed node ${pod.nodeName}`
+  return pod.crash
+    ? `${subject} has crashed, and must show that it keeps running`
+    : `${subject} must first stay Ready for ${Math.round(proofSeconds * 10) / 10} s`
+}
+
+function provenPools(pods: readonly PodRecord[], proof: Proof): Set<string> {
+  return new Set(
+    pods.flatMap((pod) => {
+      const node = proof.changed.get(pod.nodeName ?? '')
+      const startedWithChange = node && proof.nowMs - (readySecondsOf(pod) - ROUNDING_SECONDS) * 1000 >= node.sinceMs
+      return startedWithChange && hasHeld(pod, proof) ? node.pool : []
+    }),
+  )
+}
+
+function hasHeld(pod: PodRecord, proof: Proof): boolean {
+  return isServing(pod) && readySecondsOf(pod) > proof.proofSeconds && !hasJustCrashed(pod, proof)
+}
+
+function hasJustCrashed(pod: PodRecord, proof: Proof): boolean {
+  return isLooping(pod, proof) || (mayCrashAgain(pod, proof) && (pod.crash?.upSeconds ?? 0) <= proof.mostSeconds)
+}
+
+function readySecondsOf({ readySeconds, ageSeconds }: PodRecord): number {
+  return readySeconds ?? ageSeconds ?? 0
+}

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest'
+import { play } from '../case.js'
+import type { App, LifeEvent } from '../story.js'
+import { ALL, saying } from './words.js'
+
+const DB: App = { name: 'db', kind: 'StatefulSet', on: ['w-3', 'w-2'] }
+const BREAKS: LifeEvent = { what: 'broken place', symptom: 'crash', at: 20 }
+const DIES: LifeEvent = { what: 'node dies', on: 'spot', at: 5 }
+
+it.each<[string, App, LifeEvent, RegExp]>([
+  ['crashes', DB, BREAKS, /pod default\/db-1 /],
+  ['hangs', { name: 'db', on: ['w-3', 'spot'] }, { what: 'pod fails', on: 'spot', at: 20 }, /on spot is not Ready/],
+  ['is lost with its node', { ...DB, on: ['w-3', 'spot'] }, DIES, /db-1 on spot/],
+  ['has no node left', { name: 'db', on: ['w-3', 'spot'], onlyOn: ['w-3', 'spot'], apart: true }, DIES, /has no node/],
+])('keeps the last working pod if the other one %s after the plan', async (_, app, event, broken) => {
+  const [end] = await play({ apps: [app], life: [event] })
+
+  expect(end).toMatchObject({ type: 'DrainBlocked', said: saying(/last working pod/), fewest: { db: 1 }, cordoned: [] })
+  expect(end?.said).toMatch(broken)
+})
+
+it('names the kept pod in the next plan, and takes it down once the user accepts that', async () => {
+  const ends = await play({ apps: [DB], life: [BREAKS], runs: [{}, {}, { follows: 'relax' }], hasNoControl: true })
+
+  expect(ends).toMatchObject([{ type: 'DrainBlocked' }, { type: 'DrainBlocked' }, { type: 'done', changed: ALL }])
+  expect(ends[1]?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'lastWorkingPod' }))
+})
+
+it('goes on as soon as the other pod has healed', async () => {
+  const life: LifeEvent[] = [{ what: 'pod fails', on: 'spot', at: 20, lasts: 1_200 }]
+
+  const ends = await play({ apps: [{ ...DB, on: ['w-3', 'spot'] }], life })
+
+  expect(ends).toMatchObject([{ type: 'done', fewest: { db: 1 } }])
+})
+
+it('evicts the last working pod if the plan has named that outage', async () => {
+  const [end] = await play({ apps: [DB], life: [{ ...BREAKS, at: -1_500 }] })
+
+  expect(end).toMatchObject({ type: 'done', fewest: { db: 0 }, wrongs: [] })
+})
