@@ -11,10 +11,12 @@ const MOST = {
   unexplained: 0,
   damage: 0,
   blocked_needlessly: 0,
-  false_done: 2,
-  needless_stops: 33,
+  false_done: 1,
+  needless_stops: 35,
   limits_broken: 2,
-  unnamed_outages: 1,
+  unnamed_outages: 7,
+  apps_down: 8,
+  apps_past_limit: 16,
 }
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')

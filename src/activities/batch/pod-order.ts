@@ -2,15 +2,18 @@ import { emptiestNodes } from '../../core/choice/emptiest-nodes.js'
 import { COST_OF_FAILOVER, costOfDrain, poolsWithSpares } from '../../core/choice/room.js'
 import { openWork, type RolloutFacts } from '../../core/choice/work.js'
 import { podsToMove } from '../../core/drain/comeback.js'
+import { failingBesideLastPod } from '../../core/drain/last-pod.js'
 import { START_POSITION } from '../../core/model/batch.js'
 import type { Member } from '../../core/model/member.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { nodesWithFailingPods } from '../../core/workloads/awaiting-undo.js'
+import { baselineOf } from '../../core/workloads/baseline.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import type { PodLookup } from '../../core/workloads/pod-lookup.js'
 import { primariesIn } from '../../core/workloads/primaries.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
+import type { ClusterFacts } from '../cluster/facts.js'
 import type { Step } from '../run/define-step.js'
 import { drainTrials } from '../workloads/read-comebacks.js'
 import { WorkloadReader } from '../workloads/workload-reader.js'
@@ -24,12 +27,18 @@ export async function withPodOrder(
   spec: RolloutSpec,
   facts: RolloutFacts,
   pods: PodLookup,
+  { record, changes }: ClusterFacts,
 ): Promise<RolloutFacts> {
   const primaries = primariesIn(pods)
-  const failing = spec.job?.undo && nodesWithFailingPods(pods, timingOf(workloadPolicy(spec)))
-  const emptiest = (): string[] =>
-    emptiestNodes(mayGoFirst(facts, primaries), (name) => podsToMove([name], pods, spec.drain).length)
-  const ordered = { ...facts, byPods: { primaries, ...(failing ? { failing } : { emptiest: emptiest() }) } }
+  const [timing, baseline] = [timingOf(workloadPolicy(spec)), baselineOf(record.value, changes)]
+  const podsOn = (name: string): number => podsToMove([name], pods, spec.drain).length
+  const early = spec.job?.undo
+    ? { failing: nodesWithFailingPods(pods, timing) }
+    : {
+        failing: new Set(failingBesideLastPod(pods, baseline, timing).flatMap(({ nodeName }) => nodeName ?? [])),
+        emptiest: emptiestNodes(mayGoFirst(facts, primaries), podsOn),
+      }
+  const ordered = { ...facts, byPods: { primaries, ...early } }
   // Beside nodes in progress, only nodes with enough room begin.
   const first = facts.running?.length ? undefined : await cheaperNode(step, spec, ordered, pods)
   return first === undefined ? ordered : { ...facts, byPods: { ...ordered.byPods, first } }

@@ -41,7 +41,7 @@ export async function readForChoice(
     ...(running && { running }),
   }
   const pods = input.disturbance && (await connections.cluster.allPods('recent', attempt.signal))
-  const rollout = pods ? await withPodOrder(step, spec, withoutPods, pods) : withoutPods
+  const rollout = pods ? await withPodOrder(step, spec, withoutPods, pods, cluster) : withoutPods
   return { cluster, rollout, changed: changedFactsOf(cluster, spec, { nodes: [] }) }
 }
 

@@ -39,6 +39,7 @@ export class Evictor {
   readonly #requests: ReturnType<typeof evictions>
   readonly #forced: ReturnType<typeof forcedDeletion>
   readonly #writers: Writers
+  readonly #proofs: Proofs
   #order: EvictionOrder
   #standings: readonly PodStanding[] = []
   #stalledAtMs: number | null = null
@@ -51,10 +52,10 @@ export class Evictor {
     this.#writers = new Writers(context)
     this.#requests = evictions(step, input.policy, (pod) => this.#writers.stopOrEvict(pod), wake)
     this.#forced = forcedDeletion(step, input.policy, this.#writers)
-    const proofs = new Proofs(context)
+    this.#proofs = new Proofs(context)
     this.#guards = {
-      starting: successors(step, input, proofs, () => node.mustBeMine()),
-      pacing: pacer(step, input, owner, this.#requests, proofs, wake),
+      starting: successors(step, input, this.#proofs, () => node.mustBeMine()),
+      pacing: pacer(step, input, owner, this.#requests, this.#proofs, wake),
       last: pods.last,
       balancers,
     }
@@ -64,9 +65,9 @@ export class Evictor {
     return this.#order
   }
 
-  /** True once a pod was evicted after it had waited for its workload. */
+  /** True once a pod was evicted after it had waited for its workload, or if a proof has come late. */
   hasAdvanced(): boolean {
-    return this.#guards.pacing.hasAdvanced()
+    return this.#guards.pacing.hasAdvanced() || this.#proofs.hasUsedUpTime()
   }
 
   /** Starts the next evictions. Returns the reasons to wait. */

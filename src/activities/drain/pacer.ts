@@ -46,7 +46,7 @@ export function pacer(
   drain: PacedDrain,
   owner: DrainOwner,
   requests: Evictions,
-  proofs: Pick<Proofs, 'read'>,
+  proofs: Pick<Proofs, 'read' | 'noteWait'>,
   onChange: () => void,
 ): Pacer {
   const { policy, limitSeconds } = drain
@@ -81,7 +81,8 @@ export function pacer(
     turns = due.size === 0 ? new Map() : await claimed.take(due, (nodes) => turnsOf(pace, due, nodes))
     const waiting = new Map<string, Standing>()
     awaited.clear()
-    for (const [id, { next, why, kept }] of turns) {
+    for (const [id, { next, why, kept, isProving }] of turns) {
+      if (isProving) proofs.noteWait()
       for (const { uid } of next) released.add(uid)
       for (const pod of due.get(id)?.filter((one) => !next.includes(one)) ?? []) {
         const lasting = kept.get(pod.uid)

@@ -117,15 +117,12 @@ export function successors(step: Step, job: SuccessorJob, proofs: Proofs, mustBe
       await patch(current, detachChange(current, ready))
       return WAITS
     }
-    const successor = successorOf(
-      current,
-      deployment,
-      pods,
-      await proofs.read(await cluster.recentNodes(attempt.signal)),
-    )
+    const proof = await proofs.read(await cluster.recentNodes(attempt.signal))
+    const successor = successorOf(current, deployment, pods, proof)
+    if (successor.kind === 'proving') proofs.noteWait()
     if (successor.kind === 'available') return null
     // After an eviction, the workload could stay down.
-    if (successor.kind === 'refused' || successor.kind === 'unproven') return `${WAITS}: ${successor.why}`
+    if (['refused', 'proving', 'unproven'].includes(successor.kind)) return `${WAITS}: ${successor.why}`
     const why = waitOrGiveUp(current, successor, beganMs, !deployment.mayEndFirst)
     // A budget with maxUnavailable or a percentage allows no eviction while none of its pods has a controller.
     if (why === null && successor.kind === 'missing') await patch(current, handBackChange(current))

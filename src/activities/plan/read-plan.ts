@@ -9,6 +9,7 @@ import { inBatches } from '../../core/choice/plan-batches.js'
 import { reachedBy } from '../../core/cluster/reach.js'
 import { describeChange } from '../../core/description/describe.js'
 import { listsOf, withoutPredictions } from '../../core/findings/lists.js'
+import { withoutKeptOutages } from '../../core/forecast/down-workloads.js'
 import { goalOf } from '../../core/goals/table.js'
 import { START_POSITION } from '../../core/model/batch.js'
 import { nameOf } from '../../core/model/member.js'
@@ -48,7 +49,8 @@ export const readPlan = defineStep<'readPlan'>(
     const verdict = await settingsVerdict(step, facts, spec)
     const read = await rolloutFacts(step, spec, facts, spec.rollout ? verdict : undefined)
     const pods = await readPlanPods(step, read)
-    const rollout = workloadPolicy(spec).recovery === 'wait' ? await withPodOrder(step, spec, read, pods.lookup) : read
+    const rollout =
+      workloadPolicy(spec).recovery === 'wait' ? await withPodOrder(step, spec, read, pods.lookup, facts) : read
     const plan = planRollout(rollout, START_POSITION)
     const works = plan.groups.flatMap((group) => group.works)
     const readBudgets = budgetReader(step)
@@ -78,7 +80,7 @@ export const readPlan = defineStep<'readPlan'>(
         works.filter(({ how }) => how === 'start').map(({ member, why }) => `${nameOf(member)} (${why})`),
       ),
       skipped: bounded(plan.skipped),
-      ...listsOf(spec.rollout ? findings : withoutPredictions(findings)),
+      ...listsOf(spec.rollout ? withoutKeptOutages(findings) : withoutPredictions(findings)),
       ...(beforeStart && facts.changes.length > 0 && (await openChangesOf(step))),
       ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
         hasUnverified: true as const,

@@ -1,8 +1,11 @@
 import { failedOf, failure } from '../../api/failures.js'
+import { isDetached } from '../../core/drain/detached.js'
+import { servedWorkload } from '../../core/drain/left-down.js'
 import type { Pace } from '../../core/drain/pace.js'
 import { sayReasons } from '../../core/text/lists.js'
 import { failsOnChanged, type Judged } from '../../core/workloads/judgement.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
+import { isServing } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import { readChanged, surveyChange } from './changed-facts.js'
 
@@ -30,5 +33,7 @@ async function harmOf(step: Step, { policy, baselines }: Pace, limitSeconds: num
   const timing = timingOf({ timeoutSeconds: Math.min(limitSeconds, policy.timeoutSeconds) })
   const facts = await readChanged(step, spec, { nodes: [] }, 'recent')
   const survey = await surveyChange(step, facts, { spec, open: baselines, inProgress: [], timing })
-  return (await survey.of(baselines.map(({ id }) => id))).filter(failsOnChanged)
+  const stillServed = new Set(survey.pods.where((pod) => isDetached(pod) && isServing(pod)).map(servedWorkload))
+  const harmed = (await survey.of(baselines.map(({ id }) => id))).filter(failsOnChanged)
+  return harmed.map((one) => (stillServed.has(one.id) ? { ...one, why: `${one.why}. Its old pod keeps running` } : one))
 }

@@ -29,7 +29,7 @@ export interface PodOrder {
   readonly first?: string
   /** Before the change of a pool: the node whose drain moves by far the fewest pods. */
   readonly emptiest?: readonly string[]
-  /** In an undo: the nodes on which pods fail. */
+  /** In an undo: the nodes on which pods fail. Otherwise, only those of a workload that has one pod left. */
   readonly failing?: ReadonlySet<string>
 }
 

@@ -2,14 +2,17 @@
 
 import type { Baseline } from '../model/baseline.js'
 import { keyOf } from '../model/machine-key.js'
+import type { PodRecord } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
+import { failingPods } from '../workloads/awaiting-undo.js'
 import type { Gap } from '../workloads/causes.js'
 import type { Count } from '../workloads/count.js'
 import { sayGaps } from '../workloads/judgement.js'
 import type { Limit } from '../workloads/limit.js'
-import { isCreatedSince } from '../workloads/pod-health.js'
+import { isAvailable, isCreatedSince, type Timing } from '../workloads/pod-health.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
 import { skipRemedies } from '../workloads/skip-remedies.js'
-import { isOfOperator } from '../workloads/workload.js'
+import { isDaemonSet, isOfOperator, workloadOf } from '../workloads/workload.js'
 import { type KeptPod, repairOf } from './no-comeback.js'
 
 /** Returns how many working pods the baseline has for a workload. The plan names the outage of one with a single pod. */
@@ -32,6 +35,23 @@ export function whyLastPodStays(count: Count, limit: Limit, working: number): Ke
       ...skipRemedies([count], 'to accept its outage'),
     ],
   }
+}
+
+/** Returns the failing pods of the workloads that have one working pod left, and had more. Their move may heal them. */
+export function failingBesideLastPod(pods: PodLookup, baseline: Baseline | null, timing: Timing): PodRecord[] {
+  return failingPods(pods, timing).filter((pod) => hasOnePodLeft(workloadOf(pod) ?? '', pods, baseline, timing))
+}
+
+export function hasOnePodLeft(id: WorkloadId, pods: PodLookup, baseline: Baseline | null, timing: Timing): boolean {
+  const hadMore = !isDaemonSet(id) && workingAtBaseline(id, baseline) > 1
+  return hadMore && pods.of(id).filter((pod) => isAvailable(pod, timing)).length === 1
+}
+
+/** A broken pod of the drained node goes before the last working one, because its successor may work. */
+export function isMovingBrokenPod({ pods, oldGaps }: Count, due: readonly PodRecord[]): boolean {
+  const isHere = ({ nodeName, overdueSeconds }: PodRecord): boolean => nodeName === due[0]?.nodeName && !overdueSeconds
+  const hasJustLeft = pods.some((pod) => pod.terminating && isHere(pod))
+  return oldGaps.some(({ pod }) => (pod === null ? hasJustLeft : due.some(({ uid }) => uid === pod.uid)))
 }
 
 function isLost({ pod, cause }: Gap, { id, available, past: { evicted }, around }: Count): boolean {

@@ -66,17 +66,18 @@ function brokenPodBefore(pod: PodRecord, count: Count, gaps: readonly Gap[]): Ke
   const broken = gaps.flatMap((gap) => (gap.cause === 'starting' ? [] : (gap.pod ?? [])))
   const earlier = broken.find((one) => numberOf(one) < numberOf(pod))
   if (earlier === undefined) return null
+  const { nodeName } = earlier
+  const orChange = nodeName === null ? '' : `. If this change is the fix, begin with --node ${nodeName} (nodes)`
   return {
     code: 'earlierPodBroken',
     why: `${id} would not create it again while ${sayUnready(earlier)}`,
-    remedies: [repairOf(earlier, count)],
+    remedies: [repairOf(earlier, count, orChange)],
   }
 }
 
-export function repairOf(pod: Lack, { id, around }: Count): Remedy {
+export function repairOf(pod: Lack, { id, around }: Count, orChange = ''): Remedy {
   if (pod === null) return { kind: 'repair', text: `find out why ${id} creates no new pod` }
   if (isOnDeadNode(pod, around)) return freeFromDeadNode(pod)
-  const orChange = pod.nodeName === null ? '' : `. If this change is the fix, begin with --node ${pod.nodeName} (nodes)`
   return { kind: 'repair', text: `fix pod ${podName(pod)}${orChange}` }
 }
 

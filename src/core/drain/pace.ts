@@ -32,9 +32,9 @@ import {
 } from '../workloads/workload.js'
 import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 import { isPausing } from './giving-way.js'
-import { whyLastPodStays } from './last-pod.js'
+import { isMovingBrokenPod, whyLastPodStays } from './last-pod.js'
 import { type KeptPod, whyNoComeback } from './no-comeback.js'
-import { needsProof, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
+import { isPromising, needsProof, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { inLeavingOrder } from './urgency.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
@@ -88,6 +88,8 @@ export interface Turn {
   readonly kept: ReadonlyMap<string, KeptPod>
   /** True if further pods of the workload wait on cordoned nodes for the place of those in `next`. */
   readonly hasQueue?: boolean
+  /** True if a new pod is well, and needs only time. */
+  readonly isProving?: boolean
 }
 
 /** The scheduler needs a moment to notice a node that has just returned to service. */
@@ -126,7 +128,7 @@ export function turnOf(facts: PaceFacts): Turn {
   const last = allowed.length === count.ready - unproven.length && !facts.awaitsUndo ? allowed.at(-1) : undefined
   const stays = last && whyLastPodStays(count, limit, facts.workingAtBaseline ?? 0)
   if (stays) kept.set(last.uid, stays)
-  const up = allowed.filter(({ uid }) => !kept.has(uid))
+  const up = stays || (last && isMovingBrokenPod(count, due)) ? allowed.slice(0, -1) : allowed
   // A pod that is not available costs nothing, unless another drain has just seen it Ready.
   const isContested = facts.pods.some(
     (pod) => pod.nodeName !== due[0]?.nodeName && !pod.terminating && isClaimed(pod, claims),
@@ -142,7 +144,8 @@ export function turnOf(facts: PaceFacts): Turn {
   const why = `${before.id} has ${available} of ${count.wanted} pods available (${source}): ${reason}`
   const cordoned = new Set(facts.nodes.flatMap(({ name, unschedulable }) => (unschedulable ? name : [])))
   const hasQueue = count.available.filter(({ nodeName }) => cordoned.has(nodeName ?? '')).length > up.length
-  return { next: [...down, ...up], why, kept, wanted: count.wanted, hasQueue }
+  const isProving = unproven.some(isPromising)
+  return { next: [...down, ...up], why, kept, wanted: count.wanted, hasQueue, isProving }
 }
 
 /** A claimed pod keeps its place, because its eviction may be on its way. */

@@ -40,6 +40,11 @@ export function forSingleReplica(proof: Proof): Proof {
   return proof.isPoolProven ? { ...proof, proofSeconds: proof.proofSeconds / 2 } : proof
 }
 
+/** True for an unproven pod that has shown no fault. */
+export function isPromising({ ready, crash }: PodRecord): boolean {
+  return ready && crash === undefined
+}
+
 export function sayUnprovenPod(pod: PodRecord, { proofSeconds }: Proof): string {
   const subject = `pod ${podName(pod)} on the changed node ${pod.nodeName}`
   return pod.crash

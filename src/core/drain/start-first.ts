@@ -4,7 +4,7 @@ import { isAvailable, timingOf } from '../workloads/pod-health.js'
 import { DEFAULT_POLICY, isFinished, isServing, sayUnready } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
-import { forSingleReplica, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
+import { forSingleReplica, isPromising, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { servesManyNodes } from './volumes.js'
 
 export const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
@@ -75,7 +75,7 @@ export function mayGetReplica(pod: PodRecord, replicas: number): boolean {
 /** How far the successor of a detached pod has come. `why` says what it lacks. */
 export type Successor =
   | { readonly kind: 'available' }
-  | { readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting' | 'unproven'; readonly why: string }
+  | { readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting' | 'proving' | 'unproven'; readonly why: string }
 
 /** noderoll may evict the detached pod when its successor is available. `pods` are those of its Deployment. */
 export function successorOf(
@@ -96,7 +96,10 @@ export function successorOf(
   const unproven = unprovenAmong(others, proof).filter((one) => !mayAwaitLock(one))
   const [doubted] = unproven
   if (proof && doubted && ready - unproven.filter(works).length < wanted)
-    return { kind: 'unproven', why: works(doubted) ? sayUnprovenPod(doubted, proof) : sayUnready(doubted) }
+    return {
+      kind: isPromising(doubted) ? 'proving' : 'unproven',
+      why: works(doubted) ? sayUnprovenPod(doubted, proof) : sayUnready(doubted),
+    }
   if (Math.min(ready, deployment.availableReplicas) >= wanted) return { kind: 'available' }
   if (ready >= wanted) return { kind: 'starting', why: 'the new pod is Ready, but not available yet (minReadySeconds)' }
   const unready = others.filter((one) => !works(one) && !isFinished(one))

@@ -1,4 +1,4 @@
-import { workingAtBaseline } from '../drain/last-pod.js'
+import { hasOnePodLeft } from '../drain/last-pod.js'
 import { type KeptPod, whyNoComeback } from '../drain/no-comeback.js'
 import { type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
 import type { Baseline } from '../model/baseline.js'
@@ -19,12 +19,10 @@ export function mayKeepPods(
   baseline: Baseline | null = null,
 ): WorkloadId[] {
   const isBroken = (pod: PodRecord): boolean => !isAvailable(pod, timing) && !isStarting(pod, timing)
-  const hasOnePodLeft = (id: WorkloadId): boolean =>
-    workingAtBaseline(id, baseline) > 1 && pods.of(id).filter((pod) => isAvailable(pod, timing)).length === 1
   return [...byWorkload(drained.filter(isServing)).keys()].filter(
     (id) =>
       refused.has(id) ||
-      hasOnePodLeft(id) ||
+      hasOnePodLeft(id, pods, baseline, timing) ||
       (['StatefulSet', 'DaemonSet'].includes(partsOf(id).kind) && pods.of(id).some(isBroken)),
   )
 }
@@ -39,7 +37,8 @@ export function keptPodFindings(count: Count, drained: readonly PodRecord[], asL
   for (const pod of drained.filter((one) => available.includes(one))) {
     const found = whyNoComeback(pod, count) ?? asLast
     if (found === null) continue
-    const reason = `the drain of ${pod.nodeName} will keep pod ${podName(pod)}, because ${found.why}`
+    const until = found === asLast ? ' until a second one works' : ''
+    const reason = `the drain of ${pod.nodeName} will keep pod ${podName(pod)}${until}, because ${found.why}`
     const finding = withRemedies(warning(found.code, id, reason), found.remedies)
     const mayHealWithItsNode = found.code === 'earlierPodBroken' || found === asLast
     return [mayHealWithItsNode ? finding : failingAt('drain', finding)]

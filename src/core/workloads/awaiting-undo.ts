@@ -35,8 +35,12 @@ export function pastsWithUndo(memory: Memory, pods: PodLookup, around: Surroundi
 
 /** An undo takes these nodes first. On any other, it would take a working pod from a workload that lacks one. */
 export function nodesWithFailingPods(pods: PodLookup, timing: Timing): Set<string> {
+  return new Set(failingPods(pods, timing).flatMap(({ nodeName }) => nodeName ?? []))
+}
+
+export function failingPods(pods: PodLookup, timing: Timing): PodRecord[] {
   const troubled = pods.where((pod) => (!pod.ready || pod.crash !== undefined) && workloadOf(pod) !== null)
-  return new Set(troubled.flatMap((pod) => (fails(pod, timing) && pod.nodeName) || []))
+  return troubled.filter((pod) => fails(pod, timing))
 }
 
 function fails(pod: PodRecord, timing: Timing): boolean {

@@ -42,6 +42,19 @@ describeRollout('a fault of the provider that passes', { keepsWorker: true }, (b
     expect([outcomeOf(end), sets.nodeNames()], sayEnd(end)).toEqual(['done', ['workers000004', 'workers000005']])
   })
 
+  it('keeps an instance that has not joined if an administrator has protected it', async () => {
+    await sets.startScaleSets({ workers: { capacity: 2 } })
+    await bed.startWorker()
+    makeChangeBad(bed, ({ name }) => name === 'workers000002', { doesNotRegister: true })
+    await sets.roll(WITHOUT_SPARES)
+    for (const { instance } of sets.arm.scaleSets.instances('workers').slice(-1))
+      instance.protection = { protectFromScaleIn: true, protectFromScaleSetActions: false }
+
+    const end = await sets.roll(WITHOUT_SPARES)
+
+    expect([outcomeOf(end), sets.machines()]).toEqual(['VerifyFailed', ['workers/1', 'workers/2']])
+  })
+
   it('names the instances that stay protected if Azure refuses a new one in the cleanup', async () => {
     await sets.startScaleSets({ workers: { capacity: 2 } })
     await bed.startWorker()

@@ -24,6 +24,7 @@ it('names the kept pod in the next plan, and takes it down once the user accepts
 
   expect(ends).toMatchObject([{ type: 'DrainBlocked' }, { type: 'DrainBlocked' }, { type: 'done', changed: ALL }])
   expect(ends[1]?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'lastWorkingPod' }))
+  expect(ends[1]?.plan?.findings).not.toContainEqual(expect.objectContaining({ code: 'workloadDown' }))
 })
 
 it('goes on as soon as the other pod has healed', async () => {
@@ -38,4 +39,21 @@ it('evicts the last working pod if the plan has named that outage', async () => 
   const [end] = await play({ apps: [DB], life: [{ ...BREAKS, at: -1_500 }] })
 
   expect(end).toMatchObject({ type: 'done', fewest: { db: 0 }, wrongs: [] })
+})
+
+it('takes the node of the broken pod first, so that its successor can stand in', async () => {
+  const ends = await play({
+    apps: [{ name: 'web', on: ['w-2', 'w-3'] }],
+    life: [{ what: 'pod fails', on: 'w-3', at: 20 }],
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', stopped: ['w-1', 'w-3', 'w-2'], fewest: { web: 1 } }])
+})
+
+it.each([undefined, { symptom: 10 }])('moves a broken pod before the working one on its node (%j)', async (bad) => {
+  const life: LifeEvent[] = [{ what: 'pod fails', at: -1_500 }]
+
+  const ends = await play({ apps: [{ name: 'web', on: ['w-3', 'w-3'], start: 0 }], life, bad })
+
+  expect(ends).toMatchObject([{ fewest: { web: 1 } }])
 })

@@ -72,6 +72,20 @@ it('finishes if drain.timeout is shorter than the proof', async () => {
   expect(ends).toMatchObject([{ type: 'done', fewest: { web: 1, single: 1 } }])
 })
 
+it.each([[['w-2']], [['w-2', 'w-2']]])('finishes if only the proof of %j exceeds drain.timeout', async (on) => {
+  const apps = [{ name: 'web', on, start: 100 }]
+
+  const ends = await play({ apps, spec: { drain: { ...spec.drain, timeout: '2m' } }, isExact: true })
+
+  expect(ends).toMatchObject([{ type: 'done', fewest: { web: 1 } }])
+})
+
+it('says that the old pod still runs if its successor fails', async () => {
+  const [end] = await play({ apps: [{ name: 'web', on: ['w-2'], prefers: 'w-1' }], bad: CRASH, spec })
+
+  expect(end?.said).toContain('Its old pod keeps running')
+})
+
 it('stops at the canary if the team restarts the app that crashes there', async () => {
   const ends = await play({
     apps: [{ name: 'web', replicas: 2, start: 15 }],

@@ -3,11 +3,12 @@ import type { Change } from '../../model/change.js'
 import { isBeingDeleted } from '../../model/machine.js'
 import type { Member } from '../../model/member.js'
 import type { ClusterRecord } from '../../model/record.js'
+import { protectedByRollout } from './group-record.js'
 import { isOld } from './replace-pool.js'
 import { needsVerification, surplusMachines } from './spares-to-verify.js'
 
 /**
- * Returns the new machines of a failed change that have never run a Ready node. Each keeps the place of a node in
+ * Returns the new machines of a failed change that were never verified, and run no Ready node. Each keeps the place of a node in
  * its group and its zone. The rollout replaces an outdated one anyway, and its cleanup deletes a spare.
  */
 export function failedReplacements(change: Change, members: readonly Member[], record: ClusterRecord): Member[] {
@@ -17,7 +18,12 @@ export function failedReplacements(change: Change, members: readonly Member[], r
     const { machine, node } = member
     const hasNotJoined = node?.ready !== 'ready' && machine.operation === null && needsVerification(member)
     const goesAnyway = isOld(member) || spares.has(machine.id) || isBeingDeleted(machine)
-    return (lackedCapacity(member) || hasNotJoined) && !goesAnyway && machine.group?.updatesBy === 'replace'
+    const stored = record.groups?.[machine.group?.id ?? '']
+    const isKeptByUser =
+      machine.group?.isProtected === true && !(stored && protectedByRollout(stored, [machine]).length > 0)
+    return (
+      (lackedCapacity(member) || hasNotJoined) && !goesAnyway && !isKeptByUser && machine.group?.updatesBy === 'replace'
+    )
   })
 }
 

@@ -59,7 +59,7 @@ async function drain(
       job,
       {} as DrainOwner,
       requests,
-      { read: async () => undefined },
+      { read: async () => undefined, noteWait: () => undefined },
       () => undefined,
     )
     try {

@@ -67,9 +67,9 @@ it.each([
 })
 
 it.each<[string, Partial<PodRecord>, string, boolean?]>([
-  ['has been Ready for 20 s', { readySeconds: 20 }, 'unproven'],
+  ['has been Ready for 20 s', { readySeconds: 20 }, 'proving'],
   ['has been Ready for 31 s', { readySeconds: 31 }, 'available'],
-  ['has been Ready for 14 s in a proven pool', { readySeconds: 14 }, 'unproven', true],
+  ['has been Ready for 14 s in a proven pool', { readySeconds: 14 }, 'proving', true],
   ['has been Ready for 16 s in a proven pool', { readySeconds: 16 }, 'available', true],
   ['has crashed', { ready: false, hasFailed: true }, 'unproven'],
   ['cannot start', { ready: false, hasStarted: false }, 'unproven'],
