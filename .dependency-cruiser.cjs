@@ -90,6 +90,13 @@ const PROVIDER_ENTRIES = [
   '^src/providers/[^/]+/(provider|options|schema|environment)\\.ts$',
 ]
 
+/** What a layer may import from the folders that are otherwise closed to it. */
+const SINGLE_PARTS = {
+  client: [PROVIDER_TABLE, PROXY_RULES],
+  drivers: ['^src/providers/http/'],
+  providers: ['^src/drivers/(driver-error|http-driver|[^/]+/driver)\\.ts$'],
+}
+
 const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]) => {
   const folders = `^src/(${[layer, ...layers].join('|')})/`
   const from = { path: `^src/${layer}/` }
@@ -98,7 +105,7 @@ const layerRules = Object.entries(LAYERS).flatMap(([layer, { layers, packages }]
     comment: `src/${layer} may import ${layers.length > 0 ? `only src/${layers.join(', src/')}` : 'no other folder of src'}.`,
     severity: 'error',
     from: layer === 'cli' ? { ...from, pathNot: CLI_WORKER } : from,
-    to: { path: '^src/', pathNot: layer === 'client' ? [folders, PROVIDER_TABLE, PROXY_RULES] : folders },
+    to: { path: '^src/', pathNot: [folders, ...(SINGLE_PARTS[layer] ?? [])] },
   }
   if (packages === null) return [ours]
   const foreign = {
@@ -172,6 +179,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/providers/(([^/-]+)[^/]*)/' },
       to: { path: '^src/providers/', pathNot: '^src/providers/(($1|$2|http)/|provider\\.ts$)' },
+    },
+    {
+      name: 'drivers-apart',
+      comment: 'A driver must not import another driver. Move shared code directly into src/drivers.',
+      severity: 'error',
+      from: { path: '^src/drivers/([^/]+)/' },
+      to: { path: '^src/drivers/[^/]+/', pathNot: '^src/drivers/$1/' },
     },
     {
       name: 'providers-one-table',

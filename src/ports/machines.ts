@@ -109,6 +109,8 @@ export interface Machines extends Partial<Capabilities> {
    * Wait before you check the machine, so that the check is still valid when the change is sent.
    */
   turn?(id: string): number
+  /** Ends the session at the platform, and never fails. Later requests still work. */
+  close?(): Promise<void>
 }
 
 /** What a provider can do to its machines. A method may return before its change is complete: check with `get`. */

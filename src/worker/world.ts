@@ -24,8 +24,8 @@ import { ownBootId } from './own-boot-id.js'
 type Kubernetes = ReturnType<typeof connectKubernetes>
 
 export interface OpenWorld extends World {
-  /** Stops the Kubernetes watches, which would keep the process alive. Later requests still work. */
-  close(): void
+  /** Stops the Kubernetes watches, which would keep the process alive, and ends sessions. Later requests still work. */
+  close(): Promise<void>
 }
 
 /**
@@ -54,8 +54,9 @@ export function createWorld(executions: Executions, access: Access, rights: Righ
       connections.catch(() => known.delete(key))
       return connections
     },
-    close: () => {
+    close: async () => {
       for (const { cluster } of kubernetes.values()) cluster.close()
+      await Promise.allSettled([...known.values()].map(async (connections) => (await connections).machines.close?.()))
     },
   }
 }

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { parseLibvirtUri, URI_RULE } from '../../core/program/libvirt-uri.js'
 import { inShell } from '../../core/text/shell-word.js'
 import type { ErrorKind } from '../../ports/program.js'
+import { DriverError } from '../driver-error.js'
 
 /** Shorter than noderoll's limit, so that the error can name the silent hypervisor. */
 const LIMIT_SECONDS = 15
@@ -22,15 +23,6 @@ const KINDS: readonly (readonly [RegExp, ErrorKind])[] = [
   // The domain has changed since the driver read it.
   [/cannot acquire state change lock|failed to get domain|domain is (not running|already)/i, 'notNow'],
 ]
-
-export class DriverError extends Error {
-  readonly kind: ErrorKind
-
-  constructor(kind: ErrorKind, message: string) {
-    super(message)
-    this.kind = kind
-  }
-}
 
 /** Runs virsh in one shell on a hypervisor. So a request needs one login, and this computer needs no virsh. */
 export class Hypervisor {

@@ -3,7 +3,8 @@ import { json } from 'node:stream/consumers'
 import { LOGINS_AT_ONCE } from '../../core/program/libvirt-uri.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { CONTRACT_VERSION, type ProgramAnswer, type ProgramRequest } from '../../ports/program.js'
-import { DriverError, Hypervisor } from './hypervisor.js'
+import { DriverError } from '../driver-error.js'
+import { Hypervisor } from './hypervisor.js'
 import { answerTo } from './verbs.js'
 
 const hypervisors: Hypervisor[] = []

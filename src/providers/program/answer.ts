@@ -48,6 +48,10 @@ export function readAnswer(verb: Verb, { stdout, crash }: Ended): ProgramAnswer 
   } catch {
     throw new ProgramFault(crash ?? 'did not print exactly one JSON object')
   }
+  return checkAnswer(verb, json, crash)
+}
+
+export function checkAnswer(verb: Verb, json: unknown, crash: string | null = null): ProgramAnswer {
   const { data, error } = answer.safeParse(json)
   if (data?.error) return data
   if (crash !== null) throw new ProgramFault(crash)

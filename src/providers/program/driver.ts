@@ -5,16 +5,12 @@ import { PROXMOX } from '../../core/program/built-in-drivers.js'
 import { LIBVIRT } from '../../core/program/libvirt-uri.js'
 import { withoutPassword } from '../../core/program/target-password.js'
 import { inShell } from '../../core/text/shell-word.js'
+import type { DriverRequest } from '../../drivers/http-driver.js'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
 import { PortError, type PortErrorKind } from '../../ports/errors.js'
-import {
-  CONTRACT_VERSION,
-  type ErrorKind,
-  type ProgramAnswer,
-  type ProgramRequest,
-  type Verb,
-} from '../../ports/program.js'
+import { CONTRACT_VERSION, type ErrorKind, type ProgramAnswer, type Verb } from '../../ports/program.js'
 import { readAnswer } from './answer.js'
+import { InWorker, runsInWorker } from './in-worker.js'
 import type { ProgramOptions } from './options.js'
 import { ProgramFault, runProgram } from './run.js'
 
@@ -31,7 +27,7 @@ const KINDS: Readonly<Record<ErrorKind, PortErrorKind>> = {
   failed: 'refused',
 }
 
-export type About = Omit<ProgramRequest, 'version' | 'targets'>
+export type About = DriverRequest
 
 /** Calls the program of a spec. */
 export class Driver {
@@ -40,6 +36,7 @@ export class Driver {
   readonly #targets: readonly string[]
   readonly #env: NodeJS.ProcessEnv
   readonly #stderr: 'ignore' | 'inherit'
+  readonly #inWorker: InWorker | null
   #hasAnswered = false
 
   constructor(
@@ -52,18 +49,14 @@ export class Driver {
     this.#program = program
     this.#targets = [...new Set(targets)]
     this.#env = Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_ON.test(name)))
+    this.#inWorker = runsInWorker(program) ? new InWorker(program, this.#targets, env) : null
   }
 
   /** Calls that belong to one request share its time limit: `beganAt` is the start of the first. */
   async call(verb: Verb, about: About, signal: Deadline, beganAt: number = performance.now()): Promise<ProgramAnswer> {
-    const request = requestOf(this.#targets, about)
-    const command = [...commandOf(this.#program), verb]
     try {
       const leftMs = Math.max(1, beganAt + LIMIT_MS - performance.now())
-      const ended = await withDeadline(leftMs, signal, (within) =>
-        runProgram(command, request, this.#env, within, this.#stderr),
-      )
-      const { error, ...answer } = readAnswer(verb, ended)
+      const { error, ...answer } = await withDeadline(leftMs, signal, (within) => this.#answer(verb, about, within))
       this.#hasAnswered = true
       if (error) throw new PortError(KINDS[error.kind], `${this.name} reports: ${error.message}`)
       return answer
@@ -74,13 +67,26 @@ export class Driver {
       const what = isLate ? `did not answer within ${LIMIT_MS / 1000} s` : error.message
       // A broken program fails the first list at once. Later, it may have acted, or a machine may be off: so try again.
       const isBroken = !isLate && !this.#hasAnswered && about.id === undefined
+      if (this.#stderr === 'inherit' && error.cause) console.error(error.cause)
       const advice = this.#stderr === 'inherit' ? '' : `. ${this.#howToDebug(verb, about)}`
       throw new PortError(isBroken ? 'refused' : 'unreachable', `${this.name} ${what}${advice}`)
     }
   }
 
+  async close(): Promise<void> {
+    await this.#inWorker?.close()
+  }
+
+  async #answer(verb: Verb, about: About, signal: Deadline): Promise<ProgramAnswer> {
+    if (this.#inWorker) return this.#inWorker.answer(verb, about, signal)
+    const command = [...commandOf(this.#program), verb]
+    return readAnswer(verb, await runProgram(command, requestOf(this.#targets, about), this.#env, signal, this.#stderr))
+  }
+
   /** Prints no command for `stop` and `resize`, because the node may be in service again when a person pastes it. */
   #howToDebug(verb: Verb, about: About): string {
+    if (this.#inWorker)
+      return `Check the address and the health of the API. A rehearsal shows more (docs/${this.#program}.md)`
     const request = requestOf(this.#targets.map(withoutPassword), about)
     // The user's shell lacks the Node.js that the archive gives to a driver.
     const bin = process.env.NODEROLL_ARCHIVE_BIN

@@ -101,6 +101,10 @@ export class ProgramMachines implements Machines, Power, Resize {
     return { refusals: {}, warnings: [...new Set(all), ...hostMemoryWarnings(growths)] }
   }
 
+  close(): Promise<void> {
+    return this.#driver.close()
+  }
+
   async clusterOperation(): Promise<null> {
     return null
   }

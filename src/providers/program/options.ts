@@ -12,15 +12,15 @@ export const programOptions = z
       .array(z.string().min(1))
       .optional()
       .describe(
-        `where the driver finds the machines. For ${LIBVIRT}: all hypervisors, such as ${LOCAL_LIBVIRT} or qemu+ssh://ops@kvm-1/system. For ${PROXMOX}: hosts of one cluster, such as ${BUILT_IN_DRIVERS.proxmox.exampleTarget}`,
+        `where the driver finds the machines. For ${LIBVIRT}: all hypervisors, such as ${LOCAL_LIBVIRT} or qemu+ssh://ops@kvm-1/system. For ${PROXMOX}: hosts of one cluster, such as ${BUILT_IN_DRIVERS.proxmox.exampleTarget}. The other built-in drivers take the address from the worker's variables, and refuse any other`,
       ),
   })
   .superRefine(({ program, targets = [] }, context) => {
     if (!isBuiltIn(program)) return
-    const { exampleTarget, targetRule, isTarget } = BUILT_IN_DRIVERS[program]
+    const { defaultTarget, exampleTarget, targetRule, isTarget } = BUILT_IN_DRIVERS[program]
     const refuse = (message: string, ...place: number[]): void =>
       context.addIssue({ code: 'custom', message, path: ['targets', ...place] })
-    if (targets.length === 0) refuse(`must list the hypervisors, such as [${exampleTarget}]`)
+    if (targets.length === 0 && !defaultTarget) refuse(`must list the hypervisors, such as [${exampleTarget}]`)
     for (const [index, target] of targets.entries()) if (!isTarget(target)) refuse(targetRule, index)
   })
 
