@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import { NoderollError } from '../client/noderoll-error.js'
+import { BUILT_IN_NAMES } from '../core/program/built-in-drivers.js'
 import type { SurveyOptions } from '../local/init/survey.js'
 import type { GlobalOptions } from './input/options.js'
 import { initText } from './output/init-text.js'
@@ -32,8 +33,8 @@ export function addInit(program: Command): void {
         'program',
       ]),
     )
-    .addOption(new Option('--program <path>', 'Find the VMs with your own driver').conflicts(['ssh', 'libvirt']))
-    .option('--target <target...>', 'Pass these targets to your driver')
+    .addOption(new Option('--program <driver>', `Use ${BUILT_IN_NAMES}, or a path`).conflicts(['ssh', 'libvirt']))
+    .option('--target <target...>', 'Pass these targets to the driver')
     .action((_, command: Command) => init(command.optsWithGlobals<InitOptions>()))
 }
 

@@ -27,7 +27,7 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'noderoll-world-'))
 })
 afterAll(async () => {
-  for (const world of worlds) world.close()
+  for (const world of worlds) await world.close()
   await internal.stop()
   await rm(folder, { recursive: true })
   kube.close()

@@ -1,8 +1,17 @@
+import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NoderollError } from '../../client/noderoll-error.js'
-import { BUILT_IN_DRIVERS, PROXMOX } from '../../core/program/built-in-drivers.js'
-import { LIBVIRT, parseLibvirtUri, URI_RULE } from '../../core/program/libvirt-uri.js'
-import { passwordProblems } from '../../core/program/target-password.js'
+import {
+  BUILT_IN_DRIVERS,
+  BUILT_IN_NAMES,
+  type BuiltInName,
+  isBuiltIn,
+  PROXMOX,
+  type Variables,
+} from '../../core/program/built-in-drivers.js'
+import { LIBVIRT } from '../../core/program/libvirt-uri.js'
+import { loginTargets } from '../../core/program/login-targets.js'
+import { passwordProblems, withoutPassword } from '../../core/program/target-password.js'
 import type { Recognized } from '../../providers/provider.js'
 
 export interface DriverOptions {
@@ -12,32 +21,57 @@ export interface DriverOptions {
   readonly target?: readonly string[] | undefined
 }
 
-/** A Node does not name its hypervisor, so the user must. */
-export function chosenDriver({ libvirt, proxmox, program, target }: DriverOptions): Recognized | null {
+/** Returns the driver that the options of `init` name. */
+export function chosenDriver(
+  { libvirt, proxmox, program, target }: DriverOptions,
+  env: Variables = process.env,
+): Recognized | null {
   if (program !== undefined) {
-    const [problem] = passwordProblems(target)
-    if (problem) throw new NoderollError('usage', `--target ${problem.what}; ${problem.fix}`)
-    return {
-      provider: 'program',
-      options: { program: resolve(program), ...(target && { targets: target }) },
-      advice: [],
-    }
+    // A user's own driver in this folder can have the name of a built-in one.
+    const isOwn = !isBuiltIn(program) || isExecutableFile(program)
+    return isOwn ? ownDriver(program, target) : chosenBuiltIn(program, '--target', target ?? [], env)
   }
-  if (target !== undefined) throw new NoderollError('usage', '--target needs a driver; add --program PATH')
-  if (proxmox !== undefined) return proxmoxAt(proxmox)
-  if (libvirt === undefined) return null
-  const wrong = libvirt.find((uri) => parseLibvirtUri(uri) === null)
-  if (wrong !== undefined) throw new NoderollError('usage', `--libvirt ${wrong}: ${URI_RULE}`)
-  const advice = ['List each hypervisor that can run a node (docs/libvirt.md).']
-  return { provider: 'program', options: { program: LIBVIRT, targets: libvirt }, advice }
+  if (target !== undefined)
+    throw new NoderollError('usage', `--target needs a driver; add --program with ${BUILT_IN_NAMES}, or a path`)
+  if (proxmox !== undefined) return chosenBuiltIn(PROXMOX, '--proxmox', proxmox, env)
+  return libvirt === undefined ? null : chosenBuiltIn(LIBVIRT, '--libvirt', libvirt, env)
 }
 
-function proxmoxAt(urls: readonly string[]): Recognized {
-  const { isTarget, targetRule } = BUILT_IN_DRIVERS[PROXMOX]
-  // A URL from the browser ends with the state of Proxmox's page.
-  const targets = urls.map((url) => url.replace(/\/?(#.*)?$/, ''))
-  // A wrong URL can contain a token, so the error does not repeat it.
-  if (!targets.every(isTarget)) throw new NoderollError('usage', `--proxmox ${targetRule}`)
-  const advice = ['The token comes from NODEROLL_PROGRAM_PVE_TOKEN (docs/proxmox.md).']
-  return { provider: 'program', options: { program: PROXMOX, targets }, advice }
+/** Leaves out the address that all users of a platform share. */
+export function builtInSection(name: BuiltInName, targets: readonly string[]): Recognized {
+  const { advice, defaultTarget } = BUILT_IN_DRIVERS[name]
+  const isUsual = targets.every((target) => target === defaultTarget?.ifUnset)
+  return {
+    provider: 'program',
+    options: { program: name, ...(!isUsual && { targets }) },
+    advice: [`${advice} (docs/${name}.md).`],
+  }
+}
+
+function isExecutableFile(path: string): boolean {
+  const found = statSync(path, { throwIfNoEntry: false })
+  return found?.isFile() === true && (found.mode & 0o111) !== 0
+}
+
+function ownDriver(path: string, targets: readonly string[] | undefined): Recognized {
+  const [problem] = passwordProblems(targets)
+  if (problem) throw new NoderollError('usage', `--target ${problem.what}; ${problem.fix}`)
+  return { provider: 'program', options: { program: resolve(path), ...(targets && { targets }) }, advice: [] }
+}
+
+function chosenBuiltIn(name: BuiltInName, flag: string, texts: readonly string[], env: Variables): Recognized {
+  const { isTarget, targetRule, exampleTarget } = BUILT_IN_DRIVERS[name]
+  // A URL from the browser ends with the state of its page.
+  const asked = texts.map((text) => text.replace(/\/?(#.*)?$/, ''))
+  const wrong = asked.find((target) => !isTarget(target))
+  if (wrong !== undefined) {
+    // The URL of an API can contain a token, so the error does not repeat it.
+    const subject = name === LIBVIRT ? `${flag} ${withoutPassword(wrong)}:` : flag
+    throw new NoderollError('usage', `${subject} ${targetRule}`)
+  }
+  const allowed = loginTargets(name, asked, env)
+  if ('refusal' in allowed) throw new NoderollError('usage', allowed.refusal)
+  if (allowed.targets.length === 0)
+    throw new NoderollError('usage', `--program ${name} needs an address; add one such as --target ${exampleTarget}`)
+  return builtInSection(name, allowed.targets)
 }

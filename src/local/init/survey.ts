@@ -23,12 +23,11 @@ import { chosenDriver, type DriverOptions } from './chosen-driver.js'
 import { nameForCluster } from './cluster-name.js'
 import { openQuestions, otherEndpoints } from './control-nodes.js'
 import { type EtcdSection, guessEtcdSection } from './etcd-section.js'
+import { findPlatform, type Platform } from './find-platform.js'
 import { readCluster } from './read-cluster.js'
 
 const MOST_WARNINGS = 5
 const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
-const NO_CLOUD =
-  'the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md. To resize other VMs, add --proxmox URL (docs/proxmox.md), --libvirt URI or --program PATH'
 const ONE_CONTROL_NODE = `rollouts skip the only control-plane node; to include it, ${ACCEPT_DOWNTIME}`
 const TO_START_FIRST: readonly Permission[] = [
   { verb: 'patch', group: '', resource: 'pods' },
@@ -96,7 +95,8 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
     const answers = await Promise.all(TO_START_FIRST.map((permission) => cluster.isAllowed(permission, signal)))
     const workers = nodes.filter(isWorkerNode)
     const samples = workers.length > 0 ? workers : nodes
-    const cloud = ssh ? null : (chosen ?? (await recognizeCloud(samples, signal)))
+    const { cloud, whySsh }: Platform =
+      ssh || chosen ? { cloud: chosen } : await findPlatform(samples, process.env, signal)
     // The uid of a node is as unique, but changes when the node is replaced.
     const identity = (): Promise<string> => cluster.identity(signal).catch(() => nodes[0]?.uid ?? '')
     const named = {
@@ -108,7 +108,7 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
     }
     if (cloud === null) {
       const machines = asSshHosts(nodes, await etcdServers(cluster, signal))
-      const all = [...(ssh ? [] : [NO_CLOUD]), ...(named.hasOneControlNode ? [ONE_CONTROL_NODE] : [])]
+      const all = [...(whySsh ? [whySsh] : []), ...(named.hasOneControlNode ? [ONE_CONTROL_NODE] : [])]
       return { ...named, machines, pools: [], lacksSettings: false, warnings: all }
     }
 
@@ -155,14 +155,6 @@ async function etcdServers(cluster: Cluster, signal: Deadline): Promise<string[]
   return pods.flatMap((pod) => options(pod, 'etcd-servers')).flatMap((list) => list.split(','))
 }
 
-async function recognizeCloud(workers: readonly NodeRecord[], signal: Deadline): Promise<Recognized | null> {
-  for (const { recognize } of Object.values(MACHINES)) {
-    const found = await recognize?.(workers, signal)
-    if (found) return found
-  }
-  return null
-}
-
 async function listMachines(
   cloud: Recognized,
   cluster: Cluster,
@@ -170,7 +162,9 @@ async function listMachines(
 ): Promise<{ readonly machines: readonly Machine[]; readonly failure: string | null }> {
   try {
     const open = await MACHINES[cloud.provider]?.load()
-    return { machines: (await open?.(cloud, cluster).list(signal))?.machines ?? [], failure: null }
+    const provider = open?.(cloud, cluster)
+    const listing = await provider?.list(signal).finally(() => provider.close?.())
+    return { machines: listing?.machines ?? [], failure: null }
   } catch (error) {
     if (!(error instanceof PortError)) throw error
     return { machines: [], failure: `the spec lacks today's settings: ${error.message}` }

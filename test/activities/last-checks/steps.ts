@@ -80,7 +80,7 @@ export class Steps {
 
   async close(): Promise<void> {
     await Promise.all(this.#cancels.map((cancel) => cancel()))
-    this.#world.close()
+    await this.#world.close()
   }
 
   get #client(): Client {

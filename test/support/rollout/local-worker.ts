@@ -77,7 +77,7 @@ async function forgetfulActivities(connection: NativeConnection, settings: Local
       try {
         return await Reflect.get(createActivities(world), name)(...args)
       } finally {
-        world.close()
+        await world.close()
       }
     }
   return Object.fromEntries(Object.keys(createActivities(newWorld())).map((name) => [name, onNewWorld(name)]))

@@ -1,0 +1,52 @@
+import type { NodeRecord } from '../../core/model/node.js'
+import {
+  BUILT_IN_DRIVERS,
+  BUILT_IN_NAMES,
+  type BuiltInName,
+  isBuiltIn,
+  type Variables,
+} from '../../core/program/built-in-drivers.js'
+import { loginTargets } from '../../core/program/login-targets.js'
+import type { Deadline } from '../../ports/deadline.js'
+import type { Recognized } from '../../providers/provider.js'
+import { MACHINES } from '../../providers/table.js'
+import { builtInSection } from './chosen-driver.js'
+
+const NO_CLOUD = `the nodes name no known cloud, so the spec uses the provider ssh. For Azure VMs without a cloud controller, see docs/azure.md. To resize other VMs, add --force --program with ${BUILT_IN_NAMES}, or the path of your own driver`
+
+export interface Platform {
+  /** Null if the spec must use SSH. */
+  readonly cloud: Recognized | null
+  readonly whySsh?: string
+}
+
+/** Finds the provider or the built-in driver that the providerIDs name. */
+export async function findPlatform(nodes: readonly NodeRecord[], env: Variables, signal: Deadline): Promise<Platform> {
+  const driver = Object.keys(BUILT_IN_DRIVERS)
+    .filter(isBuiltIn)
+    .find((name) => nodes.some((node) => runsOn(name, node)))
+  for (const { recognize } of Object.values(MACHINES)) {
+    const cloud = await recognize?.(nodes, signal)
+    if (cloud) return { cloud }
+  }
+  return driver === undefined ? { cloud: null, whySsh: NO_CLOUD } : throughDriver(driver, env)
+}
+
+function runsOn(name: BuiltInName, { providerId }: NodeRecord): boolean {
+  const { providerIdPrefix } = BUILT_IN_DRIVERS[name]
+  return providerIdPrefix !== undefined && providerId?.startsWith(providerIdPrefix) === true
+}
+
+function throughDriver(name: BuiltInName, env: Variables): Platform {
+  const { platform, missingLogin, defaultTarget, exampleTarget } = BUILT_IN_DRIVERS[name]
+  const options = defaultTarget ? '' : ` --program ${name} --target URL`
+  const overSsh = (lack: string): Platform => ({
+    cloud: null,
+    whySsh: `the nodes run on ${platform}, but ${lack}. So the spec uses the provider ssh, which cannot resize. To resize, fix this, and repeat init with --force${options}`,
+  })
+  const missing = missingLogin?.(env) ?? []
+  if (missing.length > 0) return overSsh(`the environment lacks ${missing.join(', ')} (docs/${name}.md)`)
+  if (!defaultTarget) return overSsh(`init lacks its URL, such as ${exampleTarget}`)
+  const allowed = loginTargets(name, [], env)
+  return 'refusal' in allowed ? overSsh(allowed.refusal) : { cloud: builtInSection(name, allowed.targets) }
+}
