@@ -4,19 +4,16 @@ import { sizeOf } from './machine.js'
 import type { Project } from './project.js'
 import type { OfferedType, Server, TypeInLocation } from './replies.js'
 
-export const KEEPS_DISK = 'the driver keeps the size of the disk, so that an undo stays possible; remove rootDiskGiB'
-
 export async function assess(
   project: Project,
   server: Server,
-  { offering, rootDiskGiB }: ProgramChange,
+  { offering }: ProgramChange,
   signal: AbortSignal,
 ): Promise<Assessment> {
   const { id, name, iso } = server
   const ofType = offering ? assessType(server, offering, await project.types(signal)) : {}
   const refusals = [
     (await project.isReadOnly(server, signal)) ? `the token may only read; ${SET_TOKEN}` : null,
-    rootDiskGiB ? KEEPS_DISK : null,
     whyNoRestart(server),
   ].filter((why) => why !== null)
   const warnings = iso

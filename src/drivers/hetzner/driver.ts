@@ -3,7 +3,7 @@ import type { ProgramAnswer, ProgramChange, Verb } from '../../ports/program.js'
 import { DriverError } from '../driver-error.js'
 import type { DriverRequest, DriverSettings, HttpDriver } from '../http-driver.js'
 import { Api } from './api.js'
-import { assess, KEEPS_DISK, whyNoRestart } from './assess.js'
+import { assess, whyNoRestart } from './assess.js'
 import { HetznerError } from './hetzner-error.js'
 import { describeServer } from './machine.js'
 import { Polls } from './polls.js'
@@ -76,8 +76,7 @@ class HetznerDriver implements HttpDriver {
   }
 
   /** Hetzner starts the server at the end of this action. */
-  async #resize(server: Server, { offering, rootDiskGiB }: ProgramChange, signal: AbortSignal): Promise<ProgramAnswer> {
-    if (rootDiskGiB) throw new DriverError('failed', KEEPS_DISK)
+  async #resize(server: Server, { offering }: ProgramChange, signal: AbortSignal): Promise<ProgramAnswer> {
     if (offering === undefined || offering === server.server_type.name) return {}
     const fields = { server_type: offering, upgrade_disk: false }
     return { operation: await this.#project.begin(server, 'change_type', fields, signal) }
