@@ -5,11 +5,11 @@ import { StackedControlPlane } from '../kubernetes/stacked-control-plane.js'
 import { isCordoned } from '../rollout/batch-nodes.js'
 import { marksOf, RolloutBed } from '../rollout/rollout-bed.js'
 import { followVms } from './follow-vms.js'
-import type { NamedSize, TestPlatform, TestVm } from './platform.js'
+import type { NamedSize, PlatformVms, TestVm } from './platform.js'
 
 /** Starts a cluster whose nodes run on new VMs of the platform. The VM `spare` is not a node. */
 export async function startNodesOn(
-  platform: TestPlatform,
+  platform: PlatformVms,
   bed: RolloutBed,
   { control = 0, workers = 0 },
 ): Promise<void> {
@@ -29,7 +29,7 @@ export async function startNodesOn(
 }
 
 /** Three control nodes in the layout of kubeadm, with real etcd members and API servers. They also take applications. */
-export async function startControlNodesOn(platform: TestPlatform): Promise<RolloutBed> {
+export async function startControlNodesOn(platform: PlatformVms): Promise<RolloutBed> {
   const kube = await StackedControlPlane.start(3)
   onTestFinished(() => kube.stop())
   const bed = await RolloutBed.open({ controlPlane: kube, judgesItself: true })
@@ -45,7 +45,7 @@ export async function startControlNodesOn(platform: TestPlatform): Promise<Rollo
   return bed
 }
 
-export async function startWorkerNodesOn(platform: TestPlatform, workers = 3): Promise<RolloutBed> {
+export async function startWorkerNodesOn(platform: PlatformVms, workers = 3): Promise<RolloutBed> {
   const bed = await RolloutBed.open({ judgesItself: true })
   onTestFinished(() => bed.clean().finally(() => bed.close()))
   await startNodesOn(platform, bed, { workers })
@@ -53,7 +53,7 @@ export async function startWorkerNodesOn(platform: TestPlatform, workers = 3): P
 }
 
 /** Expects that each node takes pods and has this size, and that the spare VM is unchanged. */
-export async function expectInService(platform: TestPlatform, bed: RolloutBed, size: NamedSize): Promise<void> {
+export async function expectInService(platform: PlatformVms, bed: RolloutBed, size: NamedSize): Promise<void> {
   expect(await platform.states()).toEqual({
     ...Object.fromEntries(bed.cluster.machines.map(({ name }) => [name, `running ${size.name}`])),
     spare: `running ${platform.small.name}`,

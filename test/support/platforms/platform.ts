@@ -36,3 +36,6 @@ export interface TestPlatform {
 
 /** Starts a platform without VMs, which ends with the present test. */
 export type StartPlatform = () => Promise<TestPlatform>
+
+/** The part that nodes need to run on a platform. */
+export type PlatformVms = Pick<TestPlatform, 'small' | 'large' | 'addVm' | 'states'>
