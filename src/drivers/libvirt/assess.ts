@@ -1,11 +1,11 @@
 import type { Element } from '@xmldom/xmldom'
 import type { Assessment, ProgramChange } from '../../ports/program.js'
+import { all, has, parseAll, textAt } from '../xml.js'
 import { type Domain, readDefinition } from './domains.js'
 import { missingParts } from './missing-parts.js'
 import { pendingEdits } from './pending-edits.js'
 import { diskRefusals } from './root-disk.js'
 import { sizeOf, sizeRefusals, withSize } from './size.js'
-import { all, has, parseAll, textAt } from './xml.js'
 
 /** The plan asks this, and each stop and resize asks again. */
 export async function refusalsOf(domain: Domain, definition: Element, change: ProgramChange): Promise<string[]> {

@@ -1,7 +1,7 @@
 import type { Element } from '@xmldom/xmldom'
+import { all, textAt } from '../xml.js'
 import type { Domain } from './domains.js'
 import type { Hypervisor } from './hypervisor.js'
-import { all, textAt } from './xml.js'
 
 const SOURCE = ['pool', 'volume', 'file', 'dev'] as const
 
