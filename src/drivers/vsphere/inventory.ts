@@ -1,0 +1,69 @@
+import type { DescribedMachine } from '../../ports/program.js'
+import { DriverError } from '../driver-error.js'
+import { type Found, readObjects, traversal } from './properties.js'
+import { DETAILS } from './refusals.js'
+import { field, isFault, type Reference, referenceIn } from './soap.js'
+import type { Api } from './vcenter.js'
+import { BASICS, describeVm, type Vm } from './vm.js'
+
+const TASKS = { Task: ['info.state', 'info.entity', 'info.descriptionId'] }
+
+/** Lists all VMs that the user can see. */
+export async function listVms(api: Api): Promise<DescribedMachine[]> {
+  const scope =
+    field('container', api.service('rootFolder')) + field('type', 'VirtualMachine') + field('recursive', true)
+  const view = referenceIn((await api.call('CreateContainerView', api.service('viewManager'), scope))[0])
+  const vmsAndTasks = traversal('ContainerView', 'view', traversal('VirtualMachine', 'recentTask'))
+  const machines: DescribedMachine[] = []
+  const tasks = new Map<string, string>()
+  try {
+    for await (const found of readObjects(api, view, { VirtualMachine: BASICS, ...TASKS }, vmsAndTasks)) {
+      const [machine, task] = [describeVm(found), nameIfActive(found)]
+      if (machine) machines.push(machine)
+      if (task) tasks.set(referenceIn(found.values['info.entity']).id, task)
+    }
+  } catch (error) {
+    if (!isFault(error, 'ManagedObjectNotFound')) throw error
+    throw new DriverError('unreachable', 'an object was deleted while vCenter listed the VMs; try again')
+  } finally {
+    // A view also ends with its session.
+    await api.call('DestroyView', view).catch(() => undefined)
+  }
+  return machines.map((machine) => ({ ...machine, busy: tasks.get(machine.id) }))
+}
+
+/** Returns null only if the VM does not exist. */
+export async function readVm(api: Api, id: string): Promise<Vm | null> {
+  const reference = { type: 'VirtualMachine', id }
+  // The tasks come first. Otherwise, one could end between the reads, and the VM would look idle in its old state.
+  const [busy] = await readActiveTasks(api, reference)
+  try {
+    for await (const vm of readObjects(api, reference, {
+      VirtualMachine: [...BASICS, ...DETAILS, 'config.changeVersion'],
+    })) {
+      if (vm.fault) throw vm.fault
+      const machine = describeVm(vm)
+      if (machine) return { ...vm, machine: { ...machine, busy } }
+    }
+  } catch (error) {
+    if (isFault(error, 'ManagedObjectNotFound')) return null
+    throw error
+  }
+  throw new DriverError('unreachable', `${id} is a template, or its settings are unavailable; check the VM in vCenter`)
+}
+
+/** Returns names such as `VirtualMachine.createSnapshot`. */
+export async function readActiveTasks(api: Api, object: Reference): Promise<string[]> {
+  const tasks: Found[] = []
+  try {
+    for await (const task of readObjects(api, object, TASKS, traversal(object.type, 'recentTask'))) tasks.push(task)
+  } catch (error) {
+    if (!isFault(error, 'ManagedObjectNotFound')) throw error
+  }
+  return tasks.flatMap((task) => nameIfActive(task) ?? [])
+}
+
+function nameIfActive({ values }: Found): string | null {
+  const isActive = ['queued', 'running'].includes(values['info.state']?.textContent ?? '')
+  return isActive ? values['info.descriptionId']?.textContent || 'a task' : null
+}
