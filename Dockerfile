@@ -33,6 +33,7 @@ COPY --from=build /app/bin /usr/local/bin
 COPY --from=build /app/package.json ./
 COPY --from=build /app/dist dist
 COPY --from=build /app/recipes recipes
+# Older specs can name this driver by its path.
 COPY --from=build /app/examples/proxmox examples/proxmox
 ENV NODE_ENV=production NODEROLL_HEALTH_PORT=8080
 USER 65532:65532

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The driver `proxmox`, for Proxmox VE 8 and 9. No real Proxmox has run it, so rehearse it first (docs/proxmox.md).
-// It is also the example for other drivers, so a copy must work without any other file.
+// Frozen: this file stays only for specs and scripts that name its path. Write `program: proxmox` instead.
+// That driver is in src/drivers/proxmox, and checks more (docs/proxmox.md).
 import { setMaxListeners } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { Agent, request as httpsRequest } from 'node:https'
@@ -160,19 +160,6 @@ function sizeOf({ config: { sockets = 1, cores = 1, vcpus = sockets * cores, mem
 }
 
 /**
- * Returns the minimum memory in MiB, or 0 if the guest always has all its memory.
- * @param {Pick<Vm, 'config'>} vm
- */
-function lowerBalloonOf({ config }) {
-  return config.balloon < sizeOf({ config }).memoryMiB ? Number(config.balloon) : 0
-}
-
-/** @param {Pick<Vm, 'vmid' | 'node'>} vm */
-function deleteBalloon({ vmid, node }) {
-  return `first run "qm set ${vmid} --delete balloon" on ${node}`
-}
-
-/**
  * The first disk in the boot order.
  * @param {Pick<Vm, 'config'>} vm
  */
@@ -199,7 +186,7 @@ async function refusalsOf({ vmid, node, path, status, config: current }) {
     cpu + spareCpus > maxcpu && `would not start, because ${node} has only ${maxcpu} CPUs; choose fewer`,
     memoryMiB * 2 ** 20 > maxmem && `would have more memory than ${node}; choose less`,
     (cpu + spareCpus) % sockets !== 0 && `has ${sockets} sockets; add or remove the same number of CPUs in each`,
-    lowerBalloonOf({ config }) > memoryMiB && `has a minimum memory (balloon) of ${config.balloon} MiB, which exceeds the new memory; ${deleteBalloon({ vmid, node })}`,
+    config.balloon > memoryMiB && `has a minimum memory (balloon) of ${config.balloon} MiB; lower that first`,
     isTuned && (cpu !== now.cpu || memoryMiB !== now.memoryMiB) && 'has NUMA cells or pinned CPUs; set the new size in Proxmox, and start the rollout again',
     status.status === 'running' && `${current.acpi}` === '0' && !status.agent && 'cannot be shut down; enable ACPI or the guest agent, and restart it',
     ...(await Promise.all(Object.values(config).map((value) => whyIsoIsMissing(node, value)))),
@@ -258,31 +245,13 @@ async function whyIsoIsMissing(node, value) {
 }
 
 /** @param {Vm} vm */
-async function warningsOf(vm) {
-  const { vmid, path, status, config } = vm
+async function warningsOf({ vmid, path, status, config }) {
   const pending = (await api('GET', `${path}/pending`)).filter((row) => 'pending' in row || row.delete)
   return [
     ...(await checkRights({ vmid, config })).map(({ warning }) => warning),
-    await balloonWarningOf(vm),
     pending.length > 0 && `the start of VM ${vmid} also applies its pending changes (${pending.map(({ key }) => key).join(', ')})`,
     status.ha?.managed && `HA cuts the power of a guest that has not shut down after ${SHUTDOWN_SECONDS} s`,
   ].filter(Boolean)
-}
-
-/**
- * Proxmox starts a guest with its minimum memory (`vm_start_nolock`), and the kubelet reads its memory only once.
- * This is no refusal, because the change may be an undo.
- * @param {Vm} vm
- */
-async function balloonWarningOf(vm) {
-  const { memoryMiB } = change
-  if (!memoryMiB || memoryMiB === sizeOf(vm).memoryMiB) return null
-  const balloon = lowerBalloonOf({ config: await api('GET', `${vm.path}/config`) })
-  if (balloon === 0 || balloon > memoryMiB) return null
-  if (balloon < memoryMiB)
-    return `VM ${vm.vmid} starts with only its minimum memory (balloon) of ${balloon} MiB, so its node will probably fail the verification; ${deleteBalloon(vm)}`
-  const fix = `To get the old minimum back afterwards, run "qm set ${vm.vmid} --balloon ${balloon}" on ${vm.node}`
-  return `the minimum memory (balloon) of VM ${vm.vmid} will equal its memory, and so will follow a later resize or undo. ${fix}`
 }
 
 /** @param {Vm} vm */
@@ -304,12 +273,10 @@ async function stop(vm) {
 async function resize(vm) {
   const { cpu, memoryMiB, rootDiskGiB } = change
   const { sockets, spareCpus } = sizeOf(vm)
-  const { digest, vcpus, balloon } = vm.config
-  // Otherwise, the guest would start with its old memory.
-  const memory = { memory: memoryMiB, ...(Number(balloon) === sizeOf(vm).memoryMiB && { balloon: memoryMiB }) }
+  const { digest, vcpus } = vm.config
   await mustBePossible(vm)
   // With the digest, Proxmox refuses to overwrite the edit of another client.
-  if (cpu) await api('PUT', `${vm.path}/config`, { cores: (cpu + spareCpus) / sockets, ...(vcpus && { vcpus: cpu }), ...memory, digest })
+  if (cpu) await api('PUT', `${vm.path}/config`, { cores: (cpu + spareCpus) / sockets, ...(vcpus && { vcpus: cpu }), memory: memoryMiB, digest })
   // A relative size, such as +10G, would grow the disk again at each retry.
   return rootDiskGiB && api('PUT', `${vm.path}/resize`, { disk: rootDiskOf(vm).disk, size: `${rootDiskGiB}G` })
 }

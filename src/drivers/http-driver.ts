@@ -4,7 +4,7 @@ import type { ProgramAnswer, ProgramRequest, Verb } from '../ports/program.js'
 export interface DriverSettings {
   /** For a driver with a default target: exactly that address. */
   readonly targets: readonly string[]
-  /** Only the variables of this driver, and those for proxies. */
+  /** The variables of this driver, and those that all drivers get. */
   readonly env: Variables
 }
 

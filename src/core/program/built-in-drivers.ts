@@ -36,6 +36,8 @@ export interface BuiltInDriver {
 const TABLE = {
   [LIBVIRT]: {
     platform: 'libvirt',
+    // A user's SSH configuration can need them.
+    variables: /^NODEROLL_PROGRAM_(?!PVE_)\w+$/i,
     exampleTarget: LOCAL_LIBVIRT,
     targetRule: URI_RULE,
     advice: 'List each hypervisor that can run a node',

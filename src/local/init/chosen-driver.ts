@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { NoderollError } from '../../client/noderoll-error.js'
 import {
@@ -13,6 +12,7 @@ import { LIBVIRT } from '../../core/program/libvirt-uri.js'
 import { loginTargets } from '../../core/program/login-targets.js'
 import { passwordProblems, withoutPassword } from '../../core/program/target-password.js'
 import type { Recognized } from '../../providers/provider.js'
+import { isExecutableFile } from '../executable-file.js'
 
 export interface DriverOptions {
   readonly libvirt?: readonly string[] | undefined
@@ -46,11 +46,6 @@ export function builtInSection(name: BuiltInName, targets: readonly string[]): R
     options: { program: name, ...(!isUsual && { targets }) },
     advice: [`${advice} (docs/${name}.md).`],
   }
-}
-
-function isExecutableFile(path: string): boolean {
-  const found = statSync(path, { throwIfNoEntry: false })
-  return found?.isFile() === true && (found.mode & 0o111) !== 0
 }
 
 function ownDriver(path: string, targets: readonly string[] | undefined): Recognized {

@@ -1,7 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { extname, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { PROXMOX } from '../../core/program/built-in-drivers.js'
 import { LIBVIRT } from '../../core/program/libvirt-uri.js'
 import { withoutPassword } from '../../core/program/target-password.js'
 import { inShell } from '../../core/text/shell-word.js'
@@ -13,12 +12,10 @@ import { readAnswer } from './answer.js'
 import { InWorker, runsInWorker } from './in-worker.js'
 import type { ProgramOptions } from './options.js'
 import { ProgramFault, runProgram } from './run.js'
+import { variablesFor } from './variables.js'
 
 /** A takeover of the lock assumes that each request of the old holder ends within 20 s. */
 const LIMIT_MS = 18_000
-
-const PASSED_ON =
-  /^(PATH|HOME|USER|TMPDIR|XDG_RUNTIME_DIR|(HTTPS?|NO)_PROXY|SSH_AUTH_SOCK|NODEROLL_SSH_(KEY_FILE|KNOWN_HOSTS)|NODEROLL_PROGRAM_\w+)$/i
 
 const KINDS: Readonly<Record<ErrorKind, PortErrorKind>> = {
   noCapacity: 'capacity',
@@ -48,8 +45,8 @@ export class Driver {
     this.name = `the program ${program}`
     this.#program = program
     this.#targets = [...new Set(targets)]
-    this.#env = Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_ON.test(name)))
-    this.#inWorker = runsInWorker(program) ? new InWorker(program, this.#targets, env) : null
+    this.#env = variablesFor(program, env)
+    this.#inWorker = runsInWorker(program) ? new InWorker(program, this.#targets, this.#env) : null
   }
 
   /** Calls that belong to one request share its time limit: `beganAt` is the start of the first. */
@@ -103,8 +100,6 @@ function requestOf(targets: readonly string[], about: About): string {
 }
 
 function commandOf(program: string): string[] {
-  if (program === PROXMOX)
-    return [process.execPath, fileURLToPath(new URL('../../../examples/proxmox/driver.mjs', import.meta.url))]
   if (program === LIBVIRT) {
     const extension = extname(import.meta.url)
     const main = fileURLToPath(new URL(`../../drivers/libvirt/main${extension}`, import.meta.url))

@@ -1,4 +1,4 @@
-import { BUILT_IN_DRIVERS, type BuiltInName, type Variables } from '../../core/program/built-in-drivers.js'
+import type { BuiltInName, Variables } from '../../core/program/built-in-drivers.js'
 import type { LIBVIRT } from '../../core/program/libvirt-uri.js'
 import { loginTargets } from '../../core/program/login-targets.js'
 import { DriverError } from '../../drivers/driver-error.js'
@@ -9,11 +9,11 @@ import { checkAnswer } from './answer.js'
 import { ProgramFault } from './run.js'
 
 const CLOSE_LIMIT_MS = 2_000
-const FOR_PROXIES = /^(HTTPS?|NO)_PROXY$/i
 
-type HttpDriverName = Exclude<BuiltInName, typeof LIBVIRT | 'proxmox'>
+type HttpDriverName = Exclude<BuiltInName, typeof LIBVIRT>
 
 const MODULES: Readonly<Record<HttpDriverName, () => Promise<{ readonly openDriver: OpenDriver }>>> = {
+  proxmox: () => import('../../drivers/proxmox/driver.js'),
   vsphere: () => import('../../drivers/vsphere/driver.js'),
   hetzner: () => import('../../drivers/hetzner/driver.js'),
 }
@@ -30,10 +30,9 @@ export class InWorker {
   #driver: HttpDriver | undefined
 
   constructor(name: HttpDriverName, targets: readonly string[], env: Variables) {
-    const { variables } = BUILT_IN_DRIVERS[name]
     this.#name = name
     this.#targets = targets
-    this.#env = Object.fromEntries(Object.entries(env).filter(([key]) => variables?.test(key) || FOR_PROXIES.test(key)))
+    this.#env = env
   }
 
   async answer(verb: Verb, request: DriverRequest, signal: AbortSignal): Promise<ProgramAnswer> {

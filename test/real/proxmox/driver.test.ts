@@ -1,7 +1,4 @@
-import { execSync } from 'node:child_process'
-import { readFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
-import { dirname } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { ProgramMachines } from '../../../src/providers/program/machines.js'
 import { ended, signal, theMachine } from '../../providers/machines-contract.js'
@@ -24,13 +21,30 @@ beforeAll(async () => {
 afterEach(() => pve.vmAfter('reset()'))
 afterAll(() => pve.stop())
 
-it('gives the answer that the manual shows', async () => {
-  const page = await readFile(new URL('../../../docs/drivers.md', import.meta.url), 'utf8')
-  const [, command = 'false', answer = ''] = /```sh\n(echo .*)\n```\s+```json\n([^`]+)/.exec(page) ?? []
+it('gives the same machines as the driver at its older path, which still resizes them', async () => {
+  await pve.vmAfter(STOPPED)
+  const older = new ProgramMachines({ program: PROXMOX_DRIVER, targets: [pve.url] }, pve.env)
 
-  const printed = execSync(command.replace(/https:[^"]+/, pve.url), { cwd: dirname(PROXMOX_DRIVER), env: pve.env })
+  await older.setOffering(ID, '4cpu-4gib', signal())
 
-  expect(JSON.parse(`${printed}`)).toEqual(JSON.parse(answer))
+  expect(await pve.vmAfter()).toMatchObject({ cores: '4', memory: '4096' })
+  expect(await machines.list(signal())).toEqual(await older.list(signal()))
+})
+
+it('grows only the first disk of the boot order', async () => {
+  const before = await pve.vmAfter(STOPPED)
+
+  await ended(machines, await machines.growRootDisk(ID, 40, signal()))
+
+  expect(await pve.vmAfter()).toEqual({ ...before, scsi1: 'local-lvm:vm-101-disk-1,size=40G' })
+})
+
+it('names the VMs of a dead host, and works once the token no longer sees them', async () => {
+  await pve.vmAfter("pve.add_vm(102, 'nas', node='b'); pve.add_vm(103, 'tv', node='b'); pve.set_node_offline('b')")
+
+  await expect(machines.list(signal())).rejects.toThrow(/VMs on b .*595.*for id in 102 103; .*noderoll@pve.* NoAccess/)
+  await pve.vmAfter("pve.acl = {}; pve.grant('noderoll@pve', '/vms/101', 'VM.Audit')")
+  expect((await machines.list(signal())).machines).toMatchObject([{ id: ID }])
 })
 
 it('lists through the target that answers, without templates and VMs that no Node could match', async () => {

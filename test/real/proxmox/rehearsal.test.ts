@@ -12,7 +12,7 @@ beforeAll(() => pve.start())
 afterEach(() => pve.vmAfter('reset()'))
 afterAll(() => pve.stop())
 
-/** Rehearses the example driver, with `right` replaced by `wrong`. */
+/** Rehearses a copy of the released driver, with `right` replaced by `wrong`. */
 async function rehearse(args: string[], right = '', wrong = ''): Promise<CommandProcess> {
   const commands = await CommandBed.open(pve.env, SCRIPT)
   onTestFinished(() => commands.close())
@@ -103,4 +103,15 @@ it('restores the VM after Ctrl-C', async () => {
 
   expect(await command.ended).toMatchObject({ code: 1 })
   expect(await pve.vmAfter()).toMatchObject(AS_BEFORE)
+})
+
+it("runs the user's executable if a newer built-in driver has its name", async () => {
+  const commands = await CommandBed.open(pve.env)
+  onTestFinished(() => commands.close())
+  await chmod(await commands.file('vsphere', `#!/bin/sh\nexec '${PROXMOX_DRIVER}' "$@"\n`), 0o700)
+
+  const command = commands.start(['rehearse', 'vsphere', '--target', pve.url, '--id', '101', '--offering', '4cpu-4gib'])
+  command.write('')
+
+  expect((await command.ended).stdout).toContain('The rehearsal stops spare')
 })

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises'
+import { followVms } from '../platforms/follow-vms.js'
 import type { RolloutBed } from '../rollout/rollout-bed.js'
 import type { FakeProxmox } from './fake-proxmox.js'
 
@@ -19,22 +19,5 @@ export async function putNodesOnProxmox({ kube, cluster }: RolloutBed, pve: Fake
       `pve.add_vm(${200 + at}, '${metadata.name}', node='pve${at + 1}', status='running', config=${config})`,
     )
   }
-  const ended = new AbortController()
-  const following = follow(cluster, pve, ended.signal)
-  return () => {
-    ended.abort()
-    return following
-  }
-}
-
-async function follow({ cloud, machines }: RolloutBed['cluster'], pve: FakeProxmox, ended: AbortSignal): Promise<void> {
-  for (; !ended.aborted; await sleep(100)) {
-    const states = await pve.states()
-    for (const { name, power, offering, operation } of machines) {
-      const [status, size = ''] = states[name]?.split(' ') ?? []
-      if (operation !== null || (status === power && size === offering)) continue
-      if (power === 'running') cloud.act(name, { kind: 'stop' })
-      else cloud.act(name, size === offering ? { kind: 'start' } : { kind: 'setOffering', offering: size })
-    }
-  }
+  return followVms(cluster, pve)
 }
