@@ -157,6 +157,8 @@ function faultsOf(
     ]
   const faults = machine?.host === undefined ? wrongRole(node, owner) : []
   const providerId = `(providerID ${node.providerId ?? 'missing'})`
+  const hasCopy = node.systemUuid !== null && matchGuests(machines)(node).length > 1
+  if (hasCopy) return [...faults, copiedMachine(machines)]
   if (machine === undefined || machines.length > 1) {
     const count = machine === undefined ? 'no machine' : `${machines.length} machines`
     const fix = `check the provider options of the spec and the providerID of the node${machine ? '' : ifDead}`
@@ -168,6 +170,13 @@ function faultsOf(
   if (twins.length === 0) return faults
   const what = `has the same machine as ${twins.join(', ')} ${providerId}`
   return [...faults, { what, fix: 'delete the outdated Node' }]
+}
+
+/** A restored backup can keep the UUID of its VM. While both are off, nothing tells them apart. */
+function copiedMachine(machines: readonly Machine[]): Fault {
+  const names = machines.map(({ name, id, power }) => `${name} (${id}, ${power})`).join(', ')
+  const fix = "give the copy a new UUID, or hide it from noderoll's login"
+  return { what: `has the system UUID of ${machines.length} machines: ${names}`, fix }
 }
 
 /** Refuses a node in a pool of the wrong type. Otherwise, noderoll would skip checks that the node's role needs. */

@@ -106,13 +106,12 @@ export function renamedNode(
   return nodes.find((node) => node.name !== job.node && (isSameMachine(node, job) ?? hasUuid(node))) ?? null
 }
 
-type HasProviderId = Pick<BatchNode, 'providerId'>
-
 /** Compares providerIDs in lower case, because Azure varies their letter case (B22). Null if one is missing. */
-export function isSameMachine(node: HasProviderId, expected: HasProviderId): boolean | null {
+export function isSameMachine(node: NodeRecord, expected: Pick<BatchNode, 'providerId' | 'guest'>): boolean | null {
   const id = cloudIdOf(node)
   if (id === null || expected.providerId === null) return null
-  return id.toLowerCase() === expected.providerId.toLowerCase()
+  // A Node that joins later can spell the providerID in another way than a driver.
+  return id.toLowerCase() === expected.providerId.toLowerCase() || matchGuests([expected])(node).length > 0
 }
 
 /** Returns a warning if the disk grew but the root file system did not (CKS-26). The node still works. */

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { checkNewRollout, checkRollout } from '../../../src/client/check-request.js'
 import { type Access, referencesIn } from '../../../src/core/access/access.js'
-import { matchMachines } from '../../../src/core/cluster/membership.js'
+import { matchMachines, membership } from '../../../src/core/cluster/membership.js'
 import type { RolloutSpec } from '../../../src/core/model/spec.js'
 import { hostMemoryWarnings } from '../../../src/providers/program/host-memory.js'
 import { toMachine } from '../../../src/providers/program/machine.js'
@@ -12,7 +12,7 @@ import { ProgramMachines } from '../../../src/providers/program/machines.js'
 import { program as provider } from '../../../src/providers/program/provider.js'
 import { runProgram } from '../../../src/providers/program/run.js'
 import { notAllowed } from '../../../src/worker/allowed.js'
-import { aNode } from '../../support/builders.js'
+import { aNode, aPool } from '../../support/builders.js'
 import { deadline } from '../../support/deadline.js'
 import { folderWith } from '../../support/ssh/folder-with.js'
 import { waitUntil } from '../../support/wait.js'
@@ -162,9 +162,9 @@ describe('a call', () => {
   })
 
   it('passes the verb, the request and few variables', async () => {
-    const record = `echo "$* $NODEROLL_PROGRAM_TOKEN,$TEMPORAL_API_KEY $(cat)" >"$0.got"; ${prints({})}`
+    const record = `echo "$* $NODEROLL_PROGRAM_TOKEN,$TEMPORAL_API_KEY$HCLOUD_TOKEN $(cat)" >"$0.got"; ${prints({})}`
     const program = await script(describes({ power: 'stopped' }, record))
-    const env = { ...process.env, NODEROLL_PROGRAM_TOKEN: 'own', TEMPORAL_API_KEY: 'other' }
+    const env = { ...process.env, NODEROLL_PROGRAM_TOKEN: 'own', TEMPORAL_API_KEY: 'other', HCLOUD_TOKEN: 'other' }
 
     await new ProgramMachines({ program, targets: ['a b'] }, env).setOffering(id, '4cpu-8gib', signal())
 
@@ -278,4 +278,22 @@ it('takes the answer of a program that leaves a job in the background', async ()
   const { stdout } = await runProgram(['sh', '-c', 'sleep 600 & echo $!'], '', process.env, AbortSignal.timeout(30_000))
 
   expect(process.kill(Number.parseInt(stdout, 10))).toBe(true)
+})
+
+it('finds a guest that shows the first three parts of its UUID reversed', () => {
+  const machine = toMachine({ ...VM, systemUuid: '42371b0c-3a9e-4d61-8c27-5e0a4b9d1f36' })
+  const node = aNode('w-1', { systemUuid: '0C1B3742-9E3A-614D-8C27-5E0A4B9D1F36' })
+
+  expect(matchMachines([node], [machine]).get('w-1')).toEqual([machine])
+})
+
+it('refuses a node whose VM has a copy, and names both', () => {
+  const machines = [VM, { ...VM, id: '901', power: 'stopped' } as const].map(toMachine)
+
+  expect(membership([aPool('worker')], [aNode('w-1', { systemUuid: VM.systemUuid })], machines)).toMatchObject({
+    members: [],
+    problems: [
+      { what: expect.stringMatching(/101@.*running.*901@.*stopped/), fix: expect.stringContaining('new UUID') },
+    ],
+  })
 })

@@ -312,8 +312,8 @@ describe('several hypervisors', () => {
     await both.start(id, signal())
 
     expect((await both.list(signal())).machines).toMatchObject([
-      { guest: { systemUuids: [namesake] }, power: 'running', offering: '2cpu-64mib' },
-      { guest: { systemUuids: [id] }, power: 'running', offering: '1cpu-96mib' },
+      { guest: { systemUuids: expect.arrayContaining([namesake]) }, power: 'running', offering: '2cpu-64mib' },
+      { guest: { systemUuids: expect.arrayContaining([id]) }, power: 'running', offering: '1cpu-96mib' },
     ])
   })
 

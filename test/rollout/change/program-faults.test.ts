@@ -60,6 +60,20 @@ describeRollout('a rollout through a program', {}, (bed) => {
     expect(JSON.stringify([signals, events])).not.toContain('42-secret')
   })
 
+  it('resizes a node that has the UUID of its machine, but spells the providerID in another way', async () => {
+    await bed.startCluster({ workers: 1 })
+    const { status } = await bed.kube.api.ok('GET', '/api/v1/nodes/w-1')
+    const ids = `providerId: 'other:///w-1', systemUuid: '${status.nodeInfo.systemUUID}'`
+    const program = await installDriver(
+      bed,
+      `if (verb === 'describe') return { machines: ${MACHINES}.map((one) => ({ ...one, busy: one.operation, ${ids} })) }`,
+    )
+    await bed.startWorker()
+
+    expect(await bed.endOf(await bed.start(specOf(program)))).toMatchObject(DONE)
+    expect(bed.cluster.machines).toMatchObject([{ offering: 'large', power: 'running' }])
+  })
+
   it('warns of a node of Cluster API, unless the plan leaves it out', async () => {
     const program = await start('')
     const annotations = { 'cluster.x-k8s.io/machine': 'prod-md-0-x7k2p' }

@@ -18,6 +18,7 @@ it.each([
   ['an older pool of AKS', AKS, ['AKS']],
   ['Karpenter on AKS', { ...AKS, 'karpenter.sh/nodepool': 'a' }, ['Karpenter']],
   ['an older Karpenter', { 'karpenter.sh/provisioner-name': 'a' }, ['Karpenter']],
+  ['kOps', { 'kops.k8s.io/instancegroup': 'a' }, ['kOps']],
   ['EKS on own hardware', { 'eks.amazonaws.com/compute-type': 'hybrid' }, []],
   ['AKS on own hardware', { ...AKS, 'kubernetes.azure.com/managed': 'false' }, []],
   ['AKS Engine', { 'kubernetes.azure.com/cluster': 'prod', agentpool: 'a' }, []],
@@ -25,6 +26,14 @@ it.each([
   const warnings = managedNodeWarnings([member('w-1', { labels })])
 
   expect(warnings.map(({ reason }) => reason.split(' manages w-1')[0])).toEqual(tools)
+})
+
+it.each([
+  [{ 'machine.openshift.io/machine': 'openshift-machine-api/prod-worker-x7k2p' }, 'OpenShift'],
+  [{ 'cluster.x-k8s.io/machine': 'custom-md-0-x7k2p' }, 'Cluster API'],
+  [{ 'cluster.x-k8s.io/machine': 'custom-3f2a9c1e7b1d' }, undefined],
+])('the owner of a node with %j is %s', (annotations, tool) => {
+  expect(member('w-1', { annotations }).node?.managedBy?.tool).toBe(tool)
 })
 
 it("names each node once, and leaves out a cloud's machines and noderoll's own annotation", () => {

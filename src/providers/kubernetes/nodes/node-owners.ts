@@ -13,7 +13,10 @@ interface Sign {
 const SIGNS: readonly Sign[] = [
   { tool: 'Karpenter', kind: 'label', key: 'karpenter.sh/nodepool' },
   { tool: 'Karpenter', kind: 'label', key: 'karpenter.sh/provisioner-name' },
-  { tool: 'Cluster API', kind: 'annotation', key: 'cluster.x-k8s.io/machine' },
+  { tool: 'OpenShift', kind: 'annotation', key: 'machine.openshift.io/machine' },
+  { tool: 'kOps', kind: 'label', key: 'kops.k8s.io/instancegroup' },
+  // Rancher registers the user's own hosts under such names, and never replaces them.
+  { tool: 'Cluster API', kind: 'annotation', key: 'cluster.x-k8s.io/machine', value: /^(?!custom-[\da-f]{12}$)/ },
   { tool: 'EKS', kind: 'label', key: 'eks.amazonaws.com/nodegroup' },
   // Users manage their own nodes of the type `hybrid`.
   { tool: 'EKS', kind: 'label', key: 'eks.amazonaws.com/compute-type', value: /^(auto|fargate)$/ },

@@ -293,6 +293,12 @@ it.each<[string, Partial<BatchNode>, Partial<NodeRecord>, boolean]>([
   ['has the name of its host', { providerId: null }, {}, true],
   ['has another name, and no providerID', {}, { name: 'other', providerId: null }, false],
   ['has the UUID of its VM', { guest: { systemUuids: ['uuid-w-1'] } }, { name: 'other', providerId: null }, true],
+  [
+    'has its UUID, and another spelling of its providerID',
+    { guest: { systemUuids: ['uuid-w-1'] } },
+    { providerId: 'sim://region/w-1' },
+    true,
+  ],
   ['has its name, but another UUID', { guest: { systemUuids: ['other'] } }, { providerId: null }, false],
 ])('decides whether a new Node belongs to a started machine if it %s', (_, job, fields, belongs) => {
   const joined = aNode('w-1', fields)
