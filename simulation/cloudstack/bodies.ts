@@ -65,7 +65,7 @@ export function clusterBody(name: string, machines: readonly SimulatedMachine[],
   }))
   return {
     ...{ id: uuidOf('cluster', name), name, description: name, state },
-    ...{ account: 'admin', zoneid: uuidOf('zone', 'first') },
+    ...{ account: 'admin', domainid: uuidOf('domain', 'ROOT'), zoneid: uuidOf('zone', 'first') },
     // CloudStack does not update this VM size when noderoll changes the size of a VM.
     serviceofferingname: 'small',
     ...{ size: machines.filter(({ type }) => type === 'worker').length, autoscalingenabled: isScaling },

@@ -21,6 +21,8 @@ export interface CloudStackOptions {
   /** Cluster API registers its clusters as `ExternalManaged`. Default: `CloudManaged`. */
   readonly clusterType?: 'CloudManaged' | 'ExternalManaged'
   readonly offeringDetails?: DetailsByOffering
+  /** Names of VMs whose volumes belong to another account. */
+  readonly foreignVms?: readonly string[]
   /** Names of affinity groups of another account, which an administrator also sees. */
   readonly foreignGroups?: readonly string[]
   /** The server setting `default.page.size`. Default: 500. */
@@ -85,7 +87,7 @@ export class Commands {
       case 'listVirtualMachines':
         return this.#listVms(query)
       case 'listVolumes':
-        return page(query, 'volume', this.#machines(query.get('virtualmachineid')).map(volumeBody))
+        return this.#listVolumes(query)
       case 'listServiceOfferings':
         return page(query, 'serviceoffering', listedOfferings(offerings, offeringDetails, query.get('zoneid')))
       case 'listDiskOfferings':
@@ -138,6 +140,16 @@ export class Commands {
 
   #machines(id: string | null): SimulatedMachine[] {
     return Object.values(this.#cloud.state.machines).filter((one) => id === null || uuidOf('vm', one.id) === id)
+  }
+
+  /** Source: `AccountManagerImpl.buildACLSearchParameters`. */
+  #listVolumes(query: URLSearchParams): Answer {
+    const account = query.get('account')
+    if (account !== null && query.has('projectid'))
+      return { refused: true, code: 431, text: "Account and projectId can't be specified together" }
+    const isListed = ({ name }: SimulatedMachine): boolean =>
+      account === null || account === (this.#options.foreignVms?.includes(name) ? 'other' : 'admin')
+    return page(query, 'volume', this.#machines(query.get('virtualmachineid')).filter(isListed).map(volumeBody))
   }
 
   #listVms(query: URLSearchParams): Answer {

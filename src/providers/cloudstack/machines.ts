@@ -73,7 +73,7 @@ export class CloudStackMachines implements Machines, Power, Resize {
     const vms: Vm[] = []
     for (let at = 0; at < ids.length; at += MOST_IDS)
       vms.push(...(await this.#vms({ ids: ids.slice(at, at + MOST_IDS).join(',') }, signal)))
-    return { machines: await this.#toMachines(vms, await this.#volumes({}, signal), signal), groups: [] }
+    return { machines: await this.#toMachines(vms, await this.#volumesOf(vms, signal), signal), groups: [] }
   }
 
   async get(id: string, signal: Deadline): Promise<Machine | null> {
@@ -215,6 +215,17 @@ export class CloudStackMachines implements Machines, Power, Resize {
 
   #volumes(which: Parameters, signal: Deadline): Promise<Volume[]> {
     return this.#client.list('listVolumes', { ...this.#scope, ...which, type: 'ROOT' }, volumeAnswer, signal)
+  }
+
+  /** Without an owner, an administrator would list the volumes of all accounts. CloudStack refuses one beside a project. */
+  async #volumesOf(vms: readonly Vm[], signal: Deadline): Promise<Volume[]> {
+    const { account, domainid } = await this.#recentCluster(signal)
+    if (this.#options.projectId !== undefined || !account || !domainid) return this.#volumes({}, signal)
+    const volumes = await this.#volumes({ account, domainid }, signal)
+    // A VM that was added to the cluster can have another owner.
+    const others = vms.filter(({ id }) => !volumes.some(({ virtualmachineid }) => virtualmachineid === id))
+    for (const { id } of others) volumes.push(...(await this.#volumes({ virtualmachineid: id }, signal)))
+    return volumes
   }
 
   async #mustBeStopped(id: string, signal: Deadline): Promise<Vm> {

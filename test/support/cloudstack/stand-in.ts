@@ -17,7 +17,7 @@ export interface CloudStackUnderTest {
 /** Starts a simulated CloudStack with a cluster `blue`, and creates the provider as a worker does. */
 export async function startCloudStack(
   options: SimulatedCloudOptions & CloudStackOptions = {},
-  rules: OfferingRules = {},
+  rules: OfferingRules & { readonly projectId?: string } = {},
 ): Promise<CloudStackUnderTest> {
   const cloud = new SimulatedCloud(options)
   const cloudStack = new SimulatedCloudStack(cloud, options)
