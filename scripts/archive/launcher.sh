@@ -25,5 +25,7 @@ esac
 # Drivers find node on the PATH, and the local server finds temporal there.
 export NODEROLL_ARCHIVE_BIN="$root/bin"
 export PATH="$root/bin${PATH:+:$PATH}"
+# Like kubectl, also trust the CAs of the system.
+export NODE_USE_SYSTEM_CA="${NODE_USE_SYSTEM_CA-1}"
 # Without the "--", Node.js would take noderoll's option --env-file for itself.
 exec "$root/bin/node" -- "$main" "$@"
