@@ -1,7 +1,7 @@
 const EXAMPLES = `
 noderoll init
 noderoll init --context prod-eu --file prod-eu.yaml
-noderoll init --proxmox https://pve1:8006
+noderoll init --program proxmox --target https://pve1:8006
 noderoll run
 noderoll run --reboot --node w-1
 noderoll run --task patch --max-unavailable 25%
