@@ -170,7 +170,10 @@ async function logIn() {
   const all = body.token.catalog.find(({ type }) => type === 'compute')?.endpoints ?? []
   const found = all.filter((one) => one.interface === 'public' && (!region || one.region_id === region))
   if (found.length !== 1)
-    throw new DriverError('failed', `found ${found.length} compute services; set ${PREFIX}OS_REGION_NAME to your region`)
+    throw new DriverError(
+      'failed',
+      `found ${found.length} compute services; set ${PREFIX}OS_REGION_NAME to your region`,
+    )
   return { url: found[0].url.replace(/\/$/, ''), token: headers['x-subject-token'] }
 }
 
@@ -185,13 +188,18 @@ async function send(url, ownHeaders, fields) {
   const headers = { ...ownHeaders, accept: 'application/json', 'content-type': 'application/json' }
   const options = { method: fields ? 'POST' : 'GET', headers, ca: readCa(), signal }
   try {
-    const reply = await new Promise((resolve, reject) => request(url, options, resolve).on('error', reject).end(JSON.stringify(fields)))
+    const reply = await new Promise((resolve, reject) =>
+      request(url, options, resolve).on('error', reject).end(JSON.stringify(fields)),
+    )
     const body = await text(reply)
     const isJson = body !== '' && /json/.test(reply.headers['content-type'])
     return { status: reply.statusCode, headers: reply.headers, body: isJson ? JSON.parse(body) : {} }
   } catch ({ message, code, name }) {
     if (/certificate/.test(message)) throw new DriverError('failed', `${origin}: ${message}; check ${PREFIX}OS_CACERT`)
-    throw new DriverError('unreachable', `${origin} gave no answer (${code ?? name}); check the address and the network`)
+    throw new DriverError(
+      'unreachable',
+      `${origin} gave no answer (${code ?? name}); check the address and the network`,
+    )
   }
 }
 

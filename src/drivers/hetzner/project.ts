@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Api } from './api.js'
 import { HetznerError, nullIfNotFound } from './hetzner-error.js'
 import {
@@ -12,6 +13,8 @@ import {
 
 const ID = /^\d+$/
 const TYPES_VALID_MS = 30_000
+const FEW_REQUESTS = 1_000
+const LIST_PAUSE_MS = 3_000
 /** `token_readonly` is the older code. */
 const READ_ONLY_CODES: readonly string[] = ['forbidden', 'token_readonly']
 
@@ -35,6 +38,8 @@ export class Project {
   }
 
   async servers(signal: AbortSignal): Promise<Server[]> {
+    // A rollout that waits for the cluster asks for a list each second, which is all that a project regains.
+    if (this.#api.requestsLeft < FEW_REQUESTS) await sleep(LIST_PAUSE_MS, undefined, { signal })
     const atMs = performance.now()
     const pages = await this.#api.pages('/servers', serversPage, signal)
     this.#servers.clear()

@@ -83,16 +83,16 @@ it('returns no list that lacks a server because another was deleted between two 
 })
 
 it('sends nothing for ten seconds after it has met the rate limit', async () => {
-  const { hetzner, list } = await startOneServer()
+  const { hetzner, call } = await startOneServer()
   hetzner.rateLimit.left = 0
 
   for (let second = 0; second < 10; second++) {
-    await expect(list()).rejects.toMatchObject(failure('throttled', 'rate limit'))
+    await expect(call('describe')).rejects.toMatchObject(failure('throttled', 'rate limit'))
     vi.advanceTimersByTime(1_000)
   }
 
   expect(hetzner.requests).toHaveLength(1)
-  expect((await list()).machines).toHaveLength(1)
+  expect((await call('describe')).machines).toHaveLength(1)
 })
 
 it('uses the last requests of the project to start a server, but not to stop one', async () => {
@@ -105,4 +105,15 @@ it('uses the last requests of the project to start a server, but not to stop one
   await call('start')
 
   expect(project.actions).toMatchObject([{ command: 'start_server' }])
+})
+
+it('lists more slowly if the project has few requests left', async () => {
+  const { hetzner, list } = await startOneServer()
+  hetzner.rateLimit.left = 900
+  await list()
+  const askedAt = Date.now()
+
+  expect((await list()).machines).toHaveLength(1)
+
+  expect(Date.now() - askedAt).toBeGreaterThan(2_900)
 })
