@@ -7,9 +7,13 @@ import type { Api } from './vcenter.js'
 import { BASICS, describeVm, type Vm } from './vm.js'
 
 const TASKS = { Task: ['info.state', 'info.entity', 'info.descriptionId'] }
+/** Shorter than the limit of a call, so that the error can name the remedy. */
+const LIST_LIMIT_MS = 15_000
+const TOO_SLOW = `vCenter did not list all VMs within ${LIST_LIMIT_MS / 1000} s; use a login that sees only the folder of the nodes (docs/vsphere.md)`
 
 /** Lists all VMs that the user can see. */
 export async function listVms(api: Api): Promise<DescribedMachine[]> {
+  const endsAt = performance.now() + LIST_LIMIT_MS
   const scope =
     field('container', api.service('rootFolder')) + field('type', 'VirtualMachine') + field('recursive', true)
   const view = referenceIn((await api.call('CreateContainerView', api.service('viewManager'), scope))[0])
@@ -18,6 +22,7 @@ export async function listVms(api: Api): Promise<DescribedMachine[]> {
   const tasks = new Map<string, string>()
   try {
     for await (const found of readObjects(api, view, { VirtualMachine: BASICS, ...TASKS }, vmsAndTasks)) {
+      if (performance.now() > endsAt) throw new DriverError('unreachable', TOO_SLOW)
       const [machine, task] = [describeVm(found), nameIfActive(found)]
       if (machine) machines.push(machine)
       if (task) tasks.set(referenceIn(found.values['info.entity']).id, task)

@@ -7,8 +7,10 @@ import { AzureBed, D4 } from '../../support/azure/azure-bed.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
+import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
 import { OVER_SSH, TestHypervisor } from '../../support/libvirt/hypervisor.js'
 import { startDomain } from '../../support/libvirt/small-domain.js'
+import { resizeFromArchive } from '../../support/platforms/journeys.js'
 import { FakeProxmox } from '../../support/proxmox/fake-proxmox.js'
 import { TEST_ACCESS } from '../../support/rollout/access.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
@@ -16,6 +18,7 @@ import { freePort } from '../../support/run/ports.js'
 import { aPackage } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { startWithPackages } from '../../support/ssh/patch-bed.js'
+import { SimulatedVCenter } from '../../support/vsphere/simulated-vcenter.js'
 import { waitUntil } from '../../support/wait.js'
 
 const archive = new UnpackedArchive()
@@ -126,6 +129,15 @@ describeRollout('the archive, without node and temporal on the PATH', {}, (bed) 
     await followingVm(cluster, read, () => noderoll('run --yes'))
 
     expect(await pve.vmAfter()).toMatchObject({ status: 'running', cores: '4', memory: '4096' })
+    expect(await cpus()).toEqual(['4'])
+  })
+
+  it.each([
+    ['vSphere', SimulatedVCenter.start],
+    ['Hetzner Cloud', startHetzner],
+  ])('finds %s with plain init, and resizes a VM', async (_, startPlatform) => {
+    await resizeFromArchive(await startPlatform(), bed, archive)
+
     expect(await cpus()).toEqual(['4'])
   })
 
