@@ -80,7 +80,7 @@ const TABLE = {
 
 export type BuiltInName = keyof typeof TABLE
 
-/** A spec names these drivers without a path, so it works wherever noderoll is installed. Each has docs/NAME.md. */
+/** A spec names these drivers without a path, so it works wherever noderoll is installed. Each has a page with its name. */
 export const BUILT_IN_DRIVERS: Readonly<Record<BuiltInName, BuiltInDriver>> = TABLE
 
 export const BUILT_IN_NAMES: string = Object.keys(BUILT_IN_DRIVERS).join(', ')
