@@ -160,6 +160,19 @@ function sizeOf({ config: { sockets = 1, cores = 1, vcpus = sockets * cores, mem
 }
 
 /**
+ * Returns the minimum memory in MiB, or 0 if the guest always has all its memory.
+ * @param {Pick<Vm, 'config'>} vm
+ */
+function lowerBalloonOf({ config }) {
+  return config.balloon < sizeOf({ config }).memoryMiB ? Number(config.balloon) : 0
+}
+
+/** @param {Pick<Vm, 'vmid' | 'node'>} vm */
+function deleteBalloon({ vmid, node }) {
+  return `first run "qm set ${vmid} --delete balloon" on ${node}`
+}
+
+/**
  * The first disk in the boot order.
  * @param {Pick<Vm, 'config'>} vm
  */
@@ -186,7 +199,7 @@ async function refusalsOf({ vmid, node, path, status, config: current }) {
     cpu + spareCpus > maxcpu && `would not start, because ${node} has only ${maxcpu} CPUs; choose fewer`,
     memoryMiB * 2 ** 20 > maxmem && `would have more memory than ${node}; choose less`,
     (cpu + spareCpus) % sockets !== 0 && `has ${sockets} sockets; add or remove the same number of CPUs in each`,
-    config.balloon > memoryMiB && `has a minimum memory (balloon) of ${config.balloon} MiB; lower that first`,
+    lowerBalloonOf({ config }) > memoryMiB && `has a minimum memory (balloon) of ${config.balloon} MiB, which exceeds the new memory; ${deleteBalloon({ vmid, node })}`,
     isTuned && (cpu !== now.cpu || memoryMiB !== now.memoryMiB) && 'has NUMA cells or pinned CPUs; set the new size in Proxmox, and start the rollout again',
     status.status === 'running' && `${current.acpi}` === '0' && !status.agent && 'cannot be shut down; enable ACPI or the guest agent, and restart it',
     ...(await Promise.all(Object.values(config).map((value) => whyIsoIsMissing(node, value)))),
@@ -245,13 +258,31 @@ async function whyIsoIsMissing(node, value) {
 }
 
 /** @param {Vm} vm */
-async function warningsOf({ vmid, path, status, config }) {
+async function warningsOf(vm) {
+  const { vmid, path, status, config } = vm
   const pending = (await api('GET', `${path}/pending`)).filter((row) => 'pending' in row || row.delete)
   return [
     ...(await checkRights({ vmid, config })).map(({ warning }) => warning),
+    await balloonWarningOf(vm),
     pending.length > 0 && `the start of VM ${vmid} also applies its pending changes (${pending.map(({ key }) => key).join(', ')})`,
     status.ha?.managed && `HA cuts the power of a guest that has not shut down after ${SHUTDOWN_SECONDS} s`,
   ].filter(Boolean)
+}
+
+/**
+ * Proxmox starts a guest with its minimum memory (`vm_start_nolock`), and the kubelet reads its memory only once.
+ * This is no refusal, because the change may be an undo.
+ * @param {Vm} vm
+ */
+async function balloonWarningOf(vm) {
+  const { memoryMiB } = change
+  if (!memoryMiB || memoryMiB === sizeOf(vm).memoryMiB) return null
+  const balloon = lowerBalloonOf({ config: await api('GET', `${vm.path}/config`) })
+  if (balloon === 0 || balloon > memoryMiB) return null
+  if (balloon < memoryMiB)
+    return `VM ${vm.vmid} starts with only its minimum memory (balloon) of ${balloon} MiB, so its node will probably fail the verification; ${deleteBalloon(vm)}`
+  const fix = `To get the old minimum back afterwards, run "qm set ${vm.vmid} --balloon ${balloon}" on ${vm.node}`
+  return `the minimum memory (balloon) of VM ${vm.vmid} will equal its memory, and so will follow a later resize or undo. ${fix}`
 }
 
 /** @param {Vm} vm */
@@ -273,10 +304,12 @@ async function stop(vm) {
 async function resize(vm) {
   const { cpu, memoryMiB, rootDiskGiB } = change
   const { sockets, spareCpus } = sizeOf(vm)
-  const { digest, vcpus } = vm.config
+  const { digest, vcpus, balloon } = vm.config
+  // Otherwise, the guest would start with its old memory.
+  const memory = { memory: memoryMiB, ...(Number(balloon) === sizeOf(vm).memoryMiB && { balloon: memoryMiB }) }
   await mustBePossible(vm)
   // With the digest, Proxmox refuses to overwrite the edit of another client.
-  if (cpu) await api('PUT', `${vm.path}/config`, { cores: (cpu + spareCpus) / sockets, ...(vcpus && { vcpus: cpu }), memory: memoryMiB, digest })
+  if (cpu) await api('PUT', `${vm.path}/config`, { cores: (cpu + spareCpus) / sockets, ...(vcpus && { vcpus: cpu }), ...memory, digest })
   // A relative size, such as +10G, would grow the disk again at each retry.
   return rootDiskGiB && api('PUT', `${vm.path}/resize`, { disk: rootDiskOf(vm).disk, size: `${rootDiskGiB}G` })
 }
