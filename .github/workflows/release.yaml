@@ -9,7 +9,11 @@ permissions:
   contents: read
 
 jobs:
+  suite:
+    uses: ./.github/workflows/release-suite.yaml
+
   build:
+    needs: suite
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:

@@ -6,16 +6,16 @@ import { run } from '../../scripts/cache.mjs'
 import { ROOT } from '../../scripts/install.mjs'
 import { ensureActionlint } from '../../scripts/programs/actionlint.mjs'
 import { ensureShellCheck } from '../../scripts/programs/shellcheck.mjs'
-import { VERSION } from '../../scripts/suites.mjs'
+import { partsOf, testFiles, VERSION } from '../../scripts/suites.mjs'
 
 interface Workflow {
   permissions?: unknown
-  jobs: Record<string, { permissions?: unknown; steps: { name?: string; uses?: string; run?: string }[] }>
+  jobs: Record<string, { permissions?: unknown; steps?: { name?: string; uses?: string; run?: string }[] }>
 }
 
 const FOLDER = join(ROOT, '.github/workflows')
 const read = (file: string): Workflow => parse(readFileSync(join(FOLDER, file), 'utf8'))
-const stepsOf = (file: string) => Object.values(read(file).jobs).flatMap(({ steps }) => steps)
+const stepsOf = (file: string) => Object.values(read(file).jobs).flatMap(({ steps = [] }) => steps)
 
 describe.each(readdirSync(FOLDER))('the GitHub workflow %s', (file) => {
   it('passes actionlint and ShellCheck', async () => {
@@ -40,4 +40,16 @@ it('builds a release only for the tag of its version', async () => {
 
   expect(await check(`v${VERSION}`)).toBe('')
   await expect(check('v0.0.1')).rejects.toThrow(`v${VERSION}`)
+})
+
+it('runs each part of the release suite at night, and before the build of a release', () => {
+  expect(read('release-suite.yaml')).toMatchObject({
+    on: { schedule: [{ cron: expect.stringMatching(/ \* \* \*$/) }] },
+    jobs: { part: { strategy: { matrix: { part: partsOf('release', testFiles()) } } } },
+  })
+  expect(read('release.yaml').jobs).toMatchObject({
+    suite: { uses: './.github/workflows/release-suite.yaml' },
+    build: { needs: 'suite' },
+    archive: { needs: 'build' },
+  })
 })
