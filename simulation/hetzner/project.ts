@@ -8,7 +8,9 @@ export class SimulatedProject {
   readonly servers: Server[] = []
   readonly types: ServerType[] = newTypes()
   readonly actions: Action[] = []
-  readonly delays = { shutdownMs: 300, changeMs: 800, startMs: 800 }
+  readonly delays = { shutdownMs: 300, changeMs: 800, startMs: 800, bootMs: 0 }
+  /** A guest misses the ACPI request for `bootMs` after a change of its type. */
+  readonly #booting = new Set<Server>()
   /** These types seem available, but a change to them fails at its end. */
   readonly withoutCapacity = new Set<string>()
   #events: { readonly atMs: number; readonly happen: () => void }[] = []
@@ -37,6 +39,7 @@ export class SimulatedProject {
   /** The action only sends the ACPI request. The status stays `running` until the guest is off (hcloud-python#495). */
   shutDown(server: Server): Action {
     const action = this.#begin(server, 'shutdown_server', this.delays.shutdownMs / 10, () => null)
+    if (this.#booting.has(server)) return action
     this.#after(this.delays.shutdownMs, () => {
       if (server.status === 'running') server.status = 'off'
     })
@@ -60,6 +63,8 @@ export class SimulatedProject {
     mustBeUnlocked(server)
     mustAllowChange(server, type)
     server.status = 'migrating'
+    this.#booting.add(server)
+    this.#after(this.delays.changeMs + this.delays.bootMs, () => this.#booting.delete(server))
     return this.#begin(server, 'change_server_type', this.delays.changeMs, () => {
       if (this.withoutCapacity.has(type.name)) {
         server.status = 'off'

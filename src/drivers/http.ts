@@ -77,7 +77,7 @@ function explain(error: NodeJS.ErrnoException, origin: string, { howToTrust }: H
   if (error instanceof DriverError) return error
   const { code = 'unknown error', message } = error
   const untrusted = (fix: string): DriverError =>
-    new DriverError('failed', `could not verify ${origin}: ${message}; ${fix}`)
+    new DriverError('failed', `could not verify ${origin}: ${message.replace(/; if the root CA.*/, '')}; ${fix}`)
   if (error instanceof ProxyError) return new DriverError('unreachable', `could not reach ${origin}: ${message}`)
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return untrusted('use a name of the certificate in the address')
   if (/^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/.test(code)) return untrusted("renew it, or correct this computer's clock")

@@ -161,7 +161,7 @@ function faultsOf(
   if (hasCopy) return [...faults, copiedMachine(machines)]
   if (machine === undefined || machines.length > 1) {
     const count = machine === undefined ? 'no machine' : `${machines.length} machines`
-    const fix = `check the provider options of the spec and the providerID of the node${machine ? '' : ifDead}`
+    const fix = `check the provider options of the spec, the project and rights of its login, and the providerID of the node${machine ? '' : ifDead}`
     const common = `has ${count} at the provider`
     return [...faults, { what: `${common} ${providerId}`, common, fix }]
   }

@@ -40,7 +40,8 @@ function assessType(server: Server, offering: string, types: readonly OfferedTyp
     others.length > 0
       ? `choose one of ${others.map(({ name }) => name).join(', ')}`
       : 'no other type fits now, so try again later'
-  return { refusals: [`${why}; ${fix}`] }
+  const mayReturn = wanted && others.length > 0 && offerFor(wanted, server)?.available === false
+  return { refusals: [`${why}; ${fix}${mayReturn ? ', or try again later' : ''}`] }
 }
 
 function whyUnfit({ name, architecture, storage_type, disk }: OfferedType, server: Server): string | null {

@@ -8,6 +8,7 @@ const OTHER_TYPE = 'try again later, or choose another offering'
 const MEANINGS: Readonly<Record<string, { readonly kind: ErrorKind; readonly fix?: string }>> = {
   unauthorized: { kind: 'failed', fix: SET_TOKEN },
   forbidden: { kind: 'failed', fix: SET_TOKEN },
+  not_found: { kind: 'failed', fix: 'check HCLOUD_ENDPOINT, and that the server exists' },
   resource_locked: { kind: 'failed', fix: "ask Hetzner's support to unlock the server" },
   deprecated_api_endpoint: { kind: 'failed', fix: 'update noderoll' },
   resource_unavailable: { kind: 'noCapacity', fix: OTHER_TYPE },

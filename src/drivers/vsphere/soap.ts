@@ -12,7 +12,10 @@ const XSI = 'http://www.w3.org/2001/XMLSchema-instance'
 const KINDS: readonly (readonly [ErrorKind, RegExp])[] = [
   ['noCapacity', /^(Insufficient\w+|NotEnough\w*Cpus|NumVirtualCpusExceedsLimit|NoCompatibleHost|NoDiskSpace)$/],
   // VMware Tools also end during a shutdown.
-  ['notNow', /^(TaskInProgress|ConcurrentAccess|Invalid(Power|Host)?State|FileLocked|ToolsUnavailable)$/],
+  [
+    'notNow',
+    /^((VApp)?TaskInProgress|QuestionPending|ConcurrentAccess|Invalid(Power|Host|HostConnection)?State|FileLocked|ToolsUnavailable)$/,
+  ],
   ['unreachable', /^(Host(Communication|NotConnected|NotReachable)|SystemError|Timedout|NotAuthenticated)$/],
 ]
 

@@ -62,9 +62,12 @@ export class VCenter {
     if (this.#session && performance.now() < this.#retriesLoginAt) return this.#session
     this.#retriesLoginAt = Infinity
     this.#session = this.#logIn().catch((error: unknown) => {
-      const isWrong = isFault(error, 'InvalidLogin')
+      const hasExpired = isFault(error, 'PasswordExpired')
+      const isWrong = hasExpired || isFault(error, 'InvalidLogin')
       this.#retriesLoginAt = isWrong ? performance.now() + PAUSE_AFTER_WRONG_LOGIN_MS : 0
-      const fix = 'check GOVC_USERNAME (with its domain, such as noderoll@vsphere.local) and GOVC_PASSWORD'
+      const fix = hasExpired
+        ? 'renew the expired password'
+        : 'check GOVC_USERNAME (with its domain, such as noderoll@vsphere.local) and GOVC_PASSWORD'
       throw isWrong ? new DriverError('failed', `vCenter refused the login; ${fix}`) : error
     })
     return this.#session

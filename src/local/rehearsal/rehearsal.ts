@@ -9,6 +9,8 @@ import { changeOf, toMachine, whyNoSize } from '../../providers/program/machine.
 import { hasResult, LAG_MS, type Sent } from '../../providers/program/machines.js'
 
 const PAUSE_MS = 1_000
+/** The restore stops a VM right after its start, and a guest that is still booting misses the power button. */
+const STOP_AGAIN_MS = 15_000
 
 export interface Wanted {
   readonly offering: string
@@ -110,6 +112,7 @@ export class Rehearsal {
       if (operationError) throw new Error(`${verb} has failed: ${operationError.message} (${operationError.kind})`)
       if (isChanging(machine)) continue
       if (hasResult(machine, { verb, wants: change })) return machine
+      if (verb === 'stop' && performance.now() - sentAt > STOP_AGAIN_MS) return this.#act(verb, change, signal)
       if (verb !== 'stop' && performance.now() - sentAt > LAG_MS)
         throw new Error(`describe shows no result ${LAG_MS / 1000} s after ${verb}: ${sayState(machine)}`)
     }

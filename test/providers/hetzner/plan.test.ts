@@ -40,7 +40,7 @@ it.each<[string, Arrange]>([
 it.each<[string, ProgramChange, Arrange?]>([
   ['Hetzner offers no server type CX33; choose one of cx33, cx43', { offering: 'CX33' }],
   ['cax21 has the architecture arm, but cx23 has x86', { offering: 'cax21' }],
-  ['cx33 is currently unavailable in fsn1; choose one of cx43', LARGE, setOffer('cx33', SOLD_OUT)],
+  ['cx33 is currently unavailable in fsn1; choose one of cx43, or try again later', LARGE, setOffer('cx33', SOLD_OUT)],
   ['Hetzner does not offer cx33 in fsn1', LARGE, setOffer('cx33', { name: 'hel1' })],
   ['Hetzner has retired cx33 in fsn1', LARGE, setOffer('cx33', retiredOn('2021-01-01'))],
   [

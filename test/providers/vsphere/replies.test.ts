@@ -124,6 +124,7 @@ it('does not repeat a fault that quotes the login', async () => {
 it.each([
   ['InsufficientFailoverResourcesFault', 'capacity'],
   ['TaskInProgress', 'throttled'],
+  ['QuestionPending', 'throttled'],
   ['HostCommunication', 'unreachable'],
   ['NotAuthenticated', 'unreachable'],
   ['NoPermission', 'refused'],
