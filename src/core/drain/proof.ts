@@ -31,7 +31,10 @@ export function unprovenAmong(pods: readonly PodRecord[], proof: Proof | undefin
 
 /** True if a pod of this workload is unproven, or its next one may be. A budget would take that pod for healthy. */
 export function needsProof(pods: readonly PodRecord[], proof: Proof | undefined): boolean {
-  const isUntried = proof?.changedPool !== undefined && !provenPools(pods, proof).has(proof.changedPool)
+  if (proof === undefined) return false
+  const proven = provenPools(pods, proof)
+  const pools = [proof.changedPool, ...pods.map(({ nodeName }) => proof.changed.get(nodeName ?? '')?.pool)]
+  const isUntried = pools.some((pool) => pool !== undefined && !proven.has(pool))
   return isUntried || unprovenAmong(pods, proof).some(isServing)
 }
 

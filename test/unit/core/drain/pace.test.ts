@@ -304,6 +304,7 @@ describe('the proof of a new pod', () => {
     ['is young on a changed node', [readyFor(29)], false],
     ['is young there, and has a budget', [readyFor(29)], false, { budgets: budgetFor(1, 2) }],
     ['starts there, and has a budget', [starts('new-1')], false, { budgets: budgetFor(1, 2) }],
+    ['starts in another pool, and has a budget', [starts('new-2'), readyFor(31)], false, { budgets: budgetFor(2, 3) }],
     ['has held there', [readyFor(31)], true],
     ['is young on an unchanged node', [readyFor(1, 'old-2')], true],
     ['has a proven twin', [readyFor(1), readyFor(31)], true],
