@@ -5,7 +5,7 @@ import type { Finding } from '../../core/findings/finding.js'
 import { keptPodFindings, mayKeepPods } from '../../core/forecast/kept-pods.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import { isWatched } from '../../core/offer/offer-of-node.js'
-import { baselineOf } from '../../core/workloads/baseline.js'
+import { baselineOf, hasRested } from '../../core/workloads/baseline.js'
 import { countOf } from '../../core/workloads/count.js'
 import { limitOf } from '../../core/workloads/limit.js'
 import { WHOLE } from '../../core/workloads/past.js'
@@ -33,7 +33,8 @@ export async function keptPodsInPlan({
   const around = surroundingsOf(facts.nodes, timingOf(policy), reader.nowMs)
   const listed = drained.length === 0 ? [] : await reader.allWorkloads()
   const refused = new Set(listed === 'forbidden' ? [] : listed.flatMap((one) => (one.getsNoSuccessors ? one.id : [])))
-  const baseline = spec.job?.undo ? null : baselineOf(facts.record.value, facts.changes)
+  const getsNewBaseline = hasRested(facts.changes, facts.members, facts.nowMs)
+  const baseline = spec.job?.undo || getsNewBaseline ? null : baselineOf(facts.record.value, facts.changes)
   const ids = mayKeepPods(drained, workloads.pods, refused, around, baseline)
   const guards = { budgets: ids.length === 0 ? [] : await readBudgets(), workloads: policy }
   const found = await inParallel(ids, READS_AT_ONCE, async (id) => {

@@ -9,7 +9,6 @@ import { inBatches } from '../../core/choice/plan-batches.js'
 import { reachedBy } from '../../core/cluster/reach.js'
 import { describeChange } from '../../core/description/describe.js'
 import { listsOf, withoutPredictions } from '../../core/findings/lists.js'
-import { withoutKeptOutages } from '../../core/forecast/down-workloads.js'
 import { goalOf } from '../../core/goals/table.js'
 import { START_POSITION } from '../../core/model/batch.js'
 import { nameOf } from '../../core/model/member.js'
@@ -80,7 +79,7 @@ export const readPlan = defineStep<'readPlan'>(
         works.filter(({ how }) => how === 'start').map(({ member, why }) => `${nameOf(member)} (${why})`),
       ),
       skipped: bounded(plan.skipped),
-      ...listsOf(spec.rollout ? withoutKeptOutages(findings) : withoutPredictions(findings)),
+      ...listsOf(spec.rollout ? findings : withoutPredictions(findings)),
       ...(beforeStart && facts.changes.length > 0 && (await openChangesOf(step))),
       ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
         hasUnverified: true as const,

@@ -55,6 +55,8 @@ export function isMovingBrokenPod({ pods, oldGaps }: Count, due: readonly PodRec
 }
 
 function isLost({ pod, cause }: Gap, { id, available, past: { evicted }, around }: Count): boolean {
+  // A StatefulSet creates no pod behind one that waits for the drained node.
+  if (pod === null && cause === 'needsNode') return false
   // An operator may not want its pod again, such as that of a build. It does want the replica of a database.
   if (pod === null) return !isOfOperator(id) || available.some(({ claims }) => claims.length > 0)
   // The plan names the workloads whose evicted pods have no room elsewhere.

@@ -78,14 +78,6 @@ export function downWorkloads(facts: ImpactFacts, rooms: readonly Room[], trial:
   return Object.values(OUTAGES).flatMap((length) => found.filter(({ summary }) => summary?.reason === length))
 }
 
-/** A workload whose last pod the drain keeps has no outage from the move of that pod. */
-export function withoutKeptOutages(findings: readonly Finding[]): Finding[] {
-  const kept = new Set(findings.flatMap(({ code, subject }) => (code === 'lastWorkingPod' ? subject : [])))
-  const isOfMove = ({ summary }: Finding): boolean =>
-    summary?.reason === OUTAGES.moving || summary?.reason === OUTAGES.avoidable
-  return findings.filter((one) => !(kept.has(one.subject) && isOfMove(one)))
-}
-
 /** Returns null if the successors start first. */
 function downWhileMoving(exposed: Exposed, facts: ImpactFacts, rooms: readonly Room[]): Finding | null {
   const { id, node, pod, serving } = exposed

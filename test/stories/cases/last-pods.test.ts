@@ -24,7 +24,7 @@ it('names the kept pod in the next plan, and takes it down once the user accepts
 
   expect(ends).toMatchObject([{ type: 'DrainBlocked' }, { type: 'DrainBlocked' }, { type: 'done', changed: ALL }])
   expect(ends[1]?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'lastWorkingPod' }))
-  expect(ends[1]?.plan?.findings).not.toContainEqual(expect.objectContaining({ code: 'workloadDown' }))
+  expect(ends[1]?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'workloadDown' }))
 })
 
 it('goes on as soon as the other pod has healed', async () => {
@@ -56,4 +56,10 @@ it.each([undefined, { symptom: 10 }])('moves a broken pod before the working one
   const ends = await play({ apps: [{ name: 'web', on: ['w-3', 'w-3'], start: 0 }], life, bad })
 
   expect(ends).toMatchObject([{ fewest: { web: 1 } }])
+})
+
+it('finishes if all pods of a StatefulSet need the same node, as the plan says', async () => {
+  const ends = await play({ apps: [{ name: 'db', kind: 'StatefulSet', replicas: 3, pinnedTo: 'w-2' }] })
+
+  expect(ends).toMatchObject([{ type: 'done', ready: { db: 3 }, wrongs: [] }])
 })

@@ -341,6 +341,12 @@ describe('the last working pod', () => {
     ['goes beside old damage', [DUE, fails('old-2')], 1, { facts: { workingAtBaseline: 1 } }],
     ['goes if an undo needs that', [DUE, fails('old-2')], 1, { facts: { awaitsUndo: true } }],
     ['goes if the limit allows an outage', [DUE, fails('old-2')], 1, { facts: limitedTo(2) }],
+    [
+      'goes if a StatefulSet waits for an evicted pod that needs this node',
+      [PENDING, DUE],
+      1,
+      { id: DB, wanted: 3, ...OWN },
+    ],
     ['goes if its evicted twin needs this node', [DUE, PENDING], 1, OWN],
   ])('%s', (_, pods, evicted, drain = {}) => {
     const facts = { workingAtBaseline: drain.wanted ?? 2, ...drain.facts }
