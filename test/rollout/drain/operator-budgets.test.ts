@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { parse } from 'yaml'
 import type { PlanReport } from '../../../src/api/activities.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { remediesOf } from '../../support/open-change/remedies.js'
@@ -6,6 +7,7 @@ import { CloudNativePg } from '../../support/operators/cloud-native-pg.js'
 import { Longhorn } from '../../support/operators/longhorn.js'
 import { networkVolume } from '../../support/operators/operator.js'
 import { withOperator } from '../../support/operators/run-operator.js'
+import { readPage } from '../../support/recipes/page.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { fewestAvailable } from '../../support/rollout/placed-pods.js'
 import { onlyOn, placeDatabase, REBOOT } from '../../support/rollout/tied-pods.js'
@@ -14,7 +16,8 @@ const SPEC = { ...REBOOT, nodes: ['w-1'], drain: { timeout: '45s' } }
 const IMPATIENT = { ...SPEC, drain: { timeout: '3s' } }
 
 describeRollout('the budgets of operators', {}, (bed) => {
-  const plan = async (): Promise<PlanReport> => (await bed.startType('planRollout', bed.spec(SPEC))).result()
+  const plan = async (more: object = {}): Promise<PlanReport> =>
+    (await bed.startType('planRollout', bed.spec({ ...SPEC, ...more }))).result()
 
   async function start(workers: number): Promise<void> {
     await bed.startCluster({ workers })
@@ -30,6 +33,17 @@ describeRollout('the budgets of operators', {}, (bed) => {
       expect(planned).toMatchObject({ predictedFailures: [], warnings: [expect.stringContaining('manager-w-1')] })
       expect(JSON.stringify(planned.findings)).not.toMatch(/kubectl|add 1 replica|waitCompleted/i)
       expect(await bed.roll(SPEC)).toMatchObject({ kind: 'completed', result: { warnings: [] } })
+    })
+  })
+
+  it('Longhorn: the plan advises a gate, until the spec has the one of the manual', async () => {
+    await start(2)
+    const gates = parse(readPage('../drain', 'Longhorn').blocks.find(({ language }) => language === 'yaml')?.text ?? '')
+    const adviceOf = ({ findings }: PlanReport) => findings?.find(({ code }) => code === 'budgetOfOperator')?.remedy
+
+    await withOperator(bed, new Longhorn(), 2, async () => {
+      expect(adviceOf(await plan())).toContain('add a gate')
+      expect(adviceOf(await plan(gates))).toBeNull()
     })
   })
 
