@@ -71,15 +71,15 @@ it.each([
 })
 
 it.each([
-  ['one pod on a changed node', ['w-1'], UNHEALTHY],
-  ['one pod on an unchanged node', ['w-4'], 'done'],
-  ['three pods on unchanged nodes', ['w-4', 'w-5', 'w-6'], UNHEALTHY],
-])('the example of the manual: of eight replicas, %s crash', async (_, nodes, type) => {
+  ['one pod on a changed node', ['w-1'], { type: UNHEALTHY, said: saying(/web.*7 of 8.*w-1/) }],
+  ['one pod on an unchanged node', ['w-4'], { type: 'done', ready: { web: 8 }, fewest: { web: 6 } }],
+  ['three pods on unchanged nodes', ['w-4', 'w-5', 'w-6'], { type: UNHEALTHY, said: saying(/web.*5 of 8/) }],
+])('the example of the manual: of eight replicas, %s crash', async (_, nodes, end) => {
   const ends = await play({
     nodes: 6,
     apps: [{ name: 'web', on: ['w-1', 'w-2', 'w-2', 'w-3', 'w-4', 'w-5', 'w-6', 'w-6'], prefers: 'w-1' }],
     life: nodes.map((on) => ({ what: 'pod fails', on, symptom: 'crash', after: 'w-2 stops' })),
   })
 
-  expect(ends).toMatchObject([{ type }])
+  expect(ends).toMatchObject([end])
 })
