@@ -47,6 +47,18 @@ describe('an error response from the API server', () => {
     expect(evictionAnswer(slowDown, aPod())).toMatchObject({ kind: 'slowDown', afterSeconds: 120 })
   })
 
+  it.each([
+    ['needs 2 healthy pods and has 2', 'needs 2 healthy, has 2'],
+    ['needs 10 healthy pods and has 9', 'needs 10 healthy, has 9'],
+    ['needs 2 healthy pods and has 3', 'allows no eviction now'],
+    ['does not allow evicting pods', 'allows no eviction now'],
+  ])('is reported with the counts of a budget only if they explain it: %s', (said, why) => {
+    const causes = [{ reason: 'DisruptionBudget', message: `The disruption budget web ${said} currently` }]
+    const refusal = answer(429, status('Cannot evict pod', { details: { causes } }))
+
+    expect(evictionAnswer(refusal, aPod({ namespace: 'shop' }))).toMatchObject({ why: `budget shop/web (${why})` })
+  })
+
   it('is reported in one line, and shortened if it is long', () => {
     const { message } = answerError(answer(422, status(`a\nb ${'x'.repeat(5_000)}`)), 'write')
 

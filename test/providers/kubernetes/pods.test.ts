@@ -198,8 +198,7 @@ describe('evicting a pod', () => {
     expect(await cluster.evict(await thePod('web'), null, patient())).toEqual({
       kind: 'blocked',
       budget: 'default/guard',
-      // Kubernetes 1.34 reports the old count.
-      why: expect.stringMatching(/allows no eviction now|needs 1 healthy, has 2/),
+      why: 'budget default/guard (allows no eviction now)',
     })
   })
 

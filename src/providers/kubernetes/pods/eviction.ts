@@ -106,6 +106,8 @@ function budgetIn(said: string, namespace: string): { budget: string; why: strin
   const [, name, needs, has] = refused.exec(said) ?? []
   if (name === undefined) return { budget: `${namespace}: ${said}`, why: `a budget in ${namespace} (${said})` }
   const budget = `${namespace}/${name}`
-  const why = needs === undefined ? 'allows no eviction now' : `needs ${needs} healthy, has ${has}`
+  // Right after an eviction, Kubernetes 1.34 and older still count that pod as healthy.
+  const lacksPods = needs !== undefined && Number(has) <= Number(needs)
+  const why = lacksPods ? `needs ${needs} healthy, has ${has}` : 'allows no eviction now'
   return { budget, why: `budget ${budget} (${why})` }
 }
