@@ -6,6 +6,7 @@ import { failedOf } from '../../src/api/failures.js'
 import type { RolloutResult } from '../../src/api/results.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
+import { planRollout } from '../../src/workflows/read-only.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
 import { Witness } from './judge/witness.js'
@@ -106,6 +107,11 @@ class User implements Controls {
     await CancellationScope.nonCancellable(() => acceptFailure({ spec: TARGET, id, by: 'ops', reason: 'as advised' }))
   }
 
+  #plan(run: Run): Promise<End['planBefore']> {
+    this.execution = new Execution(() => this.#worker, this.#world.trace)
+    return CancellationScope.nonCancellable(() => planRollout(asPayload(specOf(this.#world.story, run))))
+  }
+
   async #prepare({ first, pause = 400 }: Run): Promise<void> {
     const { faults, kubelets, story, trace } = this.#world
     if (first) trace(`* the user tries a ${first}`)
@@ -120,6 +126,7 @@ class User implements Controls {
   }
 
   async #roll(run: Run, before: readonly Count[]): Promise<End> {
+    const planBefore = run.plansFirst ? await this.#plan(run) : undefined
     const [world, began] = [this.#world, seconds()]
     const witness = new Witness(world, run.spec?.undo)
     const told = await this.#execute(specOf(world.story, run))
@@ -141,7 +148,7 @@ class User implements Controls {
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }
-    return { ...told, ...state, ...(await judge({ ...told, world, run, counts, witness })) }
+    return { ...told, ...state, planBefore, ...(await judge({ ...told, world, run, counts, witness })) }
   }
 
   async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'progress' | 'result' | 'remedies'>> {

@@ -123,6 +123,8 @@ export interface Run {
   readonly first?: 'repair' | 'restart' | undefined
   /** After the pause, the operator does what this remedy of the last stop says. */
   readonly follows?: Remedy['kind']
+  /** The operator runs `noderoll plan` before the rollout. */
+  readonly plansFirst?: boolean
   /** Default: 400. */
   readonly pause?: number | undefined
   readonly spec?: { readonly undo?: true; readonly limit?: number; readonly [field: string]: unknown }
@@ -180,6 +182,8 @@ export interface End {
   readonly fewest: Readonly<Record<string, number>>
   readonly seconds: number
   readonly plan: PlanReport | null
+  /** Only with `plansFirst`. */
+  readonly planBefore?: PlanReport | undefined
   /** Missing after a failure. */
   readonly progress?: Progress | undefined
   readonly result: RolloutResult | undefined

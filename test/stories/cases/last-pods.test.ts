@@ -27,6 +27,18 @@ it('names the kept pod in the next plan, and takes it down once the user accepts
   expect(ends[1]?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'workloadDown' }))
 })
 
+it.each<[string, App[], string, string[]]>([
+  ['evicts it if the change has run a pod', [DB, { name: 'web', on: ['w-1', 'w-2'] }], 'done', ['workloadDown']],
+  ['keeps it if the change may be the cause', [DB], 'DrainBlocked', ['workloadDown', 'lastWorkingPod']],
+])('treats the last pod as planned after two days of rest: %s', async (_, apps, type, planned) => {
+  const runs = [{}, { pause: 2 * 86_400, plansFirst: true }]
+
+  const ends = await play({ apps, life: [BREAKS], runs, hasNoControl: true })
+
+  expect(ends).toMatchObject([{ type: 'DrainBlocked' }, { type }])
+  expect(ends[1]?.planBefore?.findings.map(({ code }) => code)).toEqual(planned)
+})
+
 it('goes on as soon as the other pod has healed', async () => {
   const life: LifeEvent[] = [{ what: 'pod fails', on: 'spot', at: 20, lasts: 1_200 }]
 
