@@ -47,7 +47,7 @@ afterAll(() => hosts.close())
 
 async function setPassword(host: SimulatedHost, password: string): Promise<void> {
   await host.write('/srv/password', `core:${password}\n`)
-  await host.run('chpasswd -c SHA512 </srv/password && rm /srv/password && : >/srv/failed')
+  await host.run('chpasswd -c SHA512 </srv/password && rm /srv/password && : >/srv/failed && : >/var/log/sudo.log')
 }
 
 const failedAttempts = (): Promise<number[]> =>
@@ -146,6 +146,7 @@ describeRollout('the commands, if sudo needs a password', {}, (bed) => {
     const failedBefore = await failedAttempts()
     expect([...failedBefore].sort()).toEqual([0, 0, ONCE])
     const wrongBefore = await wrongPasswords()
+    expect(wrongBefore.filter((lines) => lines !== '')).toHaveLength(1)
     const screen = commands.screen(['run', '--task', task, '-K'])
     await screen.shows('Password for sudo')
     screen.type(`${PASSWORD}x\u007f\r`)
