@@ -95,6 +95,8 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
       rollout: true,
       // `noderoll init` also writes `startFirst`. It would satisfy the budget that must block the drain.
       drain: fail === 'drain' ? { timeout: '15s' } : { timeout: '2m', startFirst: 'auto' },
+      // With the default, noderoll would try to start the broken machine for over seven minutes.
+      ...(fail === 'start' && { machineTimeout: '40s' }),
       verify: { settle: '1s' },
       workloads: { timeout: '1m' },
       // As with the spec of `noderoll init`: one worker node at a time, and the usual limit for a drain.
