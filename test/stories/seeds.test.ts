@@ -12,7 +12,7 @@ const MOST = {
   damage: 0,
   blocked_needlessly: 0,
   false_done: 1,
-  needless_stops: 35,
+  needless_stops: 36,
   limits_broken: 2,
   unnamed_outages: 7,
   apps_down: 8,

@@ -35,7 +35,7 @@ export function mayCrashAgain(
 }
 
 /** How long a restarted container must run to show that it is in no crash loop. */
-export function watchSecondsAfter({ ranSeconds }: Crash, proofSeconds: number): number {
+export function watchSecondsAfter({ ranSeconds }: Pick<Crash, 'ranSeconds'>, proofSeconds: number): number {
   return LONGER_RUN * ranSeconds + proofSeconds
 }
 

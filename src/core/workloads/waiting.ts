@@ -12,6 +12,7 @@ import type { ChangedNode } from './changed-nodes.js'
 import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
 import { isPlaceholder, mayCrashAgain, type Timing, watchSecondsAfter } from './pod-health.js'
+import { type Healings, healingsAfter } from './relapse.js'
 import { skipRemedies } from './skip-remedies.js'
 import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
 import { isDaemonSet, isOfOperator } from './workload.js'
@@ -32,6 +33,7 @@ export interface Wait {
   readonly awaited: readonly WorkloadId[]
   /** The workloads that have shown a fault, each with the time until which it must show no other. */
   readonly doubted: ReadonlyMap<WorkloadId, number>
+  readonly healings: Healings
   /** Since when the wait has been watching each workload. Each one gets the whole time limit. */
   readonly clocks: ReadonlyMap<WorkloadId, number>
   /** Null until the awaited workloads have recovered. */
@@ -72,7 +74,8 @@ export function lastProofSeconds(changed: readonly ChangedNode[], { proofSeconds
 }
 
 export function newWait(awaited: readonly WorkloadId[]): Wait {
-  return { awaited, doubted: new Map(), clocks: new Map(awaited.map((id) => [id, 0])), proofEndsAt: null }
+  const clocks = new Map(awaited.map((id) => [id, 0]))
+  return { awaited, doubted: new Map(), healings: new Map(), clocks, proofEndsAt: null }
 }
 
 /** Returns the time on the clock of one workload. At the limit of the whole wait, each running clock has run out. */
@@ -117,7 +120,8 @@ function startsInLastProof(judged: Judged, { proofEndsAt }: Wait, { occasion, ar
 
 function nextWait(before: Wait, look: Look, awaited: readonly Judged[], open: readonly Judged[]): Wait {
   const now = look.around.waitedSeconds
-  const doubted = doubtsAfter(before, look)
+  const healings = healingsAfter(before.healings, before.doubted, look.judged, now)
+  const doubted = doubtsAfter({ ...before, healings }, look)
   const holdsWait = (one: Judged): boolean => open.includes(one) || now <= (doubted.get(one.id) ?? -1)
   const isStillLacking = ({ id, verdict }: Judged): boolean => before.clocks.has(id) && verdict !== 'whole'
   const timed = look.judged.filter((one) => holdsWait(one) || isStillLacking(one))
@@ -125,6 +129,7 @@ function nextWait(before: Wait, look: Look, awaited: readonly Judged[], open: re
   return {
     awaited: awaited.filter((one) => open.includes(one) || !hasRecovered(one) || one.ready === 0).map(({ id }) => id),
     doubted,
+    healings,
     clocks: new Map(timed.map(({ id }) => [id, before.clocks.get(id) ?? now])),
     proofEndsAt: before.proofEndsAt ?? (beginsProof ? now + look.provesForSeconds : null),
   }
@@ -183,7 +188,7 @@ function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] 
 
 /** After the time of the proof, only a disturbed workload begins its own. In a large cluster, some pod always has a hiccup. */
 function doubtsAfter(
-  { doubted, clocks, proofEndsAt }: Wait,
+  { doubted, healings, clocks, proofEndsAt }: Wait,
   { judged, around, provesForSeconds }: Look,
 ): Wait['doubted'] {
   const { waitedSeconds: now, proofSeconds } = around
@@ -193,7 +198,8 @@ function doubtsAfter(
     const until = doubted.get(one.id)
     const isDisturbed = one.past.evicted !== undefined || clocks.has(one.id)
     if (until === undefined && !isOpen && !isDisturbed) continue
-    if (one.verdict === 'harmed') doubts.set(one.id, now + proofSeconds)
+    const watchSeconds = watchSecondsAfter(healings.get(one.id) ?? { ranSeconds: 0 }, proofSeconds)
+    if (one.verdict === 'harmed') doubts.set(one.id, now + watchSeconds)
     else if ((provesForSeconds > 0 || until !== undefined) && isShaky(one))
       doubts.set(one.id, Math.max(now, until ?? 0))
   }

@@ -240,3 +240,23 @@ it.each([
   expect(findings?.map(({ reason }) => reason)).toEqual(said)
   expect([end?.type, Math.max(...(end?.cordonedAtStops ?? []))]).toEqual(['done', mostOwnCordons])
 })
+
+it('stops if clients recover only while the pod that they cannot reach is down', async () => {
+  const ends = await play({
+    nodes: 4,
+    room: 2,
+    apps: [
+      { name: 'web', replicas: 4, start: 0, stop: 5, budget: true },
+      { name: 'api', replicas: 3, start: 5, stop: 5, needs: 'web' },
+      { name: 'agent', kind: 'DaemonSet', start: 0, isCritical: true },
+    ],
+    bad: { ...CUT_OFF, on: 'w-4' },
+    life: [
+      { what: 'deploy', symptom: 120, app: 'web', at: -1_500 },
+      { what: 'worker dies', at: 372 },
+    ],
+    spec: { stages: [{ nodes: 1, soak: '5m' }] },
+  })
+
+  expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy', said: expect.stringContaining('default/api') }])
+})

@@ -61,6 +61,10 @@ const CHANGE = { kind: 'beforeChange', pool: 'worker' } as const
 const DELETION = { kind: 'beforeDeletion', tied: [], hasSpare: true } as const
 const none = (): Pod[] => []
 const between = (from: number, to: number, pod: Pod) => (second: number) => (second >= from && second < to ? [pod] : [])
+const failsExcept =
+  (...spans: [number, number][]) =>
+  (second: number): Pod[] =>
+    spans.some(([from, to]) => second >= from && second < to) ? [] : [fails('new-1')]
 const crashesEvery =
   (ranSeconds: number, most = Infinity) =>
   (second: number): Pod[] => {
@@ -77,6 +81,14 @@ it.each<[string, Parameters<typeof endOf>, string, number]>([
   ['fails a crash loop that is Ready at each look', [END, crashesEvery(25)], 'fails', 625],
   ['fails it before the second machine', [CHANGE, crashesEvery(25)], 'fails', 625],
   ['passes a single restart, once the next run is longer', [END, crashesEvery(20, 1)], 'passes', 82],
+  ['fails a workload whose recoveries do not last', [END, failsExcept([50, 70], [90, 92], [200, 240])], 'fails', 600],
+  ['passes a relapse, once the next recovery is longer', [END, failsExcept([50, 70], [100, 999])], 'passes', 160],
+  [
+    'takes a much later fault for no relapse',
+    [END, failsExcept([10, 300], [320, 999]), between(0, 310, fails('old-1'))],
+    'passes',
+    350,
+  ],
   ['sees clients that fail during the proof', [CHANGE, none, between(20, 999, fails('old-1'))], 'fails', 620],
   [
     'does not fail a young pod at the limit of another workload',
