@@ -18,6 +18,7 @@ export const RELEASES = [
   'f05d9523',
   '1b2718d7',
   '7b956485',
+  '624fc362',
 ] as const
 export type Release = (typeof RELEASES)[number]
 

@@ -3,6 +3,8 @@ import { unmarkSpareChange } from '../../src/core/groups/spare-mark.js'
 import { releaseCanaryChange } from '../../src/core/marks/canary.js'
 import type { PodRecord } from '../../src/core/model/pods.js'
 import { readNode } from '../../src/providers/kubernetes/nodes/node-record.js'
+import type { WirePod } from '../../src/providers/kubernetes/pods/pod-record.js'
+import { stoppedAtMsOf } from '../../src/providers/kubernetes/pods/pod-stop.js'
 import { LEASE } from '../../src/providers/kubernetes/records/lease.js'
 import { type Data, recordOf } from '../../src/providers/kubernetes/records/record-data.js'
 
@@ -15,14 +17,15 @@ export interface StoredObjects {
   readonly lastPatch?: object
   readonly annotations: readonly Data[]
   readonly pods?: readonly Pick<PodRecord, 'labels' | 'annotations'>[]
+  readonly stoppedPods?: readonly Pick<WirePod, 'metadata' | 'spec'>[]
 }
 
-const CURRENT = { recordOf, readNode, unmarkSpareChange, reattachChange, releaseCanaryChange, LEASE }
+const CURRENT = { recordOf, readNode, unmarkSpareChange, reattachChange, releaseCanaryChange, stoppedAtMsOf, LEASE }
 export type Readers = typeof CURRENT
 
 /** Returns what one version of noderoll reads from the objects, and how it would remove its marks. */
 export function readingOf(stored: StoredObjects, readers: Readers = CURRENT) {
-  const { data, lease, leaseAnnotations, annotations: all, pods = [] } = stored
+  const { data, lease, leaseAnnotations, annotations: all, pods = [], stoppedPods = [] } = stored
   const nodes = all.map((annotations) =>
     readers.readNode({ metadata: { name: 'w-1', uid: 'w-1', resourceVersion: '1', annotations } }),
   )
@@ -34,6 +37,7 @@ export function readingOf(stored: StoredObjects, readers: Readers = CURRENT) {
     noticeMarks: nodes.flatMap(({ noticeMark }) => noticeMark ?? []),
     spareCleanups: nodes.flatMap((node) => readers.unmarkSpareChange(node) ?? []),
     canaryCleanups: nodes.flatMap((node) => readers.releaseCanaryChange(node) ?? []),
+    podStops: stoppedPods.map(({ metadata, spec }) => readers.stoppedAtMsOf(metadata, spec?.activeDeadlineSeconds)),
     podCleanups: pods.map((pod) => readers.reattachChange(pod as PodRecord)),
   }
 }

@@ -1,21 +1,21 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { installRelease, RECORDED_RELEASE, RELEASES, ROOT } from './releases.js'
+import { installRelease, RECORDED_RELEASE, ROOT } from './releases.js'
 import { surfaceOf } from './surface.js'
 
-const fixtureOf = (release: string): URL => new URL(`fixtures/${release}-surface.txt`, import.meta.url)
+/** Each release adds its lines, and none removes one. */
+const FIXTURE = new URL('fixtures/surface.txt', import.meta.url)
+const readReleased = async (): Promise<string[]> => (await readFile(FIXTURE, 'utf8')).trim().split('\n')
 
-let current: readonly string[]
 beforeAll(async () => {
-  current = await surfaceOf(ROOT)
   if (RECORDED_RELEASE === undefined) return
-  const released = await surfaceOf(join((await installRelease(RECORDED_RELEASE)).command, '../../..'))
-  await writeFile(fixtureOf(RECORDED_RELEASE), `${released.join('\n')}\n`)
+  const added = await surfaceOf(join((await installRelease(RECORDED_RELEASE)).command, '../../..'))
+  await writeFile(FIXTURE, `${[...new Set([...(await readReleased()), ...added])].sort().join('\n')}\n`)
 })
 
-it.each(RELEASES)('everything that programs could use in the release %s still exists', async (release) => {
-  const released = (await readFile(fixtureOf(release), 'utf8')).trim().split('\n')
+it('everything that programs could use in a release still exists', async () => {
+  const current = new Set(await surfaceOf(ROOT))
 
-  expect(released.filter((line) => !current.includes(line))).toEqual([])
+  expect((await readReleased()).filter((line) => !current.has(line))).toEqual([])
 })

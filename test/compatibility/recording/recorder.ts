@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib'
 import type { WorkflowHandle } from '@temporalio/client'
 import { expect } from 'vitest'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
+import type { WirePod } from '../../../src/providers/kubernetes/pods/pod-record.js'
 import { outcomeOf, sayEnd } from '../../support/open-change/ends.js'
 import { PODS } from '../../support/rollout/batch-pods.js'
 import type { CommandBed } from '../../support/rollout/command.js'
@@ -24,6 +25,7 @@ const READERS = [
   'providers/kubernetes/nodes/node-record',
   'core/groups/spare-mark',
   'core/drain/detached',
+  'providers/kubernetes/pods/pod-stop',
 ]
 
 /**
@@ -80,6 +82,7 @@ export class Recorder {
   async objects(name: string, mustContain: RegExp): Promise<void> {
     const bed = this.#bed
     const detached = await bed.kube.api.list(`${PODS}?labelSelector=noderoll.io/detached`)
+    const stopped = (await bed.kube.api.list<WirePod>(PODS)).filter(({ spec }) => spec?.activeDeadlineSeconds)
     const { body: lease } = await bed.kube.api.call('GET', `${LEASES}/noderoll`)
     const stored = {
       data: (await bed.record()) ?? {},
@@ -88,6 +91,10 @@ export class Recorder {
       lastPatch: (await bed.kube.api.call('GET', `${LEASES}/noderoll-last-patch`)).body.spec,
       annotations: (await bed.nodes()).map(({ metadata }) => metadata.annotations ?? {}),
       pods: detached.map(({ metadata: { labels = {}, annotations = {} } }) => ({ labels, annotations })),
+      stoppedPods: stopped.map(({ metadata: { name, creationTimestamp, annotations }, spec }) => ({
+        metadata: { name, creationTimestamp, annotations },
+        spec: { activeDeadlineSeconds: spec?.activeDeadlineSeconds },
+      })),
     }
     expect(JSON.stringify(stored)).toMatch(mustContain)
     const release = RECORDED_RELEASE

@@ -1,4 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { useNewImage } from '../../support/azure/new-image.js'
+import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { NoticeBed, VM } from '../../support/notices/notice-bed.js'
 import { GPU } from '../../support/offers.js'
 import { addBudget, BUDGETS, evictions, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
@@ -85,6 +87,19 @@ describeRollout('the scenes of each strategy and job', {}, (bed) => {
     await record.end(way.replaceAll(' ', '-'), handle)
 
     expect(await pool.upToDate()).toHaveLength(3)
+  })
+
+  it('a replacement in several zones', async () => {
+    const sets = new ScaleSetBed(bed)
+    await sets.startScaleSets({ workers: { zones: ['1', '2'], capacity: 2 } })
+    useNewImage(sets)
+    await record.startWorker()
+
+    const pools = { worker: { maxSurge: 0, maxUnavailable: 1 } }
+    await record.rollout('zones', sets.spec({ ...PATIENT, pools, limit: 1 }))
+
+    await record.objects('zones', /zoneNodes/)
+    expect(new Set(sets.arm.scaleSets.instances('workers').map(({ zone }) => zone)).size).toBe(2)
   })
 
   it('a cancel during the move of a pod, and a quarantine', async () => {

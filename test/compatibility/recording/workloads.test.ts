@@ -2,10 +2,13 @@ import type { WorkflowHandle } from '@temporalio/client'
 import { expect, it } from 'vitest'
 import { Living } from '../../rollout/living/living.js'
 import { hasOffering, makeChangeBad } from '../../support/open-change/bad-change.js'
+import { podsOf } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { place, readyAfter } from '../../support/rollout/placed-pods.js'
+import { allowStartFirst } from '../../support/rollout/start-first-role.js'
 import { addOperatorPod, controller, onlyOn, placeApplication, placeDatabase } from '../../support/rollout/tied-pods.js'
 import { setReady } from '../../support/rollout/workloads.js'
+import { placeWriter } from '../../support/rollout/writers.js'
 import { waitUntil } from '../../support/wait.js'
 import { PATIENT, RESIZE } from '../upgrade-bed.js'
 import { Recorder } from './recorder.js'
@@ -45,6 +48,21 @@ describeRollout('the scenes of workloads', {}, (bed) => {
     await record.startWorker()
 
     expect(await recordRollout('tied-pods', ONE_AT_A_TIME)).toContain('"hasTiedPods":true')
+  })
+
+  it('a writer that stops first', async () => {
+    await bed.startCluster({ workers: 2 })
+    await allowStartFirst(bed)
+    const mostWriters = await placeWriter(bed, 'db', { stopSeconds: 10 })
+    await record.startWorker()
+
+    const handle = await bed.start(bed.spec({ ...ONE_AT_A_TIME, nodes: ['w-1'] }))
+    const isStopped = async () => (await podsOf(ops.api, 'db')).some(({ spec }) => spec.activeDeadlineSeconds)
+    await waitUntil(isStopped, { for: 'the stop', timeoutMs: 180_000 })
+    await record.objects('stopped-pod', /noderoll.io\/stopped-at-age/)
+    await record.end('stops-writers', handle)
+
+    expect([await payloadsOf(handle), mostWriters()]).toEqual([expect.stringContaining('"stopsWriters":true'), 1])
   })
 
   it('a node that a workload holds back', async () => {

@@ -10,28 +10,17 @@ const FOLDER = fileURLToPath(new URL('../../histories/', import.meta.url))
 const files = (await readdir(FOLDER)).filter((name) => name.endsWith('.json.gz')).sort()
 const textOf = async (file: string): Promise<string> => gunzipSync(await readFile(FOLDER + file)).toString()
 
-/** A rollout calls `readWorkloads` only after a long wait. Only the loops of earlier releases call the others. */
-const NOT_RECORDED = ['nextBatch', 'readWorkloads', 'restoreServices', 'updateServices', 'verifyNode']
+const WORKFLOWS = ['clusterRollout', 'clusterStatus', 'nodeNotice', 'planRollout', 'releaseCluster', 'sendNotification']
+const OF_STRATEGIES = ['resizeMachine', 'removeMachine', 'installServices', 'rebootHost']
+const AFTER_D6CF829C = ['acceptFailure', 'startTask']
 
 describe('recorded rollout histories from older versions', () => {
   it('exist in test/histories', () => {
     expect(files.length).toBeGreaterThan(5)
   })
 
-  it('contain the workflows and activities of the release d6cf829c', async () => {
-    const surface = await readFile(`${FOLDER}../compatibility/fixtures/d6cf829c-surface.txt`, 'utf8')
-    const names = [...surface.matchAll(/^(?:workflow|activity) (\w+)$/gm)].map(([, name = '']) => name)
-    const texts = await Promise.all(files.filter((file) => file.startsWith('d6cf829c-')).map(textOf))
-
-    const missing = names.filter((name) => !texts.some((text) => text.includes(`"${name}"`)))
-
-    expect(missing.sort()).toEqual(NOT_RECORDED)
-  })
-
-  it.each(releasesFrom('19967ced'))('contain each workflow and strategy of the release %s', async (release) => {
-    const surface = await readFile(`${FOLDER}../compatibility/fixtures/${release}-surface.txt`, 'utf8')
-    const ofStrategies = ['resizeMachine', 'removeMachine', 'installServices', 'rebootHost', 'startTask']
-    const names = [...(surface.match(/(?<=^workflow )\w+$/gm) ?? []), ...ofStrategies]
+  it.each(releasesFrom('d6cf829c'))('contain each workflow and strategy of the release %s', async (release) => {
+    const names = [...WORKFLOWS, ...OF_STRATEGIES, ...(release === 'd6cf829c' ? [] : AFTER_D6CF829C)]
     const texts = await Promise.all(files.filter((file) => file.startsWith(release)).map(textOf))
 
     expect(names.filter((name) => !texts.some((text) => text.includes(`"${name}"`)))).toEqual([])
