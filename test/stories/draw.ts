@@ -19,11 +19,11 @@ export function storyOf(seed: number, number: number): Story {
   const { pick, chance } = dice
   const nodes = pick(3, 3, 4, 5, 6)
   const stage = { ...dice, nodes, isDense: chance(0.5) === true, node: () => `w-${1 + dice.below(nodes)}` }
-  const apps = appsOf(stage)
-  const pods = apps.reduce((sum, { replicas = 0 }) => sum + replicas, 0)
+  const apps = stage.isDense ? appsOf(stage) : withNeighbors(appsOf(stage), stage)
+  const pods = apps.reduce((sum, { replicas = 0, fillsNode }) => sum + (fillsNode ? 0 : replicas), 0)
   const events = Array.from({ length: pick(Number(stage.isDense), 1, 1, 2, 2, 3) }, () => eventOf(stage, apps))
   const story: Story = {
-    nodes,
+    nodes: nodes + apps.filter(({ fillsNode }) => fillsNode).length,
     room: chance(0.15) && Math.max(Math.ceil((pods + 1) / nodes), mostOnOneNode(apps)),
     apps,
     hasLonghorn: apps.some(({ volume }) => volume === 'ReadWriteOnce') ? chance(0.6) : undefined,
@@ -38,7 +38,7 @@ export function storyOf(seed: number, number: number): Story {
 
 function appsOf({ pick, chance, node, isDense }: Stage): App[] {
   const app = (name: string, replicas: number, more: Partial<App> = {}): App => {
-    const budget = replicas > 1 && !isDense ? chance(0.35) : undefined
+    const budget = isDense ? undefined : chance(0.35)
     return { name, replicas, start: pick(0, 5, 5, 15, 40, 90), stop: pick(1, 5, 30), budget, ...more }
   }
   const web = app('web', pick(2, 3, 4, 6, 8))
@@ -62,8 +62,25 @@ function appsOf({ pick, chance, node, isDense }: Stage): App[] {
   ].filter((one) => one !== undefined)
 }
 
+/** Lets apps depend on each other, and on one node. A pod that fills its node gets a further one. */
+function withNeighbors(apps: readonly App[], { chance, pick, node, nodes }: Stage): App[] {
+  const [hasWebhook, pinnedTo] = [chance(apps.some(({ name }) => name === 'wiki') ? 0.5 : 0.1), chance(0.5) && node()]
+  const db = apps.find(({ name }) => name === 'db')
+  const uses = { app: 'db', symptom: pick('unready', 'unready', 'crash') }
+  // Several slow clients share the node of a database that cannot move.
+  const slow = db?.pinnedTo && { replicas: pick(6, 8), start: pick(15, 40, 90), budget: chance(0.7) }
+  const web = db && chance(slow ? 0.8 : 0.25) && { uses, ...slow }
+  const habits: Record<string, Partial<App> | undefined> = { web, wiki: { pinnedTo } }
+  const further: (App | undefined)[] = [
+    hasWebhook && { name: 'policy', replicas: pick(1, 1, 2), start: pick(5, 15), isWebhook: true, pinnedTo },
+    chance(0.1) && { name: 'bot', replicas: 1, start: 0, lock: 10 },
+    chance(0.15) && { name: 'large', kind: 'StatefulSet', replicas: 1, fillsNode: true, pinnedTo: `w-${nodes + 1}` },
+  ]
+  return [...apps.map((app) => ({ ...app, ...habits[app.name] })), ...further.filter((one) => one !== undefined)]
+}
+
 function mostOnOneNode(apps: readonly App[]): number {
-  const places = apps.flatMap(({ on, pinnedTo }) => on ?? pinnedTo ?? [])
+  const places = apps.flatMap(({ on, pinnedTo, replicas }) => on ?? (pinnedTo ? Array(replicas).fill(pinnedTo) : []))
   return Math.max(0, ...places.map((node) => places.filter((one) => one === node).length))
 }
 

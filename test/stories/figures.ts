@@ -1,3 +1,4 @@
+import { type Outcome, outcomeOf } from './comparison.js'
 import { storyOf } from './draw.js'
 import { Player } from './player.js'
 import { type End, HARM_KINDS, WRONG_KINDS } from './story.js'
@@ -8,6 +9,8 @@ export class Figures {
   readonly counts: Record<string, number> = { stories: 0, bad_changes: 0, unexplained: 0 }
   /** Each story with a wrong end or harm, as text with the command that repeats it. */
   readonly reports: { readonly figures: readonly string[]; readonly text: string }[] = []
+  /** By the number of the story. */
+  readonly outcomes: Record<string, Outcome> = {}
   #machines = 0
 
   constructor() {
@@ -42,6 +45,7 @@ export class Figures {
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
       this.counts[name] = (this.counts[name] ?? 0) + 1
     this.#machines += Math.max(0, ...reached)
+    this.outcomes[number] = outcomeOf(story, ends, figures)
     const command = `To repeat it: npm run bench -- stories --seed ${seed} --show ${number}`
     if (figures.length > 0)
       this.reports.push({ figures, text: [tell(story, ends), error, command].filter(Boolean).join('\n') })

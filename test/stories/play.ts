@@ -7,6 +7,7 @@ import type { RolloutResult } from '../../src/api/results.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { planRollout } from '../../src/workflows/read-only.js'
+import { BUDGETS } from '../support/operators/operator.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
 import { Witness } from './judge/witness.js'
@@ -98,8 +99,14 @@ class User implements Controls {
     if (verb === 'undo') return { ...run, spec: { ...run.spec, undo: true } }
     if (verb === 'uncordon') for (const name of words) await this.#world.machine(name).setCordon(false)
     else if (verb === 'accept') await this.#accept(words[1])
+    else if (verb === 'patch') await this.#patch(words)
     else if (verb !== undefined) throw new Error(`stories cannot run ${remedy.command?.join(' ')}`)
     return { ...run, spec: { ...run.spec, ...remedy.spec } }
+  }
+
+  async #patch([kind, name, ...flags]: readonly string[]): Promise<void> {
+    const path = kind === 'pdb' ? BUDGETS : `/apis/apps/v1/namespaces/default/${kind}s`
+    await this.#world.api.call('PATCH', `${path}/${name}`, JSON.parse(flags.at(-1) ?? ''))
   }
 
   async #accept(id: string | undefined): Promise<void> {

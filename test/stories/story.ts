@@ -12,6 +12,8 @@ export interface Story {
   readonly room?: number | undefined
   /** From the stop of a machine until its kubelet runs again. Default: 55. */
   readonly machineSeconds?: number
+  /** The clock of each changed node is so far ahead. Negative if it is behind. */
+  readonly clock?: number
   readonly apps: readonly App[]
   readonly hasLonghorn?: true | undefined
   /** What the resize breaks. Missing for a good change. */
@@ -55,6 +57,16 @@ export interface App {
   readonly budget?: true | undefined
   /** It fails while it cannot reach a Ready pod of this app, because that pod's node is cut off. */
   readonly needs?: string | undefined
+  /** What its pods do while that app has no Ready pod. */
+  readonly uses?: { readonly app: string; readonly symptom: Symptom } | undefined
+  /** It cannot run twice: a pod does this while an older one runs. */
+  readonly lock?: Symptom
+  /** It serves a webhook for updates of pods, which fails closed. */
+  readonly isWebhook?: true
+  /** Each of its pods takes the whole room of a node. */
+  readonly fillsNode?: true
+  /** As in Vault: each pod that starts during a rollout is sealed for so long, although it is Ready. */
+  readonly sealedFor?: number
   readonly isCritical?: true | undefined
   readonly crashesInBoot?: true | undefined
   /** For CloudNativePG: the number of the first primary, and another label than the real one for it. */
@@ -136,6 +148,7 @@ export const WRONG_KINDS = [
   'blocked_needlessly',
   'limits_broken',
   'unnamed_outages',
+  'needless_outages',
   'damage',
 ] as const
 

@@ -38,7 +38,7 @@ export class Harms {
 
   look(app: RunningApp): void {
     const { faults } = this.#world
-    if (!app.given.needs && !this.#risks.some((risk) => risk.app === app)) return
+    if (!app.given.needs && !app.given.uses && !this.#risks.some((risk) => risk.app === app)) return
     const working = app.pods.filter((pod) => pod.isServing && faults.lastingOf(pod) === null).length
     const hurt = app.pods.find((pod) => pod.failedAt.change !== undefined && faults.lastingOf(pod)?.by === 'change')
     this.#risks = this.#risks.filter((risk) => risk.app !== app || working < risk.least)

@@ -64,7 +64,8 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
 }
 
 function unnamedOutages({ witness, plan }: Case): Wrong[] {
-  const lines = plan?.findings?.filter(({ code }) => ['workloadDown', 'workloadsMayBeDown'].includes(code)) ?? []
+  const lines =
+    plan?.findings?.filter(({ code }) => ['workloadDown', 'workloadsMayBeDown', 'mayEndFirst'].includes(code)) ?? []
   return [...witness.outages]
     .filter(([name]) => !lines.some(({ reason }) => reason.includes(`default/${name}`)))
     .map(([name, cause]) => ({ kind: 'unnamed_outages', what: `${name} was down`, cause }))

@@ -29,7 +29,12 @@ export function causeOfFalseDone(
 export function causeOfStop(named: readonly Count[], world: World, type: string): StatedLimit | undefined {
   const broken = named.flatMap((count) => count.broken)
   if (broken.some((pod) => pod.app?.faultOfVersion(pod) !== undefined)) return 'bad deploy'
-  if (broken.length > 0) return 'fault beside the change'
+  // The return of a detached pod removes its failing successor.
+  const hadBrokenSuccessor = ({ app }: Count): boolean => app.place !== undefined && app.hasShownOwnFault
+  if (broken.length > 0 || named.some(hadBrokenSuccessor)) return 'fault beside the change'
+  const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1
+  if (named.some(({ app }) => app.given.uses && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
+  if (named.some(({ app }) => app.given.lock)) return 'cannot run twice'
   const avoidsCanary = ({ app }: Count): boolean => !app.pods.some(({ machine }) => machine.isChanged)
   if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'
   return world.story.room !== undefined && named.some(({ app }) => app.pending.length > 0) ? 'room taken' : undefined
@@ -40,6 +45,11 @@ export function causeOfBlockedDrain(named: readonly Count[]): StatedLimit | unde
   return named.some(({ app, broken, hurt }) => broken.length + hurt.length > 0 || app.place !== undefined)
     ? 'failing successor'
     : undefined
+}
+
+export function causeOfLongOutage(app: RunningApp, world: World): StatedLimit | undefined {
+  const lacksRoomAfterReturn = world.story.room !== undefined && world.cordoned.length === 0 && app.pending.length > 0
+  return lacksRoomAfterReturn ? 'room taken' : undefined
 }
 
 export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolean): StatedLimit | undefined {

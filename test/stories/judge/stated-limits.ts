@@ -12,6 +12,8 @@ export const STATED_LIMITS = {
   'lasting failure': 'fails, and replaces no pod of this drain',
   'changed after the plan': 'It cannot foresee pods that fail, heal or scale later',
   'silent node': 'A pod on a dead node looks Ready',
+  'cannot run twice': 'A program that cannot run twice',
+  'client in a crash loop': 'A client that crashes without its server',
   'empty canary': 'if the canary had pods at the failure, it needs pods again',
 } as const
 

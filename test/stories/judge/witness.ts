@@ -7,6 +7,7 @@ import type { World } from '../world/world.js'
 import { aQuarterOf } from './census.js'
 import { Harms } from './harm.js'
 import { causeOfBrokenLimit, causeOfOutage, type Sizes, sizesOf } from './limits.js'
+import { LongOutages } from './long-outages.js'
 
 /** Watches one rollout, and checks each pod that noderoll takes down. */
 export class Witness {
@@ -18,6 +19,7 @@ export class Witness {
   readonly moves: End['moves'][number][] = []
   readonly downSeconds: Record<string, number> = {}
   readonly #downSince = new Map<RunningApp, number>()
+  readonly #longOutages: LongOutages
   readonly #atPlan: Sizes
   readonly #world: World
   readonly #isUndo: boolean
@@ -28,6 +30,7 @@ export class Witness {
     this.#world = world
     this.#atPlan = sizesOf(world)
     this.harms = new Harms(world, isUndo)
+    this.#longOutages = new LongOutages(world)
     for (const app of world.apps.values()) this.#count(app)
     this.#subscriptions = [
       world.takenDown.subscribe((pod) => pod.app && pod.app.kind !== 'DaemonSet' && this.#check(pod, pod.app)),
@@ -36,6 +39,7 @@ export class Witness {
         if (!app) return
         this.#count(app)
         this.harms.look(app)
+        this.#longOutages.look(app)
         if (app.given.volume) this.#checkWriters(app)
       }),
     ]
@@ -43,6 +47,7 @@ export class Witness {
 
   close(): void {
     for (const unsubscribe of this.#subscriptions) unsubscribe()
+    this.wrongs.push(...this.#longOutages.close())
   }
 
   #count(app: RunningApp): void {
@@ -71,6 +76,7 @@ export class Witness {
     const countsAsHarm = app.pods.some((one) => world.faults.of(one)?.by === 'change')
     if (app.ready === 0 && !countsAsHarm) {
       world.trace(`! ${app.name} is down`)
+      this.#longOutages.begin(app)
       this.outages.set(app.name, causeOfOutage(app, world, this.#atPlan))
     }
     if (returnsBroken(app)) this.#note({ kind: 'damage', what: `${pod.name} returns with a version that fails` })

@@ -14,9 +14,13 @@ import { asPayload } from '../virtual/execution.js'
 
 type Body = Record<string, unknown>
 
-export function apiOf(registry: Registry): Api {
+const WEBHOOK_IS_DOWN = 'Internal error occurred: failed calling webhook "policy.example.com": no endpoints available'
+
+export function apiOf(registry: Registry, isWebhookDown: () => boolean): Api {
   const call = async (method: string, path: string, body?: unknown): Promise<KubeAnswer> => {
     try {
+      if (method === 'PATCH' && path.includes('/pods/') && isWebhookDown())
+        throw new ApiError(500, 'InternalError', WEBHOOK_IS_DOWN)
       return {
         status: 200,
         body: await asWorld(() => serve(registry, method, path, asPayload(body as Body))),

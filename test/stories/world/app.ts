@@ -80,7 +80,7 @@ export class RunningApp {
   }
 
   scale(by: number): void {
-    if (this.kind !== 'Deployment' || this.given.volume) return
+    if (this.kind !== 'Deployment' || this.given.volume || this.given.lock) return
     this.sizes.push(Math.max(this.given.budget ? 2 : 1, this.replicas + by))
     this.#patch({ replicas: this.replicas })
   }
@@ -102,6 +102,10 @@ export class RunningApp {
     return this.versions[versionOf(pod)]
   }
 
+  sync(): void {
+    for (const pod of this.pods) pod.sync()
+  }
+
   updateSoon(): void {
     if (this.kind !== 'Deployment' && this.versions.length > 1) later(() => this.#update(), UPDATE_MS)
   }
@@ -115,8 +119,9 @@ export class RunningApp {
   }
 
   async #podSpec(): Promise<object> {
-    const { name, pinnedTo, isCritical, volume } = this.given
-    const resources = this.kind === 'DaemonSet' ? {} : ONE_PLACE
+    const { name, pinnedTo, isCritical, volume, fillsNode } = this.given
+    const places = fillsNode ? { requests: { cpu: String(this.#world.room) } } : ONE_PLACE
+    const resources = this.kind === 'DaemonSet' ? {} : places
     return {
       containers: [{ name, image: name, resources, readinessProbe: { tcpSocket: { port: 80 } } }],
       nodeSelector: pinnedTo && { [HOST]: pinnedTo },

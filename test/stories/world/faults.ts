@@ -34,16 +34,46 @@ export class Faults {
 
   of(pod: RunningPod): Fault | null {
     const isInBoot = pod.app?.given.crashesInBoot && seconds() < pod.machine.bootedAt + BOOT_SECONDS
-    return this.lastingOf(pod) ?? faultBy('life', isInBoot ? 'crash' : pod.own?.symptom)
+    const passing = isInBoot ? 'crash' : (pod.own?.symptom ?? this.#ofLock(pod))
+    return this.#ownOf(pod) ?? faultBy('life', passing) ?? this.#withoutServer(pod)
   }
 
   lastingOf(pod: RunningPod): Fault | null {
+    return this.#ownOf(pod) ?? this.#ofBrokenServer(pod)
+  }
+
+  /** True if the change breaks this pod only through its server. */
+  isCutOff(pod: RunningPod): boolean {
+    if (this.#ofChange(pod) === undefined) return this.#ofBrokenServer(pod)?.by === 'change'
+    return this.#bad?.symptom === 'cut off'
+  }
+
+  #ownOf(pod: RunningPod): Fault | null {
     return faultBy('life', this.#ofLife(pod)) ?? faultBy('change', this.#ofChange(pod))
   }
 
-  /** True if the change breaks this pod only through the node of its server. */
-  isCutOff(pod: RunningPod): boolean {
-    return this.#bad?.symptom === 'cut off' && this.#ofChange(pod) !== undefined
+  #withoutServer(pod: RunningPod): Fault | null {
+    const uses = pod.app?.given.uses
+    if (uses === undefined || this.#world.app(uses.app).ready > 0) return null
+    return this.#ofBrokenServer(pod) ?? faultBy('life', uses.symptom)
+  }
+
+  /** A client shares the lasting fault of its server, once each pod of that server has shown one. */
+  #ofBrokenServer({ app }: RunningPod): Fault | null {
+    const uses = app?.given.uses
+    if (uses === undefined) return null
+    const causes = this.#world.app(uses.app).pods.map((server) => {
+      const by = this.#ownOf(server)?.by
+      return by && server.failedAt[by] !== undefined ? by : undefined
+    })
+    if (causes.length === 0 || causes.includes(undefined)) return null
+    return faultBy(causes.includes('change') ? 'change' : 'life', uses.symptom)
+  }
+
+  #ofLock(pod: RunningPod): Symptom | undefined {
+    if (pod.app?.given.lock === undefined) return undefined
+    const holder = this.#world.kubelets.pods.find((one) => one === pod || (one.app === pod.app && one.isRunning))
+    return holder === pod ? undefined : pod.app.given.lock
   }
 
   #ofLife(pod: RunningPod): Symptom | undefined {

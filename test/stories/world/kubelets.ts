@@ -21,6 +21,7 @@ const CRASH_MS = 900
 const WATCH_MS = 100
 /** A client notices a change of its server at its next probe. */
 const PROBE_MS = 10_000
+const SEALED = 'vault-sealed'
 
 /** Runs the pods that have a node. */
 export class Kubelets {
@@ -92,7 +93,11 @@ export class RunningPod {
   }
 
   get isServing(): boolean {
-    return this.looksReady && this.machine.isUp
+    return this.looksReady && this.machine.isUp && !this.isSealed
+  }
+
+  get isSealed(): boolean {
+    return this.object.metadata.labels?.[SEALED] === 'true'
   }
 
   /** True until its program has ended, also while it shuts down. */
@@ -129,7 +134,8 @@ export class RunningPod {
   markNotReady(): void {
     if (this.app && this.machine.hasDied) this.app.hasShownOwnFault = true
     this.#setReady(false)
-    this.#report(notReadyPatch(this.#wire, timestamp()))
+    this.#report(notReadyPatch(this.#wire, timestamp()), 0)
+    this.#tellClients()
   }
 
   sync(): void {
@@ -155,7 +161,7 @@ export class RunningPod {
 
   #run(fault: Fault | null): void {
     const { container } = this
-    if (this.#startsAt !== null) container.start()
+    if (this.#startsAt !== null) this.#start()
     this.#startsAt = null
     const [symptom, startMs] = [fault?.symptom, (this.app?.given.start ?? 5) * 1000]
     const crashMs = symptom === 'crash' ? CRASH_MS : Infinity
@@ -167,6 +173,20 @@ export class RunningPod {
     if (fault && (terminated?.reason === 'Error' || symptom === 'unready')) this.#show(fault)
     if (!this.#world.kubelets.isQuiet) this.#reportRun(fault)
     this.#syncIn(Math.min(container.msUntilNext(livesMs, BACK_OFF_MS), warmsMs > 0 ? warmsMs : Infinity))
+  }
+
+  #start(): void {
+    this.container.start()
+    const sealedFor = this.app?.given.sealedFor
+    if (sealedFor === undefined) return
+    this.setSealed(this.#world.hasBegun)
+    if (this.isSealed) later(() => this.setSealed(false), sealedFor * 1000)
+  }
+
+  setSealed(isSealed: boolean): void {
+    if (this.#isGone) return
+    const labels = { ...this.object.metadata.labels, [SEALED]: String(isSealed) }
+    this.#world.store.put(PODS, { ...this.object, metadata: { ...this.object.metadata, labels } })
   }
 
   #reportRun(fault: Fault | null): void {
@@ -181,9 +201,13 @@ export class RunningPod {
   }
 
   #tellClients(): void {
-    if (this.#world.story.bad?.symptom !== 'cut off') return
-    for (const pod of this.#world.kubelets.pods)
-      if (this.app && pod.app?.given.needs === this.app.name) later(() => pod.sync(), PROBE_MS)
+    const { story, apps } = this.#world
+    if (this.app === undefined) return
+    for (const client of apps.values()) {
+      const { needs, uses } = client.given
+      const servers = [uses?.app, story.bad?.symptom === 'cut off' && needs]
+      if (servers.includes(this.app.name)) later(() => client.sync(), PROBE_MS)
+    }
   }
 
   #show({ by }: Fault): void {
@@ -200,9 +224,10 @@ export class RunningPod {
     return this.object as unknown as PodObject
   }
 
-  #report(patch: unknown): void {
+  #report(patch: unknown, aheadSeconds = this.machine.isChanged ? this.#world.story.clock : 0): void {
     if (patch === null) return
     const { status } = JSON.parse(inWholeSeconds(JSON.stringify(patch)))
+    if (aheadSeconds) Object.assign(status, byWrongClock(status, aheadSeconds, this.object.status))
     this.#world.store.put(PODS, { ...this.object, status: { ...this.object.status, ...status } })
   }
 
@@ -214,6 +239,12 @@ export class RunningPod {
 
 export function timestamp(): string {
   return inWholeSeconds(new Date().toISOString())
+}
+
+function byWrongClock(status: object, aheadSeconds: number, { startTime }: { startTime?: string }): object {
+  const shift = (time: string): string => inWholeSeconds(new Date(Date.parse(time) + aheadSeconds * 1000).toISOString())
+  const shifted = JSON.parse(JSON.stringify(status).replaceAll(/\d{4}-\d\d-\d\dT[\d:]{8}Z/g, shift))
+  return { ...shifted, ...(startTime && { startTime }) }
 }
 
 function inWholeSeconds(text: string): string {

@@ -5,7 +5,7 @@ import { randomUUID } from '../virtual/node-modules.js'
 import { timestamp } from './kubelets.js'
 import type { World } from './world.js'
 
-const MACHINE_SECONDS = 55
+export const MACHINE_SECONDS = 55
 const BOOT_MS = 5_000
 /** Kubernetes notices a silent kubelet after this time, and deletes its pods five minutes later. */
 const SILENT_MS = 45_000
@@ -40,7 +40,7 @@ export class Machine {
   /** As its provider reports it. */
   get facts() {
     const { name, power, offering } = this
-    const size = { offering, cpu: this.#world.story.room ?? 32, memoryMiB: offering === 'small' ? 8_192 : 16_384 }
+    const size = { offering, cpu: this.#world.room, memoryMiB: offering === 'small' ? 8_192 : 16_384 }
     const operation = ['stopping', 'starting'].includes(power) ? power : null
     const rest = { operation, rootDiskGiB: 64, rootDiskFixed: null, affinityGroups: [] }
     return { id: name, name, providerId: `simulated://lab/${name}`, power, ...size, ...rest }

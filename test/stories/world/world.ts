@@ -23,7 +23,9 @@ const OPERATOR_MS = 2_000
 export class World {
   readonly store = new Store(1)
   readonly registry = new Registry(this.store)
-  readonly api = apiOf(this.registry)
+  readonly api = apiOf(this.registry, () =>
+    [...this.apps.values()].some((app) => app.given.isWebhook && app.ready === 0),
+  )
   readonly machines = new Map<string, Machine>()
   readonly apps = new Map<string, RunningApp>()
   readonly moments = new Changes<Moment>()
@@ -79,6 +81,14 @@ export class World {
 
   machine(name: string | undefined): Machine {
     return this.machines.get(name ?? '') ?? missing(`node ${name}`)
+  }
+
+  get room(): number {
+    return this.story.room ?? 32
+  }
+
+  get hasBegun(): boolean {
+    return seconds() >= START_SECONDS
   }
 
   /** The nodes that noderoll has cordoned. */

@@ -1,0 +1,62 @@
+// An outage can be unavoidable, and still take too long.
+
+import type { Wrong } from '../story.js'
+import { seconds } from '../virtual/clock.js'
+import type { RunningApp } from '../world/app.js'
+import { CREATING_SECONDS } from '../world/kubelets.js'
+import { MACHINE_SECONDS } from '../world/machine.js'
+import type { World } from '../world/world.js'
+import { causeOfLongOutage } from './limits.js'
+
+const SLACK_SECONDS = 120
+
+interface Outage {
+  readonly since: number
+  /** True once its new pod has found no node. */
+  needsNode: boolean
+}
+
+/** Times each outage that noderoll begins, until the app serves again or a pod shows a fault of its own. */
+export class LongOutages {
+  readonly #open = new Map<RunningApp, Outage>()
+  readonly #found: Wrong[] = []
+  readonly #world: World
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  begin(app: RunningApp): void {
+    this.#open.set(app, { since: seconds(), needsNode: false })
+  }
+
+  look(app: RunningApp): void {
+    const outage = this.#open.get(app)
+    if (outage === undefined) return
+    outage.needsNode ||= app.pending.some(({ status }) =>
+      status.conditions?.some((one) => one.reason === 'Unschedulable'),
+    )
+    const hasFault = app.pods.some((pod) => !pod.machine.isUp || pod.isSealed || this.#world.faults.of(pod) !== null)
+    if (app.ready > 0 || app.replicas === 0 || hasFault) this.#end(app, outage)
+  }
+
+  /** Returns nothing after a bad change: `Harms` counts what that costs. */
+  close(): Wrong[] {
+    for (const app of this.#open.keys()) this.look(app)
+    for (const [app, outage] of this.#open) this.#end(app, outage)
+    return this.#world.faults.hasChangeShown ? [] : this.#found
+  }
+
+  #end(app: RunningApp, { since, needsNode }: Outage): void {
+    this.#open.delete(app)
+    const [{ stop = 1, start = 5 }, { machineSeconds = MACHINE_SECONDS }] = [app.given, this.#world.story]
+    const needed = stop + (needsNode ? machineSeconds : 0) + CREATING_SECONDS + start
+    const down = Math.round(seconds() - since)
+    if (down <= needed + SLACK_SECONDS) return
+    this.#found.push({
+      kind: 'needless_outages',
+      what: `${app.name} was down for ${down} s, and needs ${needed} s`,
+      cause: causeOfLongOutage(app, this.#world),
+    })
+  }
+}
