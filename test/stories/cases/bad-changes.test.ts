@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { play } from '../case.js'
+import type { App } from '../story.js'
 import { ALL, saying, UNHEALTHY } from './words.js'
 
 const bad = { symptom: 'crash', app: 'web' } as const
@@ -126,4 +127,26 @@ it('finds the changed node that starts no pod if a budget blocks the next drain,
   const said = saying(/could not drain w-2.*no pod has started on w-1 since its change/s)
   expect(end).toMatchObject({ type: UNHEALTHY, said, changed: ['w-1'], cordoned: ['w-1'] })
   expect(end?.said).not.toContain('Add a replica')
+})
+
+it('does not try a change on the node that one large database fills', async () => {
+  const apps: App[] = [
+    { name: 'db', kind: 'StatefulSet', pinnedTo: 'w-4', fillsNode: true },
+    { name: 'web', replicas: 24 },
+  ]
+
+  expect(await play({ nodes: 4, apps, bad: { symptom: 'stuck' } })).toMatchObject([
+    { changed: ['w-1'], fewest: { db: 1 } },
+  ])
+})
+
+it('takes no node for the canary because the pods avoid it', async () => {
+  const ends = await play({
+    nodes: 4,
+    apps: [{ name: 'web', replicas: 18, onlyOn: ['w-1', 'w-2', 'w-3'] }],
+    bad: { symptom: 280 },
+    spec: { stages: [{ nodes: 1, soak: '20m' }] },
+  })
+
+  expect(ends).toMatchObject([{ type: 'SoakFailed', changed: ['w-1'] }])
 })

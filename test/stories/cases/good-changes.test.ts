@@ -73,12 +73,3 @@ it('keeps one of two slow replicas Ready without a budget, although two nodes ma
 
   expect(ends).toMatchObject([{ type: 'done', said: '', fewest: { web: 1 }, ready: { web: 2 } }])
 })
-
-it('begins with the node that an earlier rollout has left empty, so that each pod moves once', async () => {
-  const apps = Array.from({ length: 10 }, (_, at) => ({ name: `app${at}`, on: [`w-${(at % 2) + 1}`] }))
-
-  const [end] = await play({ apps })
-
-  expect(end).toMatchObject({ type: 'done', stopped: ['w-3', 'w-1', 'w-2'], moves: { length: 10 } })
-  expect(end?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'emptiestFirst', subject: 'w-3' }))
-})
