@@ -1,7 +1,8 @@
 import { type Comebacks, type FreeRoom, freeWithout } from '../../core/drain/comeback.js'
 import { refusedByBudgets } from '../../core/drain/disruption-budgets.js'
 import { SCHEDULER_SECONDS } from '../../core/drain/pace.js'
-import { mayBeTied, mayStoreFor } from '../../core/drain/ties.js'
+import { hasItsTurn, type PodStanding } from '../../core/drain/standing.js'
+import { awaitedByStorage, mayBeTied } from '../../core/drain/ties.js'
 import type { Urgency } from '../../core/drain/urgency.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -77,24 +78,26 @@ export class LastPods {
     return pods.filter(({ uid }) => this.#refused?.uids.has(uid))
   }
 
-  /**
-   * Lets the pods go for which the `blocking` pods may be waiting: those that can move, the users of their volumes, and
-   * a replica that can have the room of its primary.
-   */
-  async endStall(blocking: readonly PodRecord[]): Promise<void> {
+  /** Lets the less urgent pods go, and a replica that can have the room of its `refused` primary. */
+  endUrgency(refused: readonly PodRecord[]): void {
     this.#isStalled = true
+    const withRoom = refused.filter((pod) => !this.isTied(pod)).map(workloadOf)
+    for (const pod of this.#pods.filter((one) => withRoom.includes(workloadOf(one)))) {
+      const comeback = this.#found.byUid.get(pod.uid)
+      if (comeback?.kind === 'onlyHere' && comeback.lacks === 'room') this.#freed.add(pod.uid)
+    }
+  }
+
+  /** Lets the tied pods go for which the storage of the node may be waiting. */
+  async freeForStorage(standings: readonly PodStanding[]): Promise<void> {
     const tied = this.#pods.filter((pod) => this.isTied(pod) && !pod.terminating)
-    const users = tied.filter((pod) => blocking.every((server) => mayStoreFor(server, pod)))
+    const users = awaitedByStorage(tied, standings)
     // If a budget never lets one of them go, the others would be down in vain.
     const refused = users.length === 0 ? [] : await this.refused(tied)
-    const isStorage = ({ uid }: PodRecord): boolean => !this.#freed.has(uid) && blocking.some((one) => one.uid === uid)
+    const isStorage = ({ uid }: PodRecord): boolean =>
+      !this.#freed.has(uid) && standings.some((one) => one.pod.uid === uid && hasItsTurn(one))
     const guarded = refused.filter((pod) => !isStorage(pod))
-    const mayTakeRoom = (pod: PodRecord): boolean => {
-      const comeback = this.#found.byUid.get(pod.uid)
-      const lacksRoom = comeback?.kind === 'onlyHere' && comeback.lacks === 'room'
-      return lacksRoom && blocking.some((other) => !this.isTied(other) && workloadOf(other) === workloadOf(pod))
-    }
-    for (const { uid } of [...(guarded.length > 0 ? guarded : users), ...tied.filter(mayTakeRoom)]) this.#freed.add(uid)
+    for (const { uid } of guarded.length > 0 ? guarded : users) this.#freed.add(uid)
   }
 
   #mustReadAgain(pods: readonly PodRecord[]): boolean {

@@ -2,13 +2,14 @@
 
 import type { PodRecord } from '../model/pods.js'
 import type { EvictionOrder } from '../model/spec.js'
-import { workloadOf } from '../workloads/workload.js'
+import { isServing, workloadOf } from '../workloads/workload.js'
 import type { EvictionTurn } from './balancer-turn.js'
 import { isDetached } from './detached.js'
 import type { PodsLeft } from './filters.js'
 import { groupOf, whoseTurn } from './order.js'
 import type { Standing } from './standing.js'
 import { URGENCIES, type Urgency } from './urgency.js'
+import { mayStopFirst } from './way-to-move.js'
 
 /** A question to a guard can start a pod, set a label or write a claim. So it names only the pods that are still free. */
 export type Guard = 'successors' | 'balancers' | 'budgets' | 'pace'
@@ -23,6 +24,8 @@ export interface EvictionFacts {
   goesLast(pod: PodRecord): boolean
   /** `none` for all pods, unless the room is scarce. */
   urgencyOf(pod: PodRecord): Urgency
+  /** What the API server has answered to the last request for this pod. */
+  answerTo(pod: PodRecord): Standing
 }
 
 export type NextEvictions =
@@ -57,6 +60,7 @@ const TABLE: readonly Row[] = [
   },
   { onlyLast: true, holds: allButSlowWorkloads },
   { onlyLast: true, holds: laterInOrder },
+  { holds: allButOpenStops },
 ]
 
 /** Returns the pods to evict, or the next guard to ask. Call it again with that answer. */
@@ -115,6 +119,13 @@ function laterInOrder({ group, order, answers }: Situation): Hold {
     order,
   )
   return (pod) => (first.some((one) => one.pod === pod) ? undefined : { kind: 'queued' })
+}
+
+/** A stop is a patch, and any other pod may serve a webhook for it. While it fails, tied pods would be down in vain. */
+function allButOpenStops({ due, isLast, answerTo }: Situation): Hold {
+  const isOpen = ({ kind }: Standing): boolean => kind === 'due' || (isLast && kind === 'later')
+  const hasOpenStop = due.filter(mayStopFirst).map(answerTo).some(isOpen)
+  return (pod) => (hasOpenStop && isServing(pod) && !mayStopFirst(pod) ? { kind: 'yields', toStop: true } : undefined)
 }
 
 function allIf(mustWait: boolean): Hold {

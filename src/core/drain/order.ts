@@ -75,14 +75,6 @@ export function isOrderStalled(left: readonly PodStanding[]): boolean {
 /** The order after a stall. Unlike `together`, it still keeps the tied pods. */
 export const ONE_GROUP: EvictionOrder = { by: 'selectors', groups: ['rest'] }
 
-/**
- * Returns how long a stalled drain keeps its order. An operator may protect its pod until a critical pod has left the
- * node. Only the default order ends, because the author of a spec may depend on any other order.
- */
-export function orderPatienceSeconds({ by }: EvictionOrder, limitSeconds: number): number {
-  return by === 'criticalLast' ? stallSeconds(limitSeconds) : Number.POSITIVE_INFINITY
-}
-
 export function stallSeconds(limitSeconds: number): number {
   return Math.min(60, limitSeconds / 3)
 }

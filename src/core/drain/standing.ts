@@ -15,8 +15,8 @@ export type Standing =
   | { readonly kind: 'paced'; readonly why: string }
   /** The pod would not come back as it was, or is the last working one. */
   | { readonly kind: 'kept'; readonly why: string; readonly remedies: readonly Remedy[] }
-  /** More urgent pods get the free room first. */
-  | { readonly kind: 'yields' }
+  /** More urgent pods get the free room first, or a writer gets its stop first. */
+  | { readonly kind: 'yields'; readonly toStop?: true }
   /** More than one disruption budget selects the pod, so the API server refuses every eviction. */
   | { readonly kind: 'overruled'; readonly why: string }
   /** The eviction failed for now, for example because the API server is busy. noderoll retries it. */
@@ -88,7 +88,7 @@ function sayStanding(standing: Standing): string {
     case 'held':
       return `is protected by ${standing.why}`
     case 'yields':
-      return 'is kept running until more urgent pods have got the free room'
+      return `is kept running until ${standing.toStop ? 'the writers of volumes begin to stop' : 'more urgent pods have got the free room'}`
     case 'kept':
     case 'paced':
       return `is kept running, because ${standing.why}`

@@ -7,7 +7,9 @@ import { isFinished, workloadOf } from '../workloads/workload.js'
 import { isDetached } from './detached.js'
 import { operatorKind } from './operator-budgets.js'
 import { isCritical } from './order.js'
+import { hasItsTurn, type PodStanding } from './standing.js'
 import type { VolumeRecord } from './volumes.js'
+import { mayStopFirst } from './way-to-move.js'
 
 /** Adds their PersistentVolumes to the pods that have claims. */
 export function withVolumes(pods: readonly PodRecord[], volumes: readonly VolumeRecord[]): PodRecord[] {
@@ -58,6 +60,14 @@ export function asReturned(node: NodeRecord): NodeRecord {
 export function asWorking(node: NodeRecord): NodeRecord {
   const taints = node.taints.filter((taint) => !taint.startsWith('node.kubernetes.io/'))
   return { ...node, taints, ready: 'ready', unschedulable: node.unschedulable && node.marks.bootId === null }
+}
+
+/** Returns the tied pods that must go before the storage of their node. None goes while another pod must still leave. */
+export function awaitedByStorage(tied: readonly PodRecord[], left: readonly PodStanding[]): PodRecord[] {
+  const others = left.filter(({ standing }) => standing.kind !== 'last' && standing.kind !== 'queued')
+  const users = tied.filter((pod) => others.every((one) => hasItsTurn(one) && mayStoreFor(one.pod, pod)))
+  // One of them may serve the webhook for the stop of a writer.
+  return users.length === 0 ? [] : tied.filter((pod) => users.includes(pod) || mayStopFirst(pod))
 }
 
 /**

@@ -13,12 +13,16 @@ interface Drain {
   /** The pods that each guard holds back. */
   readonly holds?: Partial<Record<Guard, string>>
   readonly isKept?: boolean
+  /** Makes `a` a writer, with this answer to its stop. */
+  readonly stop?: Standing['kind']
 }
 
 const ALL = 'a b-1 b-2 dns'
 
-function decide(names: string, { tied = '', urgent = {}, order = { by: 'criticalLast' }, holds = {}, isKept }: Drain) {
-  const evict = names.split(' ').map((name) => ({ pod: podOf(name, 'w-1', 1, { priority: name === 'dns' ? 2e9 : 0 }) }))
+function decide(names: string, drain: Drain) {
+  const { tied = '', urgent = {}, order = { by: 'criticalLast' }, holds = {}, isKept, stop } = drain
+  const fields: Record<string, Partial<PodRecord>> = { dns: { priority: 2e9 }, a: stop ? { writesTo: 'claim a' } : {} }
+  const evict = names.split(' ').map((name) => ({ pod: podOf(name, 'w-1', 1, fields[name]) }))
   const standing: Standing = isKept
     ? { kind: 'kept', why: '', remedies: [{ kind: 'repair', text: '' }] }
     : { kind: 'paced', why: '' }
@@ -31,6 +35,7 @@ function decide(names: string, { tied = '', urgent = {}, order = { by: 'critical
       ...{ left: { evict, wait: [] }, order, answers },
       goesLast: ({ name }) => tied.split(' ').includes(name),
       urgencyOf: ({ name }) => urgent[name] ?? 'none',
+      answerTo: () => ({ kind: stop }) as Standing,
     })
     if (next.kind === 'evict') return { now: say(next.now), asked, waiting: next.waiting, later }
     if (next.guard in asked) throw new Error(`it asks for ${next.guard} again`)
@@ -57,6 +62,12 @@ it.each<[string, Drain, string]>([
   ['all are tied, and a budget would refuse some', { tied: ALL, holds: { budgets: 'b-1 dns' } }, 'b-1 dns'],
   ['all are tied, and a workload sets its pace', { tied: ALL, holds: { pace: 'b-1' } }, 'b-2'],
   ['all are tied, and one would not come back', { tied: ALL, holds: { pace: 'b-1' }, isKept: true }, ''],
+  ['a writer needs its stop', { stop: 'due' }, 'a'],
+  ['a writer needs its stop, and the spec wants no order', { stop: 'due', order: { by: 'together' } }, 'a'],
+  ['a writer has got its stop', { tied: ALL, stop: 'asked' }, 'a b-1 b-2'],
+  ['a budget keeps a writer', { stop: 'held' }, 'a b-1 b-2'],
+  ['a stop fails beside pods that can move', { stop: 'later' }, 'a b-1 b-2'],
+  ['a stop fails beside tied pods', { tied: ALL, stop: 'later' }, 'a'],
 ])('the next evictions if %s', (_, drain, expected) => {
   expect(decide(ALL, drain).now).toBe(expected)
 })

@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest'
+import { play } from '../case.js'
+import type { App, Story } from '../story.js'
+
+const spec = { drain: { startFirst: 'auto' } }
+const DB: App = { name: 'db', kind: 'StatefulSet', volume: 'ReadWriteOnce', pinnedTo: 'w-2', stop: 5 }
+const WIKI: App = { name: 'wiki', volume: 'ReadWriteOnce', pinnedTo: 'w-1', stop: 5 }
+const POLICY: App = { name: 'policy', isWebhook: true, pinnedTo: 'w-1' }
+
+it.each<[string, Partial<App>]>([
+  ['have a budget', { replicas: 6, budget: true }],
+  ['have no budget', { replicas: 6, start: 90 }],
+  ['are critical', { replicas: 6, isCritical: true }],
+  ['are critical, and start first', { on: ['w-2'], isCritical: true }],
+])('keeps a tied database on Longhorn until its clients have left, if they %s', async (_, more) => {
+  const web: App = { name: 'web', start: 45, uses: { app: 'db', symptom: 'unready' }, ...more }
+
+  const [end] = await play({ hasLonghorn: true, apps: [DB, web], spec })
+
+  expect(end).toMatchObject({ type: 'done', wrongs: [] })
+  expect(end?.moves.findLast(({ from }) => from === 'w-2')?.app).toBe('db')
+})
+
+it('takes no tied pod down while a last working pod blocks the drain', async () => {
+  const ends = await play({
+    hasLonghorn: true,
+    hasNoControl: true,
+    apps: [
+      { name: 'pair', kind: 'StatefulSet', on: ['w-3', 'w-2'] },
+      { ...WIKI, pinnedTo: 'w-3' },
+    ],
+    life: [{ what: 'broken place', symptom: 'crash', at: 20 }],
+    spec,
+  })
+
+  expect(ends).toMatchObject([{ type: 'DrainBlocked', fewest: { wiki: 1 } }])
+})
+
+it.each<[string, Story]>([
+  ['is pinned', { apps: [POLICY, WIKI] }],
+  ['has three pods', { apps: [{ ...POLICY, replicas: 3 }, WIKI] }],
+  ['is on the only node', { nodes: 1, apps: [POLICY, WIKI], spec }],
+  ['goes without an order', { apps: [POLICY, WIKI], spec: { drain: { order: 'together' } } }],
+  ['is critical, beside Longhorn', { apps: [{ ...POLICY, isCritical: true }, WIKI], hasLonghorn: true }],
+  [
+    'has no room elsewhere',
+    {
+      room: 2,
+      apps: [{ name: 'policy', isWebhook: true, on: ['w-1'] }, WIKI, { name: 'web', on: ['w-2', 'w-2', 'w-3', 'w-3'] }],
+      spec,
+    },
+  ],
+])('stops a writer before it evicts a webhook that %s', async (_, story) => {
+  expect(await play(story)).toMatchObject([{ type: 'done', wrongs: [] }])
+})
