@@ -83,7 +83,7 @@ export function isAllowedOn(pod: PodRecord, node: NodeRecord): boolean {
   )
 }
 
-function allowsNode({ nodeTerms }: Pick<PodRecord, 'nodeTerms'>, node: NodeRecord): boolean {
+export function allowsNode({ nodeTerms }: Pick<PodRecord, 'nodeTerms'>, node: NodeRecord): boolean {
   return nodeTerms.length === 0 || nodeTerms.some((term) => selectsLabels(term, labelsFor(term, node)))
 }
 

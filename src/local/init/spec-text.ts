@@ -114,7 +114,7 @@ function paceLines({ machines }: SurveyedPool): string[] {
     ...comments(
       tooSmall.map(
         (spread) =>
-          `Before a replacement, raise the capacity of ${spread.group} to ${spread.wanted + emptyZones(spread).length}, so that each zone has an instance.`,
+          `A replacement can move an instance to another zone. To keep each zone, raise the capacity of ${spread.group} to ${spread.wanted + emptyZones(spread).length}.`,
       ),
     ),
     ...explained({ maxSurge: 0 }, 'delete first, because a spare could leave a zone without a node'),

@@ -11,6 +11,7 @@ import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { allowStartFirst } from '../../support/rollout/start-first-role.js'
 import { serving } from '../../support/rollout/workloads.js'
+import { variants } from '../../support/run/variants.js'
 
 const ZONE = 'topology.kubernetes.io/zone'
 const ZONES = ['1', '2', '3']
@@ -28,8 +29,26 @@ describeRollout('the replacement of a scale set with several zones', { keepsWork
     await bed.startWorker()
   }
 
-  it('VMSS-15 refuses before any change, and keeps each zone with the printed remedy', async () => {
+  it.each([
+    { capacity: 1, worker: {} },
+    ...variants({ capacity: 2, worker: {} }, { capacity: 2, worker: { maxSurge: 0, maxUnavailable: 1 } }),
+  ])(
+    'VMSS-15 only warns of fewer instances than zones, and uses as many zones afterwards: %j',
+    async ({ capacity, worker }) => {
+      await start(capacity)
+      await runWorkload(bed.kube.api, 'Deployment', 'app', { on: {} })
+      useNewImage(azure)
+
+      const end = await azure.roll({ pools: { worker } })
+
+      expect([outcomeOf(end), spread().filter(Boolean).length], sayEnd(end)).toEqual(['done', capacity])
+      expect(sayEnd(end)).toContain('could leave a zone without a node')
+    },
+  )
+
+  it('VMSS-15 refuses before any change if a pod needs its zone, and keeps each zone with the printed remedy', async () => {
     await start(1, ['1', '2'])
+    await runWorkload(bed.kube.api, 'Deployment', 'app', { on: { [ZONE]: 'southcentralus-1' } })
 
     const refused = await azure.roll({ pools: { worker: { offering: D4 } } })
 

@@ -1,4 +1,5 @@
 import { hasTraces } from '../../cluster/reach.js'
+import { mayBeTied } from '../../drain/ties.js'
 import { type Finding, refusal, warning } from '../../findings/finding.js'
 import {
   emptyZones,
@@ -10,12 +11,19 @@ import {
 } from '../../groups/zone-spread.js'
 import { START_POSITION } from '../../model/batch.js'
 import type { Change } from '../../model/change.js'
+import type { NodeRecord } from '../../model/node.js'
+import { type PodRecord, podName } from '../../model/pods.js'
 import { isRolled, type RolloutSpec } from '../../model/spec.js'
 import type { Fleet } from '../../pools/budget.js'
 import { sayNames } from '../../text/lists.js'
+import { allowsNode } from '../../workloads/room.js'
 import { replacePoolNow } from './replace-pool.js'
 
-type Facts = Fleet & { readonly changes: readonly Change[] }
+interface Facts extends Fleet {
+  readonly changes: readonly Change[]
+  /** The pods on `nodesOfSmallGroups`. */
+  readonly pods?: readonly PodRecord[]
+}
 type Spec = Pick<RolloutSpec, 'only' | 'job' | 'workerLimit'>
 type Pool = Fleet['pools'][number]
 
@@ -38,8 +46,38 @@ function verdictOn(spread: Spread, pool: Pool, facts: Facts, spec: Spec): Findin
     ...(lacksMachines ? [`raise the capacity of ${spread.group} to ${spread.wanted + emptyZones(spread).length}`] : []),
     ...(unavailable === 0 ? toDeleteFirst(pool, spec) : []),
   ]
-  const finding = isRepair(spread, facts, spec) ? warning : refusal
-  return [finding('emptyZone', spread.group, `${what}. ${why}`, `To keep each zone, ${fixes.join(', and ')}`)]
+  const tied = isSmall(spread) ? podNeedingZone(spread, facts) : undefined
+  const onlyChangesZones = isSmall(spread) && tied === undefined
+  const finding = onlyChangesZones || isRepair(spread, facts, spec) ? warning : refusal
+  const reason = [what, why, ...(tied ? [`Pod ${podName(tied)} cannot run there`] : [])].join('. ')
+  return [finding('emptyZone', spread.group, reason, `To keep each zone, ${fixes.join(', and ')}`)]
+}
+
+/** Such a group always has an empty zone. It uses as many zones afterwards, but maybe others. */
+function isSmall({ wanted, zones }: Spread): boolean {
+  return wanted < zones.filter(({ name }) => name !== '').length
+}
+
+export function nodesOfSmallGroups(fleet: Fleet): NodeRecord[] {
+  return spreadsOf(fleet).flatMap((spread) => (isSmall(spread) ? nodesOf(spread, fleet) : []))
+}
+
+function nodesOf({ group }: Spread, { members }: Fleet): NodeRecord[] {
+  return members.flatMap(({ machine, node }) => (machine.group?.id === group && node) || [])
+}
+
+function podNeedingZone(spread: Spread, facts: Facts): PodRecord | undefined {
+  const needsZoneOf = (node: NodeRecord, pod: PodRecord): boolean =>
+    allowsNode(pod, node) && emptyZones(spread).some((zone) => !allowsNode(pod, movedTo(zone, node)))
+  const nodes = nodesOf(spread, facts)
+  return facts.pods?.find(
+    (pod) => mayBeTied(pod) && nodes.some((node) => node.name === pod.nodeName && needsZoneOf(node, pod)),
+  )
+}
+
+function movedTo({ name }: Zone, node: NodeRecord): NodeRecord {
+  const labels = Object.entries(node.labels).map(([key, value]) => [key, key.endsWith('/zone') ? name : value])
+  return { ...node, labels: Object.fromEntries(labels) }
 }
 
 function toDeleteFirst({ name, limits }: Pool, { workerLimit }: Spec): string[] {
