@@ -10,6 +10,7 @@ import { exposedWorkloads, wouldMove } from '../../core/forecast/down-workloads.
 import { movedPods, planImpact } from '../../core/forecast/impact.js'
 import type { PlannedDrain } from '../../core/forecast/impact-facts.js'
 import { BALANCERS_UNCHECKED, mayCutOffBalancers, settleAdvice } from '../../core/forecast/load-balancers.js'
+import { mayGetNode } from '../../core/forecast/pending-pods.js'
 import { type DrainTrial, tryDrains } from '../../core/forecast/trial.js'
 import { takesDown } from '../../core/model/batch.js'
 import type { Member } from '../../core/model/member.js'
@@ -47,7 +48,7 @@ export interface Impact {
   readonly disturbed: readonly PodRecord[]
   /** The UIDs of the pods that `drain.startFirst: auto` will move. */
   readonly moved: ReadonlySet<string>
-  /** The pods that are not Ready, except those on a node that the rollout first returns to service. */
+  /** The pods that are not Ready, except those whose node the rollout first returns to service, or may provide. */
   readonly unready: readonly PodRecord[]
   readonly pods: PodLookup
   readonly trial: DrainTrial
@@ -107,6 +108,10 @@ export async function readImpact(
   const placed = pods.filter(({ nodeName }) => nodeName !== null)
   const worked = new Set(works.map(({ member }) => member.node?.name))
   const afterwards = nodes.map((node) => (worked.has(node.name) ? asWorking(node) : asReturned(node)))
+  const workedNodes = nodes.filter(({ name }) => worked.has(name))
+  const mayJoin = works.some(({ member }) => member.node === null && member.type === 'worker')
+  const mayHeal = (pod: PodRecord): boolean =>
+    pod.nodeName === null ? mayJoin || mayGetNode(pod, workedNodes, drains) : returning.has(pod.nodeName)
   const room = { nodes: afterwards, pods: placed, policy: policies.workloads }
   const findShortages = spec.job?.undo ? undoShortageWarnings : shortageFindings
   const shortages = await withPauses(step.attempt, findShortages(room, resizes))
@@ -123,9 +128,7 @@ export async function readImpact(
     ],
     unchecked: [...(services === null ? [BALANCERS_UNCHECKED] : []), ...unchecked],
     disturbed,
-    unready: pods.filter(
-      (pod) => !pod.ready && !pod.terminating && !isFinished(pod) && !returning.has(pod.nodeName ?? ''),
-    ),
+    unready: pods.filter((pod) => !pod.ready && !pod.terminating && !isFinished(pod) && !mayHeal(pod)),
     pods: lookup,
     trial,
     moved: movedPods({ ...read, obstacles }, trial),

@@ -31,7 +31,7 @@ export interface PodsToDrain {
   readonly guessed?: ReadonlySet<string>
   /** Default: only those in `pods`. */
   readonly all?: PodLookup
-  /** The pods of the cluster that are not Ready. */
+  /** The pods of the cluster that are not Ready, and that the rollout gives no node. */
   readonly unready?: readonly PodRecord[]
 }
 
@@ -98,9 +98,9 @@ function blocking(budget: BudgetRecord, what: string, { code, why, remedies }: B
   return withRemedies(warning(code, name, `noderoll ${what}: disruption budget ${name} ${why}`), remedies)
 }
 
-/** False for a pod that may only be starting, or may get a node that the rollout adds or repairs. */
-function staysUnready({ nodeName, whyNotReady, ageSeconds }: PodRecord, { timeoutSeconds }: DrainPolicy): boolean {
-  return nodeName !== null && (/BackOff/.test(whyNotReady ?? '') || (ageSeconds ?? 0) > timeoutSeconds)
+/** False for a pod that may only be starting. */
+function staysUnready({ whyNotReady, ageSeconds }: PodRecord, { timeoutSeconds }: DrainPolicy): boolean {
+  return /BackOff/.test(whyNotReady ?? '') || (ageSeconds ?? 0) > timeoutSeconds
 }
 
 function byNode(users: readonly NodePods[]): Map<string, PodRecord[]> {

@@ -1,14 +1,19 @@
 // Pods that are Pending before a rollout. They are first in the scheduler's queue when a node returns.
 
 import { pack } from '../capacity/packing.js'
+import { asWorking } from '../drain/ties.js'
 import { type Finding, impact } from '../findings/finding.js'
+import { isMarked } from '../model/marks.js'
+import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import { MOST_NAMES, sayNames } from '../text/lists.js'
 import type { Pausable } from '../time/pausable.js'
+import { lacksRoom } from '../workloads/new-pods.js'
 import { isUnschedulable } from '../workloads/pod-health.js'
 import { type ListedPods, roomNow, takesRoom } from '../workloads/pod-lookup.js'
-import { mayFit, type Room, roomOn } from '../workloads/room.js'
+import { isAllowedOn, mayFit, type Room, roomOn } from '../workloads/room.js'
 import { byWorkload, workloadOf } from '../workloads/workload.js'
+import type { ImpactFacts } from './impact-facts.js'
 
 /** The cluster after the drains that a plan has tried so far. */
 export interface TriedCluster {
@@ -24,6 +29,16 @@ export function* waitingForRoom(pods: readonly PodRecord[], rooms: readonly Room
     yield
   }
   return queue
+}
+
+/** True if the rollout adds, repairs or resizes a node that could take this Pending pod. */
+export function mayGetNode(pod: PodRecord, worked: readonly NodeRecord[], drains: ImpactFacts['drains']): boolean {
+  return worked.some((node) => {
+    const drain = drains.get(node.name)
+    const isRepaired = node.ready !== 'ready' || isMarked(node.marks)
+    const mayGrow = lacksRoom(pod) && (drain?.newSizes.size ?? 0) > 0
+    return (drain?.hasSpare || isRepaired || mayGrow) && isAllowedOn(pod, asWorking(node))
+  })
 }
 
 /** Moves pods of the queue to a node that is back. Returns those of its `tied` pods that can lose their room to them. */
@@ -44,8 +59,10 @@ export function admitPending(
     [drained],
   )
   const rivals = [...queue].filter((pod) => placed.has(pod))
-  // A twin would do the same work.
-  const displaced = tied.filter((pod) => !placed.has(pod) && rivals.some((one) => workloadOf(one) !== workloadOf(pod)))
+  // A twin would do the same work, except in a StatefulSet.
+  const isTwin = (pod: PodRecord, rival: PodRecord): boolean =>
+    workloadOf(rival) === workloadOf(pod) && pod.controller?.kind !== 'StatefulSet'
+  const displaced = tied.filter((pod) => !placed.has(pod) && !rivals.every((one) => isTwin(pod, one)))
 
   for (const pod of pack([...queue], [room]).keys()) {
     queue.delete(pod)
