@@ -7,7 +7,7 @@ import { pastsWithUndo } from '../../core/workloads/awaiting-undo.js'
 import { provenPods } from '../../core/workloads/baseline.js'
 import { areSound } from '../../core/workloads/blame.js'
 import { countOf } from '../../core/workloads/count.js'
-import { gapsWith, type Judged, judge } from '../../core/workloads/judgement.js'
+import { has, type Judged, judge } from '../../core/workloads/judgement.js'
 import { hasRoomForMore, type Memory } from '../../core/workloads/past.js'
 import { type CheckedSpec, isSkipped, mayDiffer, needsJudgement, type Scrutiny } from '../../core/workloads/scope.js'
 import type { Surroundings } from '../../core/workloads/surroundings.js'
@@ -116,7 +116,7 @@ export function surveyOf(sources: Sources): Survey {
     const waitedSeconds = sources.clockOf?.(id) ?? around.waitedSeconds
     const subject = { id, workload, pods: own, past: pastOf(id, workload.createdAtMs) }
     const count = countOf(subject, { ...around, waitedSeconds, hasSoundNeighbors })
-    const budgets = gapsWith(count, 'foreign', 'deadNode').length > 1 ? await reader.budgetsFor(own) : []
+    const budgets = has(count, 'foreign', 'deadNode') ? await reader.budgetsFor(own) : []
     return [judge(count, { ...guards, budgets })]
   }
 

@@ -41,6 +41,15 @@ export function gapsInLimit(count: Count, unproven: readonly PodRecord[] = []): 
   ]
 }
 
+/** Returns the losses on unchanged nodes, if the limit allows one more eviction beside them. They hold up no node. */
+export function bearableGaps(count: Count, limit: Limit): Gap[] {
+  const gaps = gapsInLimit(count)
+  const lost = gaps.filter(
+    ({ pod, cause }) => cause === 'foreign' && pod && isOnUnchanged(pod, count.around) && hasLasted(pod, count.around),
+  )
+  return lost.length < allowedLoss(count, gaps, limit) ? lost : []
+}
+
 /** Returns how many pods the workload has once these gaps have healed. */
 function sizeAfter({ ready, wanted, gaps }: Count, healing: readonly Gap[]): number {
   return Math.min(wanted, ready + healing.filter((gap) => gaps.includes(gap)).length)
@@ -66,11 +75,13 @@ export function maySpare(count: Count, demand: Demand, guards: Guards): boolean 
   const limit = limitOf(count.pods, guards)
   const gaps = gapsInLimit(count)
   const leaving = leavingAhead(count, demand, limit)
-  const disturbed = gaps.filter((gap) => !isLeftToDrain(gap, count, demand, limit)).length + leaving
+  const open = gaps.filter((gap) => !isLeftToDrain(gap, count, demand, limit))
+  const bearable = bearableGaps(count, limit)
+  const isAtRest = leaving === 0 && open.every((gap) => bearable.includes(gap))
   // Another drain waits for this workload's starting pods, and their eviction would make it begin again.
   const taken = leaving > 0 ? count.pods.filter(({ terminating }) => !terminating) : count.available
   const own = taken.filter(isOnNode).length
-  return own === 0 || disturbed === 0 || disturbed + own <= allowedLoss(count, gaps, limit)
+  return own === 0 || isAtRest || open.length + leaving + own <= allowedLoss(count, gaps, limit)
 }
 
 /** The drain can wait for a starting pod while it moves the others. The wait for a budget would use up its time limit. */

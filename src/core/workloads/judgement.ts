@@ -21,6 +21,8 @@ export type Verdict = 'whole' | 'recovering' | 'harmed' | 'tolerated'
 export interface Judged extends Count {
   readonly verdict: Verdict
   readonly why: string
+  /** Has the budgets only if the workload has lost a pod for which the change does not answer. */
+  readonly guards: Guards
 }
 
 interface Row {
@@ -62,7 +64,7 @@ export function judge(count: Count, limits: Guards): Judged {
   const row = TABLE.find(({ fits }) => fits(count, limits))
   const named = has(count, 'blamed') ? gapsWith(count, 'blamed') : count.gaps
   const why = [sayLack(count, named), row?.remark?.(count)].filter(Boolean).join('. ')
-  return { ...count, verdict: row?.verdict ?? 'whole', why }
+  return { ...count, verdict: row?.verdict ?? 'whole', why, guards: limits }
 }
 
 export function gapsWith({ gaps }: Count, ...causes: readonly Cause[]): Gap[] {

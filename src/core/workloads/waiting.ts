@@ -6,11 +6,12 @@ import { type PodRecord, podName, RESTARTED_AT } from '../model/pods.js'
 import type { Harm } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { sayTimeSpan } from '../time/time-span.js'
-import { gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
+import { bearableGaps, gapsInLimit, hasRecovered, undecidedPods } from './allowance.js'
 import type { Gap } from './causes.js'
 import type { ChangedNode } from './changed-nodes.js'
 import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
+import { limitOf } from './limit.js'
 import { isPlaceholder, mayCrashAgain, type Timing, watchSecondsAfter } from './pod-health.js'
 import { type Healings, healingsAfter } from './relapse.js'
 import { skipRemedies } from './skip-remedies.js'
@@ -175,7 +176,7 @@ function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] 
       return awaited.filter((one) => {
         // Without a baseline, the rollout repairs the very nodes for which these pods wait.
         const gaps = gapsInLimit(one).filter(({ cause }) => one.past.hasBaseline || cause !== 'needsNode')
-        return gaps.length + undecidedPods(one).length > 0
+        return gaps.length > bearableGaps(one, limitOf(one.pods, one.guards)).length || undecidedPods(one).length > 0
       })
     case 'beforeDeletion':
       return needingMachine(awaited, occasion.tied, occasion.hasSpare)

@@ -83,3 +83,18 @@ it.each([
 
   expect(ends).toMatchObject([end])
 })
+
+it.each([
+  ['holds up no node if the limit allows a second loss', undefined, 6, false],
+  ['gets its time to heal if it uses up the limit', { maxUnavailable: 1 }, 6, true],
+])('a crashing pod of eight on an unchanged node %s', async (_, workloads, web, waits) => {
+  const [end] = await play({
+    nodes: 4,
+    apps: [{ name: 'web', replicas: 8 }],
+    life: [{ what: 'pod fails', on: 'w-4', symptom: 'crash', after: 'w-1 stops', at: 30 }],
+    spec: { workloads },
+  })
+
+  expect(end).toMatchObject({ type: 'done', fewest: { web }, ready: { web: 8 } })
+  expect(Number(end?.seconds) > 600).toBe(waits)
+})
