@@ -9,7 +9,7 @@ import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 const PATIENCE_MS = 45_000
 const CHECK_AGAIN_MS = 1_000
 
-const HEALS = 'Kubernetes replaces it by itself, and lists it as Failed until the next drain of its node'
+const HEALS = 'Kubernetes replaces it by itself. Remove it only once it is listed as Failed'
 
 /** Evicts the pods that an unfinished drain has stopped, once they have ended. Returns a warning for each that stays. */
 export async function removeStoppedPods(step: Step, nodes: readonly string[]): Promise<string[]> {
@@ -25,7 +25,8 @@ export async function removeStoppedPods(step: Step, nodes: readonly string[]): P
       return []
     }),
   )
-  return found.flat().map((pod) => `pod ${podName(pod)} is still stopping. ${HEALS}`)
+  const deletion = ({ name, namespace }: PodRecord): string => `kubectl delete pod ${name} -n ${namespace}`
+  return found.flat().map((pod) => `pod ${podName(pod)} is still stopping. ${HEALS}: ${deletion(pod)}`)
 
   async function removeFrom(node: string): Promise<PodRecord[]> {
     for (;;) {
