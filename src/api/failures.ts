@@ -72,6 +72,8 @@ export interface Failed {
   readonly cause?: string
   /** Set if a drain was blocked because pods fail on changed nodes. */
   readonly harm?: string
+  /** Those of `remedies` that still apply with `harm`. */
+  readonly despiteHarm?: readonly Remedy[]
   /** The workloads of those pods. Older workers do not name them. */
   readonly failing?: readonly string[]
   /** The sentence of the message that names the workloads which a drain has left down. */
@@ -83,7 +85,7 @@ export function failedOf(error: unknown, step: string): Failed {
   const root = rootOf(error)
   const type = 'OutcomeUnknown'
   if (root instanceof ApplicationFailure) {
-    const { refused, remedies, cause, harm, failing, outage }: Partial<Failed> = Object.assign(
+    const { refused, remedies, cause, harm, despiteHarm, failing, outage }: Partial<Failed> = Object.assign(
       {},
       ...(root.details ?? []),
     )
@@ -95,6 +97,7 @@ export function failedOf(error: unknown, step: string): Failed {
       ...(remedies && { remedies }),
       ...(cause && { cause }),
       ...(harm && { harm }),
+      ...(despiteHarm?.length && { despiteHarm }),
       ...(failing && { failing }),
       ...(outage && { outage }),
     }

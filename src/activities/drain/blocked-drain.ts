@@ -1,9 +1,10 @@
 import { failure } from '../../api/failures.js'
-import { drainAdvice, type StoppedDrain } from '../../core/drain/drain-advice.js'
-import { sayRemedies } from '../../core/findings/remedy.js'
+import { drainAdvice, type StoppedDrain, toEndFirst } from '../../core/drain/drain-advice.js'
+import { safestFirst, sayRemedies } from '../../core/findings/remedy.js'
 import { podName } from '../../core/model/pods.js'
 import type { Step } from '../run/define-step.js'
 import { budgetsWaitFor } from '../workloads/budget-waits-for.js'
+import type { Successors } from './successors.js'
 
 /** What a drain knew at its time limit. */
 interface BlockedDrain extends StoppedDrain {
@@ -12,6 +13,9 @@ interface BlockedDrain extends StoppedDrain {
   readonly forced: readonly string[]
   /** By UID, why `drain.startFirst` could not move a pod. */
   readonly obstacles: ReadonlyMap<string, string>
+  readonly stuck: Successors['stuck']
+  /** False with `workloads.recovery: ignore`, which also ignores `workloads.skip`. */
+  readonly isChecked: boolean
 }
 
 /** Returns the failure of a drain that did not end in time, with its remedies. */
@@ -25,7 +29,11 @@ export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<E
   const message = `the drain did not end within ${limit}: ${[why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')}`
   // Only a rollout prints the remedies of its steps.
   if (unavoidable) return failure('DrainBlocked', [message, sayRemedies(remedies)].filter(Boolean).join('. '))
-  return failure('DrainBlocked', message, { remedies })
+  const despiteHarm = standings.flatMap(({ pod, standing }) => {
+    const deployment = standing.kind === 'waits' && drain.stuck.get(pod.uid)
+    return deployment ? toEndFirst(pod, deployment, drain.isChecked && drain.policy.startFirst === 'auto') : []
+  })
+  return failure('DrainBlocked', message, { remedies: safestFirst([...remedies, ...despiteHarm]), despiteHarm })
 }
 
 /** A move would have passed the budget, so its obstacle is a cause of the failure. */

@@ -1,5 +1,5 @@
 import { isDetached } from '../../core/drain/detached.js'
-import { selectsPod } from '../../core/drain/filters.js'
+import { isInSkip } from '../../core/drain/filters.js'
 import { isPausing, placeSeconds } from '../../core/drain/giving-way.js'
 import type { Pace, Turn } from '../../core/drain/pace.js'
 import type { Standing } from '../../core/drain/standing.js'
@@ -75,7 +75,7 @@ export function pacer(
 
   async function hold(pace: Pace, pods: readonly PodRecord[]): Promise<ReadonlyMap<string, Standing>> {
     const isPaced = (pod: PodRecord): boolean =>
-      !isDetached(pod) && owner.mayWait?.(pod) !== false && !pace.policy.skip.some((one) => selectsPod(one, pod))
+      !isDetached(pod) && owner.mayWait?.(pod) !== false && !isInSkip(pod, pace.policy)
     const due = byWorkload(pods.filter(isPaced))
     giveWay()
     turns = due.size === 0 ? new Map() : await claimed.take(due, (nodes) => turnsOf(pace, due, nodes))

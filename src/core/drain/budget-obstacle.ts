@@ -1,5 +1,5 @@
 import type { Remedy } from '../findings/remedy.js'
-import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import { asSpecSelector, type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import { counted, sayNames } from '../text/lists.js'
 import { isPrimary } from '../workloads/primaries.js'
 import { atItsSource } from './at-its-source.js'
@@ -129,12 +129,7 @@ function loosened(budget: BudgetRecord, atOnce: number): Remedy {
 
 function skipped({ namespace, selector }: BudgetRecord, own: readonly PodRecord[]): Remedy[] {
   if (selector === null) return []
-  const { matchLabels, matchExpressions } = selector
-  const pods = {
-    namespace,
-    ...(Object.keys(matchLabels).length > 0 && { matchLabels }),
-    ...(matchExpressions.length > 0 && { matchExpressions }),
-  }
+  const pods = asSpecSelector(namespace, selector)
   // Longhorn keeps its own pod on the node for as long as a volume is in use there.
   const unless = own.some(({ claims }) => claims.length > 0) ? 'unless they use Longhorn, ' : ''
   const text = `${unless}add ${JSON.stringify(pods)} to drain.skip, so that these pods stop and start with their node`

@@ -1,6 +1,6 @@
 import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, podName, selectsLabels } from '../model/pods.js'
-import type { DrainPolicy, PodSelector } from '../model/spec.js'
+import type { DrainPolicy, PodSelector, WorkloadPolicy } from '../model/spec.js'
 import { matchesPattern } from '../text/pattern.js'
 import { isFinished } from '../workloads/workload.js'
 import { isDetached } from './detached.js'
@@ -84,6 +84,10 @@ export function isAwaitedJob({ controller, runsToEnd }: PodRecord, { barePods }:
 
 export function selectsPod(selector: PodSelector, pod: Pick<PodRecord, 'namespace' | 'labels'>): boolean {
   return matchesPattern(selector.namespace ?? '*', pod.namespace) && selectsLabels(selector, pod.labels)
+}
+
+export function isInSkip(pod: PodRecord, { skip }: Pick<WorkloadPolicy, 'skip'>): boolean {
+  return isSelected(pod, skip)
 }
 
 function isSelected(pod: PodRecord, selectors: readonly PodSelector[]): boolean {

@@ -1,6 +1,6 @@
 import { type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
-import { isAvailable, timingOf } from '../workloads/pod-health.js'
+import { isAvailable, isLooping, timingOf } from '../workloads/pod-health.js'
 import { DEFAULT_POLICY, isFinished, isServing, sayUnready } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
@@ -75,7 +75,11 @@ export function mayGetReplica(pod: PodRecord, replicas: number): boolean {
 /** How far the successor of a detached pod has come. `why` says what it lacks. */
 export type Successor =
   | { readonly kind: 'available' }
-  | { readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting' | 'proving' | 'unproven'; readonly why: string }
+  | {
+      readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting' | 'proving' | 'unproven'
+      readonly why: string
+      readonly isLooping?: true
+    }
 
 /** noderoll may evict the detached pod when its successor is available. `pods` are those of its Deployment. */
 export function successorOf(
@@ -108,6 +112,7 @@ export function successorOf(
   if (next === undefined)
     return { kind: 'missing', why: `ReplicaSet ${replicaSetOf(pod)} has not created it; check its events` }
   const why = next.ready ? sayUnready(next) : `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
+  if (isLooping(next, timingOf(DEFAULT_POLICY))) return { kind: 'starting', why, isLooping: true }
   return { kind: next.nodeName === null && !next.isNominated ? 'unscheduled' : 'starting', why }
 }
 

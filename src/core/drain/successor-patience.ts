@@ -13,6 +13,8 @@ export interface SuccessorWait {
   readonly lacksNode: boolean
   /** True if a new pod becomes Ready beside the old one in each update. An eviction would then only add an outage. */
   readonly startsBeside?: boolean
+  /** True for the crash loop of a skipped workload. A wait would only prolong the pause before its next restart. */
+  readonly isHopeless?: boolean
 }
 
 /**
@@ -20,10 +22,11 @@ export interface SuccessorWait {
  * A pod that a selector names keeps running, unless it is itself the reason why its successor gets no node.
  */
 export function patienceSeconds(
-  { pod, leftSeconds, lacksNode, startsBeside = false }: SuccessorWait,
+  { pod, leftSeconds, lacksNode, startsBeside = false, isHopeless = false }: SuccessorWait,
   { startFirst, gracePeriodSeconds }: Pick<DrainPolicy, 'startFirst' | 'gracePeriodSeconds'>,
 ): number {
   if (startFirst !== 'auto' && !(lacksNode && repelsSuccessor(pod))) return Number.POSITIVE_INFINITY
+  if (isHopeless) return 0
   if (startsBeside && !lacksNode) return Number.POSITIVE_INFINITY
   // Leave enough time for the eviction. If the grace period does not fit into the drain, the pod must end earlier anyway.
   const grace = gracePeriodSeconds ?? pod.graceSeconds ?? 0

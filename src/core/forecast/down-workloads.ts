@@ -1,5 +1,5 @@
 import { replicaSetOf } from '../drain/detached.js'
-import { podVerdict } from '../drain/filters.js'
+import { isInSkip, podVerdict } from '../drain/filters.js'
 import { GRANT_ROLE, NO_ROLE, sayEvictedFirst, startsFirst, whySecondWriter } from '../drain/start-first.js'
 import { repelsSuccessor } from '../drain/successor-patience.js'
 import { type Finding, impact } from '../findings/finding.js'
@@ -152,13 +152,21 @@ export function furtherOutages(facts: ImpactFacts, trial: DrainTrial, named: Rea
 }
 
 /** `drain.startFirst: auto` gives up on such a successor, because it may need a lock of the old pod. */
-export function possibleStandbys({ mayEndFirst, policy }: ImpactFacts, named: ReadonlySet<string>): Finding[] {
-  const ids = policy.startFirst === 'auto' ? [...(mayEndFirst ?? [])].filter((id) => !named.has(id)).sort() : []
+export function possibleStandbys(facts: ImpactFacts, named: ReadonlySet<string>): Finding[] {
+  const { mayEndFirst = [], policy, workloads } = facts
+  if (policy.startFirst !== 'auto') return []
+  const isSkipped = (one: Exposed): boolean => isInSkip(one.pod, workloads) && isToMove(one, facts)
+  const hasSkip = workloads.recovery === 'wait' && workloads.skip.length > 0
+  const skipped = new Set(hasSkip ? exposedWorkloads(facts).flatMap((one) => (isSkipped(one) ? one.id : [])) : [])
   const when = 'down if the new pod does not become Ready beside the old one'
-  const remedy = "To keep the old pod in that case, set maxUnavailable to 0 in the Deployment's strategy"
-  return ids.map((id) =>
-    withSummary(impact('mayEndFirst', id, `${id} will be ${when}`, remedy), when, [withoutKind(id)]),
-  )
+  const ids = [...new Set([...mayEndFirst, ...skipped])].filter((id) => !named.has(id)).sort()
+  return ids.map((id) => {
+    const how = skipped.has(id)
+      ? 'take it out of workloads.skip'
+      : "set maxUnavailable to 0 in the Deployment's strategy"
+    const finding = impact('mayEndFirst', id, `${id} will be ${when}`, `To keep the old pod in that case, ${how}`)
+    return withSummary(finding, when, [withoutKind(id)])
+  })
 }
 
 /** Names the pods that a selector of `drain.startFirst` selects, but that keep their own successors from starting. */

@@ -146,6 +146,15 @@ export function podName(pod: Pick<PodRecord, 'namespace' | 'name'>): string {
   return `${pod.namespace}/${pod.name}`
 }
 
+/** Returns a selector as a user writes it into a spec. */
+export function asSpecSelector(namespace: string, { matchLabels, matchExpressions }: LabelSelector): object {
+  return {
+    namespace,
+    ...(Object.keys(matchLabels).length > 0 && { matchLabels }),
+    ...(matchExpressions.length > 0 && { matchExpressions }),
+  }
+}
+
 export function namespacesOf(pods: readonly PodRecord[]): string[] {
   return [...new Set(pods.map(({ namespace }) => namespace))]
 }

@@ -1,5 +1,6 @@
 import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
 import type { Remedy } from '../findings/remedy.js'
+import { asSpecSelector } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
 import type { Count } from './count.js'
 import { isPrimary } from './primaries.js'
@@ -20,13 +21,9 @@ export function skipRemedies(harmed: readonly Count[], purpose = 'if the change 
 }
 
 function selectorOf({ id, workload, pods }: Count): object {
-  const { matchLabels, matchExpressions } = workload.selector
   const shared = Object.entries(pods[0]?.labels ?? {}).filter(([key, value]) =>
     pods.every((pod) => pod.labels[key] === value),
   )
-  return {
-    namespace: partsOf(id).namespace,
-    matchLabels: isOfOperator(id) ? Object.fromEntries(shared) : matchLabels,
-    ...(matchExpressions.length > 0 && { matchExpressions }),
-  }
+  const matchLabels = isOfOperator(id) ? Object.fromEntries(shared) : workload.selector.matchLabels
+  return asSpecSelector(partsOf(id).namespace, { ...workload.selector, matchLabels })
 }

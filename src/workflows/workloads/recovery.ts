@@ -66,8 +66,8 @@ export async function explainBlockedDrain(
   const message = failed.harm
     ? `could not drain ${name}, because its pods fail on changed nodes: ${failed.harm}`
     : failed.message
-  // The remedies of a blocked drain would carry the change past its failure.
-  return { ...failed, type: 'WorkloadsUnhealthy', message, remedies: [] }
+  // The other remedies of a blocked drain would carry the change past its failure.
+  return { ...failed, type: 'WorkloadsUnhealthy', message, remedies: (!isUnfit && failed.despiteHarm) || [] }
 }
 
 /** Waits for the workloads that keep the next node from starting. No node may be in progress. */
