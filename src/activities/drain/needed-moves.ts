@@ -3,8 +3,7 @@ import { type DeploymentRecord, isPodOf } from '../../core/drain/start-first.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadPolicy } from '../../core/model/spec.js'
 import { needsSuccessors } from '../../core/workloads/limit.js'
-import { isLooping, timingOf } from '../../core/workloads/pod-health.js'
-import { isServing } from '../../core/workloads/workload.js'
+import { isAvailable, isServing, timingOf } from '../../core/workloads/pod-health.js'
 import type { Step } from '../run/define-step.js'
 
 /** Returns a function that decides for `drain.startFirst: auto`. All pods of a ReplicaSet get the same answer. */
@@ -24,7 +23,7 @@ export function neededMoves(
   async function wouldGoDown({ namespace, nodeName }: PodRecord, deployment: DeploymentRecord): Promise<boolean> {
     const pods = await cluster.selectedPods({ ...deployment.selector, namespace }, attempt.signal)
     const serving = pods.filter((one) => isPodOf(deployment, one) && isServing(one) && !isDetached(one))
-    const elsewhere = serving.filter((one) => one.nodeName !== nodeName && !isLooping(one, timingOf(workloads)))
+    const elsewhere = serving.filter((one) => one.nodeName !== nodeName && isAvailable(one, timingOf(workloads)))
     if (elsewhere.length > 0) {
       // Another drain can take the pods of a cordoned node at any moment.
       const nodes = await cluster.recentNodes(attempt.signal)

@@ -20,6 +20,7 @@ import { datastoreNotes } from '../../core/safety/sql-datastore.js'
 import { canaryNotes, windowRefusals } from '../../core/steering/plan-notes.js'
 import { scheduleNotes } from '../../core/steering/schedule.js'
 import { openTaskRefusals } from '../../core/tasks/refusals.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { joiningInPlan } from '../cluster/joining-machines.js'
 import { notThisCluster, providerIsBusy, withoutEtcd } from '../cluster/this-cluster.js'
@@ -102,7 +103,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ rollout, plan }) =>
     rollout.byPods ? orderNotes(rollout.byPods, drainedNodes(plan.groups), rollout.members) : [],
   ),
-  at('plan', ({ workloads, facts }) => oldDamage(workloads.disturbed, facts)),
+  at('plan', ({ workloads, facts, spec }) => oldDamage(workloads.disturbed, facts, timingOf(workloadPolicy(spec)))),
   at('plan', lockOutWarnings),
   at('plan', dataWarnings),
   at('plan', autoscalerWarnings),

@@ -12,7 +12,7 @@ import { staticPodsOf } from '../offer/offer-of-node.js'
 import { type CrashWatch, crashingStaticPods } from '../offer/static-crashes.js'
 import { whyNotReady } from '../safety/health.js'
 import { isStaying } from '../workloads/changed-nodes.js'
-import { isServing } from '../workloads/workload.js'
+import { isServing } from '../workloads/pod-health.js'
 import { acceptedLosses } from './acceptance.js'
 
 /** Static pods cost one request for each node. So noderoll reads only the latest nodes of each distinct offer. */

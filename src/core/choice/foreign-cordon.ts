@@ -10,7 +10,8 @@ import { type PodRecord, podName } from '../model/pods.js'
 import { isIncluded, type RolloutSpec } from '../model/spec.js'
 import { isWatched } from '../offer/offer-of-node.js'
 import { isToDelete } from '../strategies/rules.js'
-import { isServing, workloadPolicy } from '../workloads/workload.js'
+import { isServing } from '../workloads/pod-health.js'
+import { workloadPolicy } from '../workloads/workload.js'
 
 export function hasForeignCordon({ node }: Member): boolean {
   return node?.ready === 'ready' && node.unschedulable && !isMarked(node.marks) && !node.announcedBy

@@ -1,8 +1,9 @@
 import type { PodRecord } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { sayNames } from '../text/lists.js'
+import { isServing } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
-import { isServing, workloadOf } from '../workloads/workload.js'
+import { workloadOf } from '../workloads/workload.js'
 import { isDetached, replicaSetOf } from './detached.js'
 
 const MOST_NAMES = 50

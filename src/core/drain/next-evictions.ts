@@ -2,7 +2,8 @@
 
 import type { PodRecord } from '../model/pods.js'
 import type { EvictionOrder } from '../model/spec.js'
-import { isServing, workloadOf } from '../workloads/workload.js'
+import { isServing } from '../workloads/pod-health.js'
+import { workloadOf } from '../workloads/workload.js'
 import type { EvictionTurn } from './balancer-turn.js'
 import { isDetached } from './detached.js'
 import type { PodsLeft } from './filters.js'

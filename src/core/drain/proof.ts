@@ -1,8 +1,8 @@
 // A working pod is not traded for one that has proven nothing (docs/adr/0048).
 
 import { type PodRecord, podName } from '../model/pods.js'
-import { isLooping, mayCrashAgain, ROUNDING_SECONDS, type Timing } from '../workloads/pod-health.js'
-import { isFinished, isServing } from '../workloads/workload.js'
+import { hasJustCrashed, isAtLeast, isServing, ROUNDING_SECONDS, type Timing } from '../workloads/pod-health.js'
+import { isFinished } from '../workloads/workload.js'
 
 /** By name, the nodes that run with the change, each with a time before its change. */
 export type ChangedNodes = ReadonlyMap<string, { readonly pool: string; readonly sinceMs: number }>
@@ -25,7 +25,7 @@ export function unprovenAmong(pods: readonly PodRecord[], proof: Proof | undefin
   return pods.filter((pod) => {
     const node = proof.changed.get(pod.nodeName ?? '')
     if (node === undefined || pod.terminating || isFinished(pod)) return false
-    return proven.has(node.pool) ? hasJustCrashed(pod, proof) : !hasHeld(pod, proof)
+    return proven.has(node.pool) ? hasJustCrashed(pod, proof) : !isAtLeast('proven', pod, proof)
   })
 }
 
@@ -60,17 +60,9 @@ function provenPools(pods: readonly PodRecord[], proof: Proof): Set<string> {
     pods.flatMap((pod) => {
       const node = proof.changed.get(pod.nodeName ?? '')
       const startedWithChange = node && proof.nowMs - (readySecondsOf(pod) - ROUNDING_SECONDS) * 1000 >= node.sinceMs
-      return startedWithChange && hasHeld(pod, proof) ? node.pool : []
+      return startedWithChange && isAtLeast('proven', pod, proof) ? node.pool : []
     }),
   )
-}
-
-function hasHeld(pod: PodRecord, proof: Proof): boolean {
-  return isServing(pod) && readySecondsOf(pod) > proof.proofSeconds && !hasJustCrashed(pod, proof)
-}
-
-function hasJustCrashed(pod: PodRecord, proof: Proof): boolean {
-  return isLooping(pod, proof) || (mayCrashAgain(pod, proof) && (pod.crash?.upSeconds ?? 0) <= proof.mostSeconds)
 }
 
 function readySecondsOf({ readySeconds, ageSeconds }: PodRecord): number {

@@ -1,7 +1,7 @@
 import { type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
-import { isAvailable, isLooping, timingOf } from '../workloads/pod-health.js'
-import { DEFAULT_POLICY, isFinished, isServing, sayUnready } from '../workloads/workload.js'
+import { isAvailable, isLooping, isServing, type Timing } from '../workloads/pod-health.js'
+import { isFinished, sayUnready } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
 import { forSingleReplica, isPromising, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
@@ -86,6 +86,7 @@ export function successorOf(
   pod: PodRecord,
   deployment: DeploymentRecord,
   pods: readonly PodRecord[],
+  timing: Timing,
   ofDrain?: Proof,
 ): Successor {
   const proof = ofDrain && deployment.replicas === 1 ? forSingleReplica(ofDrain) : ofDrain
@@ -95,24 +96,24 @@ export function successorOf(
   )
   // The status alone is not enough: it counts the detached pod until the controllers have seen the change.
   // It also counts a pod that is Ready for a moment of its crash loop.
-  const works = (one: PodRecord): boolean => isAvailable(one, timingOf(DEFAULT_POLICY))
-  const ready = others.filter(works).length
+  const available = others.filter((one) => isAvailable(one, timing))
+  const ready = available.length
   const unproven = unprovenAmong(others, proof).filter((one) => !mayAwaitLock(one))
   const [doubted] = unproven
-  if (proof && doubted && ready - unproven.filter(works).length < wanted)
+  if (proof && doubted && available.filter((one) => !unproven.includes(one)).length < wanted)
     return {
       kind: isPromising(doubted) ? 'proving' : 'unproven',
-      why: works(doubted) ? sayUnprovenPod(doubted, proof) : sayUnready(doubted),
+      why: available.includes(doubted) ? sayUnprovenPod(doubted, proof) : sayUnready(doubted),
     }
   if (Math.min(ready, deployment.availableReplicas) >= wanted) return { kind: 'available' }
   if (ready >= wanted) return { kind: 'starting', why: 'the new pod is Ready, but not available yet (minReadySeconds)' }
-  const unready = others.filter((one) => !works(one) && !isFinished(one))
+  const unready = others.filter((one) => !available.includes(one) && !isFinished(one))
   const next = unready.find(({ nodeName }) => nodeName !== null) ?? unready[0]
   if (next === undefined && deployment.refusal !== undefined) return { kind: 'refused', why: deployment.refusal }
   if (next === undefined)
     return { kind: 'missing', why: `ReplicaSet ${replicaSetOf(pod)} has not created it; check its events` }
   const why = next.ready ? sayUnready(next) : `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
-  if (isLooping(next, timingOf(DEFAULT_POLICY))) return { kind: 'starting', why, isLooping: true }
+  if (isLooping(next, timing)) return { kind: 'starting', why, isLooping: true }
   return { kind: next.nodeName === null && !next.isNominated ? 'unscheduled' : 'starting', why }
 }
 

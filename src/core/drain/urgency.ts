@@ -1,10 +1,10 @@
 import { compareNames } from '../cluster/order.js'
 import type { PodRecord } from '../model/pods.js'
 import { type Guards, limitOf } from '../workloads/limit.js'
-import { isUnschedulable } from '../workloads/pod-health.js'
+import { isServing, isUnschedulable } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isPrimary } from '../workloads/primaries.js'
-import { byWorkload, isFinished, isServing } from '../workloads/workload.js'
+import { byWorkload, isFinished } from '../workloads/workload.js'
 import { selectsPod } from './disruption-budgets.js'
 
 /**

@@ -6,9 +6,9 @@ import { type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import type { Count } from '../workloads/count.js'
 import { hasStuckUpdate } from '../workloads/judgement.js'
-import { isAvailable, isStarting, type Timing } from '../workloads/pod-health.js'
+import { healthOf, isServing, type Timing } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
-import { byWorkload, isServing, partsOf } from '../workloads/workload.js'
+import { byWorkload, partsOf } from '../workloads/workload.js'
 
 /** Returns the workloads whose pods may not return as they are. `refused` get no new pods. */
 export function mayKeepPods(
@@ -18,7 +18,7 @@ export function mayKeepPods(
   timing: Timing,
   baseline: Baseline | null = null,
 ): WorkloadId[] {
-  const isBroken = (pod: PodRecord): boolean => !isAvailable(pod, timing) && !isStarting(pod, timing)
+  const isBroken = (pod: PodRecord): boolean => healthOf(pod, timing) === 'failing'
   return [...byWorkload(drained.filter(isServing)).keys()].filter(
     (id) =>
       refused.has(id) ||

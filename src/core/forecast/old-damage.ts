@@ -4,13 +4,14 @@ import type { Member } from '../model/member.js'
 import type { PodRecord } from '../model/pods.js'
 import { ownNameOf } from '../offer/offer-of-node.js'
 import { counted, sayNames } from '../text/lists.js'
-import { isAvailable, timingOf } from '../workloads/pod-health.js'
-import { DEFAULT_POLICY, isFinished, missingPods, workloadOf } from '../workloads/workload.js'
+import { isAvailable, type Timing } from '../workloads/pod-health.js'
+import { isFinished, missingPods, workloadOf } from '../workloads/workload.js'
 
 /** Names the workloads and static pods that already fail on the nodes of a plan. */
 export function oldDamage(
   pods: readonly PodRecord[],
   { members, changes }: { readonly members: readonly Member[]; readonly changes: readonly Change[] },
+  timing: Timing,
 ): Finding[] {
   const untouched = new Set(members.flatMap(({ node, reach }) => (node?.ready === 'ready' && !reach ? node.name : [])))
   // An open change may be the cause of what was whole before it.
@@ -19,11 +20,7 @@ export function oldDamage(
   )
   const owners = pods
     .filter(
-      (pod) =>
-        !isAvailable(pod, timingOf(DEFAULT_POLICY)) &&
-        !pod.terminating &&
-        !isFinished(pod) &&
-        untouched.has(pod.nodeName ?? ''),
+      (pod) => !isAvailable(pod, timing) && !pod.terminating && !isFinished(pod) && untouched.has(pod.nodeName ?? ''),
     )
     .flatMap((pod) => (pod.mirror ? `static pod ${ownNameOf(pod)}` : (workloadOf(pod) ?? [])))
     .filter((id) => !wereWhole.has(id))

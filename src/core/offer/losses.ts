@@ -4,11 +4,11 @@ import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { sizeInName } from '../program/size-name.js'
+import { isServing } from '../workloads/pod-health.js'
 import {
   APPS_KINDS,
   isDaemonSet,
   isFinished,
-  isServing,
   partsOf,
   sayUnready,
   type Workload,

@@ -5,16 +5,8 @@ import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
 import { CRITICAL_CLASSES, type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadPolicy } from '../model/spec.js'
 import type { WorkloadId } from '../model/workload-state.js'
-import { isLooping, timingOf } from '../workloads/pod-health.js'
-import {
-  isDaemonSet,
-  isFinished,
-  isServing,
-  missingPods,
-  partsOf,
-  type Workload,
-  workloadOf,
-} from '../workloads/workload.js'
+import { isLooping, isServing, timingOf } from '../workloads/pod-health.js'
+import { isDaemonSet, isFinished, missingPods, partsOf, type Workload, workloadOf } from '../workloads/workload.js'
 import { isOfTheMachine, labelsOf, namesTheNode, neededKeys } from './placement.js'
 
 /** The offer shares an annotation of limited length with other data. */

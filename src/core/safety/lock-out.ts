@@ -9,9 +9,10 @@ import { namesTheNode } from '../offer/placement.js'
 import { skip } from '../remedies/for-nodes.js'
 import { sayNames } from '../text/lists.js'
 import type { Pausable } from '../time/pausable.js'
+import { isServing } from '../workloads/pod-health.js'
 import { byNode } from '../workloads/pod-lookup.js'
 import { type Room, roomOn } from '../workloads/room.js'
-import { isFinished, isServing, workloadOf } from '../workloads/workload.js'
+import { isFinished, workloadOf } from '../workloads/workload.js'
 import type { PodPlace } from './self-hosting.js'
 
 /** The parts of the cluster without which the rollout cannot end its own cordon. */

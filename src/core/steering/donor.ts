@@ -7,8 +7,9 @@ import type { PodRecord } from '../model/pods.js'
 import { labelsOf, namesTheNode, neededKeys } from '../offer/placement.js'
 import { isUnavailable } from '../pools/budget.js'
 import { rulesOf } from '../strategies/rules.js'
+import { isServing } from '../workloads/pod-health.js'
 import { belongsToNode, mayFit, type Room } from '../workloads/room.js'
-import { APPS_KINDS, isFinished, isServing, partsOf, workloadOf } from '../workloads/workload.js'
+import { APPS_KINDS, isFinished, partsOf, workloadOf } from '../workloads/workload.js'
 
 /** The scheduler decides where a pod goes, so one drain may leave the canary empty. */
 export const MOST_DONORS = 3

@@ -8,7 +8,7 @@ import { isDownSinceBaseline } from './count.js'
 import { gapsWith, has, type Judged } from './judgement.js'
 import type { OpenWorkload } from './ledger.js'
 import { type Guards, type Limit, limitOf } from './limit.js'
-import { brokenSeconds, failingSeconds, hasLasted, isBack } from './pod-health.js'
+import { brokenSeconds, failingSeconds, hasLasted, isAvailable, warmUpOf } from './pod-health.js'
 import { isOnUnchanged } from './surroundings.js'
 import { isDaemonSet, isOfOperator, templateOf } from './workload.js'
 
@@ -32,7 +32,9 @@ export function gapsInLimit(count: Count, unproven: readonly PodRecord[] = []): 
   // A DaemonSet needs no pod on a node that is out of service, and its pods do not stand in for each other.
   if (isDaemonSet(id)) return gapsWith(count, 'starting', 'blamed')
   const mayHeal = ({ pod }: Gap): boolean => pod !== null && brokenSeconds(pod, around) < around.timeoutSeconds
-  const isWarming = (pod: PodRecord): boolean => unproven.includes(pod) || !isBack(pod, { ...workload, wanted }, around)
+  const isWarming = (pod: PodRecord): boolean =>
+    unproven.includes(pod) ||
+    !isAvailable(pod, { ...around, warmUpSeconds: warmUpOf(pod, { ...workload, wanted }, around) })
   const warming = available.filter(isWarming).slice(Math.max(0, available.length - expected))
   return [
     ...gapsWith(count, 'starting', 'needsNode', 'blamed'),

@@ -7,7 +7,7 @@ import type { PodRecord } from '../model/pods.js'
 import type { Count } from './count.js'
 import { has } from './judgement.js'
 import { type Memory, pastsIn } from './past.js'
-import { isAvailable, isStarting, type Timing } from './pod-health.js'
+import { healthOf, isAvailable, type Timing } from './pod-health.js'
 import type { PodLookup } from './pod-lookup.js'
 import { isOnChanged, type Surroundings } from './surroundings.js'
 import { isFinished, workloadOf } from './workload.js'
@@ -44,5 +44,5 @@ export function failingPods(pods: PodLookup, timing: Timing): PodRecord[] {
 }
 
 function fails(pod: PodRecord, timing: Timing): boolean {
-  return pod.nodeName !== null && !isFinished(pod) && !isAvailable(pod, timing) && !isStarting(pod, timing)
+  return pod.nodeName !== null && !isFinished(pod) && healthOf(pod, timing) === 'failing'
 }

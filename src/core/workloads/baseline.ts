@@ -13,10 +13,10 @@ import type { Count } from './count.js'
 import { hadOf } from './count.js'
 import { gapsWith, type Judged } from './judgement.js'
 import { failedBeforeReach, nodesFailedFirst } from './past.js'
-import { hasLasted, isCreatedSince, mayCrashAgain, ROUNDING_SECONDS } from './pod-health.js'
+import { hasLasted, isAtLeast, isCreatedSince, isServing } from './pod-health.js'
 import type { Tally } from './scope.js'
 import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.js'
-import { byWorkload, isDaemonSet, isServing, missingPods, templateOf } from './workload.js'
+import { byWorkload, isDaemonSet, missingPods, templateOf } from './workload.js'
 
 type Level = Replicas & { readonly id: WorkloadId }
 
@@ -88,7 +88,9 @@ export function afterRest(baseline: Baseline, counts: readonly Count[]): Baselin
 export function afterAcceptance(baseline: Baseline, counts: readonly Count[]): Baseline {
   return withLevels(
     withoutLaterDamage(baseline),
-    counts.map((count) => levelOf(count, -count.available.filter((pod) => mayCrashAgain(pod, count.around)).length)),
+    counts.map((count) =>
+      levelOf(count, -count.available.filter((pod) => !isAtLeast('steady', pod, count.around)).length),
+    ),
   )
 }
 
@@ -114,7 +116,7 @@ export function afterLook(baseline: Baseline, all: readonly Judged[], resized: R
 /** Old damage must not grow with its workload. Each spare would add a failing pod to that of a DaemonSet. */
 function levelAfterLook(count: Count): Level {
   const { id, wanted, expected, available, past } = count
-  const steady = available.filter((pod) => isSteady(pod, count)).length
+  const steady = available.filter((pod) => showsHealing(pod, count)).length
   if (past.before === undefined || past.before === 'asItIs') return { id, ready: Math.max(expected, steady), wanted }
   const ready = Math.max(Math.min(expected, past.before.ready), steady)
   if (hasPassingSize(count, past.before, ready)) return { id, ...past.before }
@@ -131,9 +133,8 @@ function hasPassingSize({ id, wanted, around }: Count, before: Replicas, ready: 
 
 /** Counts the pods that have run. A broken pod without a probe is Ready for a moment, too. */
 export function provenPods(pods: readonly PodRecord[], sinceMs: number, around: Surroundings): number {
-  const hasHadTime = (pod: PodRecord): boolean =>
-    (pod.readySeconds ?? 0) >= around.proofSeconds || !isCreatedSince(pod, sinceMs, around.nowMs)
-  return pods.filter((pod) => isServing(pod) && !mayCrashAgain(pod, around) && hasHadTime(pod)).length
+  return pods.filter((pod) => isAtLeast(isCreatedSince(pod, sinceMs, around.nowMs) ? 'proven' : 'steady', pod, around))
+    .length
 }
 
 /** Adds the workloads that the baseline has not seen running, if one of these pods runs and has not crashed. */
@@ -181,12 +182,9 @@ function failedFirstOf(judged: Judged): string[] {
 }
 
 /** The successor of a pod in a crash loop has no restarts yet. So it needs longer to show that the damage has healed. */
-function isSteady(pod: PodRecord, { past, around }: Count): boolean {
+function showsHealing(pod: PodRecord, { past, around }: Count): boolean {
   const isNew = isCreatedSince(pod, past.sinceMs, around.nowMs) || around.changed.has(pod.nodeName ?? '')
-  return (
-    !mayCrashAgain(pod, around) &&
-    (pod.readySeconds ?? 0) >= (isNew ? around.timeoutSeconds + ROUNDING_SECONDS : around.proofSeconds)
-  )
+  return isAtLeast('proven', pod, isNew ? { ...around, provenSeconds: around.timeoutSeconds } : around)
 }
 
 /** Without a starting or ending pod, nothing shows that the controller will ever create the missing ones. */

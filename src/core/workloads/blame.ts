@@ -7,7 +7,7 @@ import type { WorkloadId } from '../model/workload-state.js'
 import { provesNode } from './new-pods.js'
 import type { Past } from './past.js'
 import { failedBeforeReach } from './past.js'
-import { failingSeconds, isAvailable, isCreatedSince, isLooping, isStarting, LONGER_RUN } from './pod-health.js'
+import { failingSeconds, healthOf, isCreatedSince, isLooping, isStarting, LONGER_RUN } from './pod-health.js'
 import { isOnChanged, isOnUnchanged, type Surroundings } from './surroundings.js'
 import { byWorkload, isDaemonSet, isReplacedAtOnce, templateOf, type Workload } from './workload.js'
 
@@ -90,7 +90,7 @@ export function areSound(
   around: Surroundings,
 ): boolean {
   const wasWhole = ({ had, before }: Past): boolean => had !== null && before === undefined
-  const failing = neighbors.filter((pod) => !isAvailable(pod, around) && !isStarting(pod, around))
+  const failing = neighbors.filter((pod) => healthOf(pod, around) === 'failing')
   return (
     neighbors.some((pod) => provesNode(pod, around)) &&
     ![...byWorkload(failing).keys()].some((id) => wasWhole(pastOf(id)))

@@ -1,5 +1,16 @@
 import type { Crash, PodRecord } from '../model/pods.js'
-import { isServing, type Workload } from './workload.js'
+import type { Workload } from './workload.js'
+
+/**
+ * How well a pod is. Each rule names the level that it needs (docs/adr/0050).
+ * - `failing`: it has shown a fault, or has had its time.
+ * - `starting`: it is on its way.
+ * - `available`: it serves, is in no crash loop, and has warmed up.
+ * - `steady`: it has not just crashed, either.
+ * - `proven`: it has stayed so for long enough.
+ */
+const LEVELS = ['failing', 'starting', 'available', 'steady', 'proven'] as const
+export type Health = (typeof LEVELS)[number]
 
 /** All times of the checks are shares of `workloads.timeout`. */
 export interface Timing {
@@ -8,6 +19,16 @@ export interface Timing {
   readonly startSeconds: number
   /** A state of a pod is evidence only after this time. */
   readonly proofSeconds: number
+}
+
+/** The only ways in which one rule may ask for more or less than another. */
+export interface Standard extends Timing {
+  /** A pod is available only after it has been Ready for so long. */
+  readonly warmUpSeconds?: number
+  /** It is proven after so long. Default: `proofSeconds`. */
+  readonly provenSeconds?: number
+  /** After a single crash, it is steady after so long at the latest. */
+  readonly mostSeconds?: number
 }
 
 /** The runs of a crash loop differ in length. A run that is this much longer than the last one has ended the loop. */
@@ -21,6 +42,43 @@ export const ROUNDING_SECONDS = 1
 
 export function timingOf({ timeoutSeconds }: Pick<Timing, 'timeoutSeconds'>): Timing {
   return { timeoutSeconds, startSeconds: timeoutSeconds / 2, proofSeconds: timeoutSeconds / 20 }
+}
+
+export function healthOf(pod: PodRecord, standard: Standard): Health {
+  const { warmUpSeconds = 0, provenSeconds = standard.proofSeconds } = standard
+  if (!isServing(pod) || isLooping(pod, standard)) return isStarting(pod, standard) ? 'starting' : 'failing'
+  const readySeconds = Math.max(0, pod.readySeconds ?? pod.ageSeconds ?? 0)
+  if (readySeconds < warmUpSeconds) return 'starting'
+  if (hasJustCrashed(pod, standard)) return 'available'
+  return readySeconds > provenSeconds ? 'proven' : 'steady'
+}
+
+export function isAtLeast(level: Health, pod: PodRecord, standard: Standard): boolean {
+  return LEVELS.indexOf(healthOf(pod, standard)) >= LEVELS.indexOf(level)
+}
+
+export function isAvailable(pod: PodRecord, standard: Standard): boolean {
+  return isAtLeast('available', pod, standard)
+}
+
+/** True if it answers requests at this moment. That is no level, because a pod in a crash loop does so now and then. */
+export function isServing(pod: PodRecord): boolean {
+  return pod.ready && !pod.terminating
+}
+
+/** Without a probe, a replica is Ready before it has its data. If the primary went then, writes would be lost. */
+export function warmUpOf(
+  pod: PodRecord,
+  workload: Pick<Workload, 'minReadySeconds' | 'wanted'>,
+  timing: Timing,
+): number {
+  const mustCatchUp = pod.hasUnprobedData === true && workload.wanted > 1
+  return Math.max(workload.minReadySeconds, mustCatchUp ? timing.proofSeconds : 0)
+}
+
+export function hasJustCrashed(pod: PodRecord, standard: Standard): boolean {
+  const isWatchOver = (pod.crash?.upSeconds ?? 0) > (standard.mostSeconds ?? Infinity)
+  return isWatchOver ? isLooping(pod, standard) : mayCrashAgain(pod, standard)
 }
 
 /** True if a container has crashed soon after its start, and has not yet shown that it now runs for longer. */
@@ -41,26 +99,6 @@ export function watchSecondsAfter({ ranSeconds }: Pick<Crash, 'ranSeconds'>, pro
 
 export function isLooping(pod: PodRecord, timing: Timing): boolean {
   return mayCrashAgain(pod, timing) && (pod.crash?.count ?? 0) > 1
-}
-
-export function isAvailable(pod: PodRecord, timing: Timing): boolean {
-  return isServing(pod) && !isLooping(pod, timing)
-}
-
-/**
- * True if the next pod of the workload may rely on this one. Without a probe, a replica is Ready before it has its
- * data. If the primary went then, the writes in between would be lost.
- */
-export function isBack(
-  pod: PodRecord,
-  workload: Pick<Workload, 'minReadySeconds' | 'wanted'>,
-  timing: Timing,
-): boolean {
-  const mustCatchUp = pod.hasUnprobedData === true && workload.wanted > 1
-  const neededSeconds = Math.max(workload.minReadySeconds, mustCatchUp ? timing.proofSeconds : 0)
-  // The clock of a kubelet can be ahead.
-  const readySeconds = Math.max(0, pod.readySeconds ?? pod.ageSeconds ?? 0)
-  return isAvailable(pod, timing) && readySeconds >= neededSeconds
 }
 
 /** A pod without a node and without a reason is new: the scheduler has not looked at it yet. */

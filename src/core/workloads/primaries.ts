@@ -1,7 +1,8 @@
 import type { PodRecord } from '../model/pods.js'
 import { namespacesOf } from '../model/pods.js'
+import { isServing } from './pod-health.js'
 import type { PodLookup } from './pod-lookup.js'
-import { isOfOperator, isServing, workloadOf } from './workload.js'
+import { isOfOperator, workloadOf } from './workload.js'
 
 /** For example `role` (Patroni), `spilo-role` (Zalando) and `cnpg.io/instanceRole` (CloudNativePG). */
 const ROLE_LABEL = /role$/i

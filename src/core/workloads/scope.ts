@@ -10,7 +10,7 @@ import type { RolloutSpec } from '../model/spec.js'
 import type { Disturbed, WorkloadId } from '../model/workload-state.js'
 import type { Subject } from './count.js'
 import type { Memory, Past } from './past.js'
-import { isAvailable, isStarting, mayCrashAgain, type Timing } from './pod-health.js'
+import { healthOf, isAtLeast, type Timing } from './pod-health.js'
 import { isDaemonSet, isFinished, missingPods, partsOf, workloadPolicy } from './workload.js'
 
 export type CheckedSpec = Pick<RolloutSpec, 'workloads' | 'settles'> & Partial<Pick<RolloutSpec, 'limits'>>
@@ -87,7 +87,7 @@ export function needsJudgement(pods: readonly PodRecord[], past: Past, timing: T
   if (before === 'asItIs') return false
   if (failedFirst.length > 0 || excuses !== undefined) return true
   const isFine = (pod: PodRecord): boolean =>
-    isAvailable(pod, timing) ? !mayCrashAgain(pod, timing) : scrutiny === 'failures' && isStarting(pod, timing)
+    isAtLeast('steady', pod, timing) || (scrutiny === 'failures' && healthOf(pod, timing) === 'starting')
   const fine = pods.filter(isFine).length
   if (before === undefined) return fine < Math.max(had ?? 0, pods.length)
   const hasMoreDamage =

@@ -12,7 +12,7 @@ import type { ChangedNode } from './changed-nodes.js'
 import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
 import { limitOf } from './limit.js'
-import { isPlaceholder, mayCrashAgain, type Timing, watchSecondsAfter } from './pod-health.js'
+import { isAtLeast, isPlaceholder, mayCrashAgain, type Timing, watchSecondsAfter } from './pod-health.js'
 import { type Healings, healingsAfter } from './relapse.js'
 import { skipRemedies } from './skip-remedies.js'
 import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
@@ -217,7 +217,7 @@ export function harmInSoak(judged: Judged): Harm[] {
     return [{ id, why: sayLack(judged, hidden), remedies: skipRemedies([judged]), failsOnChanged: true }]
   // The drain of a donor must wait until it is clear whether these pods are old damage.
   if (undecidedPods(judged).some((pod) => isDownSinceBaseline(pod, judged.past, around))) return [{ id, why }]
-  const crashed = available.find((pod) => around.changed.has(pod.nodeName ?? '') && mayCrashAgain(pod, around))
+  const crashed = available.find((pod) => isOnChanged(pod, around) && !isAtLeast('steady', pod, around))
   if (crashed === undefined || !isShaky(judged)) return []
   return [{ id, why: `a pod of ${id} has crashed on ${crashed.nodeName}`, failsOnChanged: true }]
 }
@@ -237,7 +237,7 @@ export function isShaky(judged: Judged): boolean {
   const { available, expected, ready, around } = judged
   // A workload that has never run has nothing to lose.
   if (hadOf(judged, 0) === null) return false
-  const crashed = available.filter((pod) => mayCrashAgain(pod, around)).length
+  const crashed = available.filter((pod) => !isAtLeast('steady', pod, around)).length
   return (
     (crashed > 0 && ready - crashed < expected) ||
     gapsWith(judged, 'starting').some(({ pod }) => pod && !pod.terminating && mayCrashAgain(pod, around)) ||

@@ -93,10 +93,6 @@ export function isFinished({ phase }: PodRecord): boolean {
   return phase === 'Succeeded' || phase === 'Failed'
 }
 
-export function isServing(pod: PodRecord): boolean {
-  return pod.ready && !pod.terminating
-}
-
 export function byWorkload(pods: readonly PodRecord[]): Map<WorkloadId, PodRecord[]> {
   const groups = new Map<WorkloadId, PodRecord[]>()
   for (const pod of pods) {

@@ -1,6 +1,7 @@
 import { MIRROR, type PodRecord } from '../../../core/model/pods.js'
 import type { WorkloadId } from '../../../core/model/workload-state.js'
-import { isServing, workloadOf } from '../../../core/workloads/workload.js'
+import { isServing } from '../../../core/workloads/pod-health.js'
+import { workloadOf } from '../../../core/workloads/workload.js'
 import { podRecord, readPod, type WirePod } from './pod-record.js'
 
 /** A pod in the cache. */

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import { type DeploymentRecord, successorOf, whyNoSuccessor } from '../../../../src/core/drain/start-first.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
+import { timingOf } from '../../../../src/core/workloads/pod-health.js'
+import { DEFAULT_POLICY } from '../../../../src/core/workloads/workload.js'
 import { aPod } from '../../../support/builders.js'
 import { PROOF } from '../workloads/situations.js'
 
@@ -45,7 +47,7 @@ it.each<[string, Partial<DeploymentRecord>, PodRecord[], string | null]>([
   ],
   ['the successor is not available yet', { availableReplicas: 0 }, [podOf('web-abc')], 'minReadySeconds'],
 ])('decides whether a detached pod may go: %s', (_, changes, pods, why) => {
-  expect(successorOf(OLD, { ...WEB, ...changes }, [OLD, ...pods])).toMatchObject(
+  expect(successorOf(OLD, { ...WEB, ...changes }, [OLD, ...pods], timingOf(DEFAULT_POLICY))).toMatchObject(
     why === null ? { kind: 'available' } : { why: expect.stringContaining(why) },
   )
 })
@@ -77,5 +79,5 @@ it.each<[string, Partial<PodRecord>, string, boolean?]>([
 ])('judges a successor on a changed node that %s', (_, pod, kind, isPoolProven = false) => {
   const pods = [OLD, podOf('web-abc', { nodeName: 'new-1', ...pod })]
 
-  expect(successorOf(OLD, WEB, pods, { ...PROOF, isPoolProven }).kind).toBe(kind)
+  expect(successorOf(OLD, WEB, pods, PROOF, { ...PROOF, isPoolProven }).kind).toBe(kind)
 })

@@ -1,10 +1,14 @@
 import { expect, it } from 'vitest'
 import {
-  isBack,
+  type Health,
+  healthOf,
+  isAvailable,
   isCreatedSince,
   isStarting,
   mayCrashAgain,
+  type Standard,
   timingOf,
+  warmUpOf,
 } from '../../../../src/core/workloads/pod-health.js'
 import { aPod } from '../../../support/builders.js'
 import { AROUND, type Pod, UNPROBED } from './situations.js'
@@ -33,7 +37,25 @@ it.each<[string, Pod, number, boolean]>([
   ['a replica with data and without a probe', UNPROBED, 2, false],
   ['such a pod without a twin', UNPROBED, 1, true],
 ])('whether %s is back as soon as it is Ready', (_, pod, wanted, back) => {
-  expect(isBack(aPod(pod), { wanted, minReadySeconds: 0 }, AROUND)).toBe(back)
+  const warmUpSeconds = warmUpOf(aPod(pod), { wanted, minReadySeconds: 0 }, AROUND)
+
+  expect(isAvailable(aPod(pod), { ...AROUND, warmUpSeconds })).toBe(back)
+})
+
+const crashed = (count: number) => ({ readySeconds: 100, crash: { count, ranSeconds: 200, upSeconds: 100 } })
+
+it.each<[Health, string, Pod, Partial<Standard>]>([
+  ['failing', 'has had its time', { ready: false, ageSeconds: 300 }, {}],
+  ['failing', 'is Ready in a crash loop', crashed(2), { mostSeconds: 60 }],
+  ['starting', 'is new', { ready: false, ageSeconds: 5 }, {}],
+  ['starting', 'warms up', { readySeconds: 40 }, { warmUpSeconds: 41 }],
+  ['available', 'has crashed once', crashed(1), {}],
+  ['steady', 'has just become Ready', { readySeconds: 30 }, {}],
+  ['steady', 'needs a longer proof', { readySeconds: 31 }, { provenSeconds: 600 }],
+  ['proven', 'has stayed Ready', { readySeconds: 31 }, {}],
+  ['proven', 'has outlasted a short watch', crashed(1), { mostSeconds: 60 }],
+])('a pod is %s if it %s', (health, _, pod, standard) => {
+  expect(healthOf(aPod(pod), { ...AROUND, ...standard })).toBe(health)
 })
 
 it.each([
