@@ -1,9 +1,10 @@
 import type { Pace } from '../../core/drain/pace.js'
-import type { ChangedNodes, Proof } from '../../core/drain/proof.js'
+import type { Proof } from '../../core/drain/proof.js'
 import { isMarked } from '../../core/model/marks.js'
 import { nameOf } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
+import { type ChangedNodes, changedByName } from '../../core/workloads/pool-proof.js'
 import { PortError } from '../../ports/errors.js'
 import { readChanged } from '../workloads/changed-facts.js'
 import type { DrainContext } from './drain-context.js'
@@ -60,10 +61,7 @@ export class Proofs {
     try {
       const facts = await readChanged(this.#context.step, { pools: [], workloads: policy }, { nodes: [] }, 'recent')
       for (const member of facts.waiting) unchanged.delete(nameOf(member))
-      const changed = new Map(
-        facts.changed.map(({ member, sinceMs }) => [nameOf(member), { pool: member.pool, sinceMs }]),
-      )
-      return { ...unknown, changed, unchanged }
+      return { ...unknown, changed: changedByName(facts.changed), unchanged }
     } catch (error) {
       // A drain works without the provider. Each node may then be a changed one.
       if (!(error instanceof PortError)) throw error

@@ -1,6 +1,5 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
 import { union } from '../../core/model/change.js'
-import { nameOf } from '../../core/model/member.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { brokenNodes } from '../../core/safety/health.js'
 import { bounded } from '../../core/text/lists.js'
@@ -8,8 +7,9 @@ import { isFirstInPlace } from '../../core/workloads/changed-nodes.js'
 import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { sayUnproven } from '../../core/workloads/ledger.js'
-import { poolsByProof, provesNode } from '../../core/workloads/new-pods.js'
+import { applicationsOn, poolsByProof } from '../../core/workloads/new-pods.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
+import { changedByName, provenPools } from '../../core/workloads/pool-proof.js'
 import { allWorkersLost } from '../../core/workloads/surroundings.js'
 import {
   afterWaiting,
@@ -146,10 +146,8 @@ async function showsEvictedPods({ inProgress }: RecoveryJob, step: Step, judged:
 
 function runsNewPod(pool: string, { changed }: ChangedFacts, { pods, around }: Survey): boolean {
   const latest = changed.filter(({ member }) => member.pool === pool).slice(-MOST_PROOF_NODES)
-  return latest.some(({ member }) => {
-    const own = pods.workloadsOn(nameOf(member)).flatMap(pods.of)
-    return own.some((pod) => pod.nodeName === nameOf(member) && provesNode(pod, around))
-  })
+  // This wait then watches all workloads for the time of a proof.
+  return provenPools('available', applicationsOn(latest, pods), changedByName(latest), around).has(pool)
 }
 
 function provesWithoutDrain(

@@ -1,11 +1,9 @@
 // A working pod is not traded for one that has proven nothing (docs/adr/0048).
 
 import { type PodRecord, podName } from '../model/pods.js'
-import { hasJustCrashed, isAtLeast, isServing, ROUNDING_SECONDS, type Timing } from '../workloads/pod-health.js'
+import { hasJustCrashed, isAtLeast, isServing, type Timing } from '../workloads/pod-health.js'
+import { type ChangedNodes, provenPools } from '../workloads/pool-proof.js'
 import { isFinished } from '../workloads/workload.js'
-
-/** By name, the nodes that run with the change, each with a time before its change. */
-export type ChangedNodes = ReadonlyMap<string, { readonly pool: string; readonly sinceMs: number }>
 
 export interface Proof extends Timing {
   readonly changed: ChangedNodes
@@ -21,7 +19,7 @@ export interface Proof extends Timing {
 /** Returns the pods of one workload that must not pay for an eviction yet, even if they are Ready. */
 export function unprovenAmong(pods: readonly PodRecord[], proof: Proof | undefined): PodRecord[] {
   if (proof === undefined) return []
-  const proven = provenPools(pods, proof)
+  const proven = provenPools('proven', pods, proof.changed, proof)
   return pods.filter((pod) => {
     const node = proof.changed.get(pod.nodeName ?? '')
     if (node === undefined || pod.terminating || isFinished(pod)) return false
@@ -32,7 +30,7 @@ export function unprovenAmong(pods: readonly PodRecord[], proof: Proof | undefin
 /** True if a pod of this workload is unproven, or its next one may be. A budget would take that pod for healthy. */
 export function needsProof(pods: readonly PodRecord[], proof: Proof | undefined): boolean {
   if (proof === undefined) return false
-  const proven = provenPools(pods, proof)
+  const proven = provenPools('proven', pods, proof.changed, proof)
   const pools = [proof.changedPool, ...pods.map(({ nodeName }) => proof.changed.get(nodeName ?? '')?.pool)]
   const isUntried = pools.some((pool) => pool !== undefined && !proven.has(pool))
   return isUntried || unprovenAmong(pods, proof).some(isServing)
@@ -53,18 +51,4 @@ export function sayUnprovenPod(pod: PodRecord, { proofSeconds }: Proof): string 
   return pod.crash
     ? `${subject} has crashed, and must show that it keeps running`
     : `${subject} must first stay Ready for ${Math.round(proofSeconds * 10) / 10} s`
-}
-
-function provenPools(pods: readonly PodRecord[], proof: Proof): Set<string> {
-  return new Set(
-    pods.flatMap((pod) => {
-      const node = proof.changed.get(pod.nodeName ?? '')
-      const startedWithChange = node && proof.nowMs - (readySecondsOf(pod) - ROUNDING_SECONDS) * 1000 >= node.sinceMs
-      return startedWithChange && isAtLeast('proven', pod, proof) ? node.pool : []
-    }),
-  )
-}
-
-function readySecondsOf({ readySeconds, ageSeconds }: PodRecord): number {
-  return readySeconds ?? ageSeconds ?? 0
 }

@@ -5,8 +5,9 @@ import { nameOf } from '../model/member.js'
 import type { PodRecord } from '../model/pods.js'
 import type { Disturbed } from '../model/workload-state.js'
 import type { ChangedNode } from './changed-nodes.js'
-import { isAvailable, isCreatedSince, isPlaceholder, mayCrashAgain } from './pod-health.js'
+import { isAvailable, isCreatedSince, isPlaceholder } from './pod-health.js'
 import type { PodLookup } from './pod-lookup.js'
+import { changedByName, hasStartedSince, provenPools } from './pool-proof.js'
 import type { Surroundings } from './surroundings.js'
 import { isDaemonSet, isFinished, sayUnready, workloadOf } from './workload.js'
 
@@ -18,15 +19,18 @@ export function isStuckOn(changed: Surroundings['changed'], pod: PodRecord): boo
 /** True if this pod shows that a changed node can start pods. */
 export function provesNode(pod: PodRecord, around: Surroundings): boolean {
   const sinceMs = around.changed.get(pod.nodeName ?? '')
-  if (sinceMs === undefined || !isOrdinary(pod)) return false
-  // A pod can have been Pending while its node changed.
-  const sinceStart = { ...pod, ageSeconds: (pod.ageSeconds ?? 0) - (pod.pendingSeconds ?? 0) }
-  return isAvailable(pod, around) && isCreatedSince(sinceStart, sinceMs, around.nowMs)
+  return sinceMs !== undefined && isOrdinary(pod) && hasStartedSince(pod, sinceMs, around) && isAvailable(pod, around)
 }
 
 /** False for a pod that belongs to its node, and for one on the host's network, which needs no network plugin. */
 function isOrdinary(pod: PodRecord): boolean {
   return !pod.hostNetwork && !pod.mirror && !isDaemonSet(workloadOf(pod) ?? '')
+}
+
+/** Returns the pods that can speak for these nodes, whatever workload comes next. */
+export function applicationsOn(nodes: readonly ChangedNode[], pods: PodLookup): PodRecord[] {
+  const all = nodes.flatMap(({ member }) => pods.on(nameOf(member)))
+  return all.filter((pod) => isOrdinary(pod) && workloadOf(pod) !== null && pod.hasStarted)
 }
 
 /**
@@ -41,10 +45,10 @@ export function poolsByProof(
   const [tried, unproven]: [string[], string[]] = [[], []]
   for (const { pool, hasRunPod } of changes) {
     const workers = changed.filter(({ member }) => member.pool === pool && member.type === 'worker')
-    const own = workers.flatMap(({ member }) => pods.on(member.node?.name ?? nameOf(member)))
-    const applications = own.filter((pod) => isOrdinary(pod) && workloadOf(pod) !== null && pod.hasStarted)
-    if (applications.some((pod) => provesNode(pod, around) && !mayCrashAgain(pod, around))) tried.push(pool)
-    if (!hasRunPod && applications.length === 0 && own.some(({ mirror }) => !mirror)) unproven.push(pool)
+    const applications = applicationsOn(workers, pods)
+    const hasPods = workers.some(({ member }) => pods.on(nameOf(member)).some(({ mirror }) => !mirror))
+    tried.push(...provenPools('steady', applications, changedByName(workers), around))
+    if (!hasRunPod && applications.length === 0 && hasPods) unproven.push(pool)
   }
   return { tried, unproven }
 }
