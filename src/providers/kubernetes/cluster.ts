@@ -16,7 +16,7 @@ import { listBudgets } from './pods/budgets.js'
 import { deletePod, evict } from './pods/eviction.js'
 import { PodCache } from './pods/pod-cache.js'
 import { podMoves } from './pods/pod-moves.js'
-import { podRecord, readPod, type WirePod } from './pods/pod-record.js'
+import { readPod, type WirePod } from './pods/pod-record.js'
 import { CLAIM, readAttachment, readVolume } from './pods/volume-record.js'
 import { serviceNames } from './service-names.js'
 import { kubernetesWorkloads } from './workloads.js'
@@ -84,14 +84,14 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
     podsOn: async (nodeName, signal) => {
       const call = { doing: `list the pods on ${nodeName}`, ...podsOn(nodeName) }
       const { items, dateMs } = await list(api, call, readPod, signal)
-      return items.map((pod) => podRecord(pod, dateMs ?? Date.now()))
+      return items.map((pod) => pods.recordOf(pod, dateMs ?? Date.now()))
     },
     keepPodsOn: (nodeName, onChange, beginsWithCache = false) =>
       new Mirror<WirePod, PodRecord>(api, {
         what: `the pods on ${nodeName}`,
         ...podsOn(nodeName),
         read: readPod,
-        made: podRecord,
+        made: pods.recordOf,
         beginsEverySeconds: LIST_PODS_EVERY_SECONDS,
         beginsWithCache,
       }).open(onChange),
@@ -99,7 +99,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
       const path = objectPath('/apis/apps/v1', 'daemonsets', namespace, name)
       return (await find(api, { doing: `read DaemonSet ${namespace}/${name}`, path }, ANY, signal)) !== null
     },
-    ...podMoves(api),
+    ...podMoves(api, pods.recordOf),
     evict: (pod, graceSeconds, signal) => evict(api, pod, graceSeconds, signal),
     tryEviction: (pod, signal) => evict(api, pod, null, signal, 'dryRun'),
     deletePod: (pod, tryOnly, signal) => deletePod(api, pod, tryOnly, signal),

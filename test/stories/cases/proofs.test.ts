@@ -61,6 +61,29 @@ it('waits once for each workload, and not at all in an undo', async () => {
   ])
 })
 
+it.each([3_600, 300, -60, -3_600])('takes as long if the clock of each changed node is off by %i s', async (clock) => {
+  const story: Story = {
+    apps: [
+      { name: 'web', replicas: 3, budget: true },
+      { name: 'one', on: ['w-2'] },
+    ],
+    spec,
+  }
+  const [usual] = await play(story)
+
+  expect(await play({ ...story, clock })).toMatchObject([{ type: 'done', said: '', seconds: usual?.seconds }])
+})
+
+it.each<[number, NonNullable<Story['life']>]>([
+  [-60, []],
+  [-60, [{ what: 'worker dies', after: 'w-2 is cordoned', at: 5 }]],
+  [3_600, []],
+])('keeps the working pods if the clock of the changed node is off by %i s: %j', async (clock, life) => {
+  const ends = await play({ nodes: 2, apps: [{ name: 'web', replicas: 4, start: 0 }], bad: CRASH, clock, life })
+
+  expect(ends).toMatchObject([{ type: UNHEALTHY, fewest: { web: 3 } }])
+})
+
 it('finishes if drain.timeout is shorter than the proof', async () => {
   const apps = [
     { name: 'web', replicas: 2, start: 0 },

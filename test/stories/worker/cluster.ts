@@ -14,7 +14,10 @@ import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js
 import { patchNode } from '../../../src/providers/kubernetes/nodes/nodes.js'
 import { readBudget } from '../../../src/providers/kubernetes/pods/budget-record.js'
 import { indexedPod } from '../../../src/providers/kubernetes/pods/indexed-pod.js'
+import { type Sighting, stampsOf } from '../../../src/providers/kubernetes/pods/node-clock.js'
 import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
+import { podMoves } from '../../../src/providers/kubernetes/pods/pod-moves.js'
+import type { WirePod } from '../../../src/providers/kubernetes/pods/pod-record.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
 import { owners, sleep } from '../virtual/clock.js'
 import type { World } from '../world/world.js'
@@ -24,7 +27,8 @@ const WRITE_MS = 10
 export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'records'> {
   const { store } = world
   const api = clientOf(world)
-  const [real, records, pods] = [kubernetesCluster(api), kubernetesRecords(api, 'kube-system'), podCacheOf(world)]
+  const [real, records, index] = [kubernetesCluster(api), kubernetesRecords(api, 'kube-system'), podIndexOf(world)]
+  const pods = () => index().view(nowMs)
   const nodes = async () => store.list(NODES).map((one) => once(one, readNode))
   const find = (version: string, kind: string, namespace = 'kube-system', name = 'noderoll') =>
     store.find(resourceOfKind(version, kind) as Resource, namespace, name)
@@ -40,6 +44,7 @@ export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'recor
     world.kubelets.pods.find(({ object, isServing }) => object.metadata.uid === uid && isServing)
   const cluster: Connections['cluster'] = {
     ...real,
+    ...podMoves(api, (...input) => index().recordOf(...input)),
     nodes,
     recentNodes: nodes,
     nodesSince: nodes,
@@ -110,21 +115,28 @@ function clientOf({ api }: World): KubernetesApi {
 }
 
 /** Reads a changed pod only when a step asks. */
-function podCacheOf({ store }: World): () => ReturnType<PodIndex['view']> {
+function podIndexOf({ store }: World): () => PodIndex {
   const index = new PodIndex()
-  const view = index.view(() => Math.floor(Date.now() / 1000) * 1000)
   const unread = new Map<string, ApiObject | null>(store.list(PODS).map((pod) => [pod.metadata.uid, pod]))
-  store.subscribe(
-    ({ resource, object, deleted }) => resource === PODS && unread.set(object.metadata.uid, deleted ? null : object),
-  )
+  const sightings = new Map<string, Sighting>()
+  const changeOf = (pod: ApiObject | null) => pod && stampsOf(pod as unknown as WirePod).changedAtMs
+  store.subscribe(({ resource, before, object, deleted }) => {
+    if (resource !== PODS) return
+    unread.set(object.metadata.uid, deleted ? null : object)
+    if (changeOf(object) !== changeOf(before)) sightings.set(object.metadata.uid, { atMs: nowMs(), isLive: true })
+  })
   return () => {
     for (const [uid, pod] of unread) {
       if (pod === null) index.remove(uid)
-      else index.update(once(pod, indexedPod))
+      else index.update(once(pod, indexedPod), sightings.get(uid) ?? { atMs: nowMs(), isLive: false })
     }
     unread.clear()
-    return view
+    return index
   }
+}
+
+function nowMs(): number {
+  return Math.floor(Date.now() / 1000) * 1000
 }
 
 const readings = new WeakMap<object, unknown>()

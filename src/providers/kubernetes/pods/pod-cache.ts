@@ -43,8 +43,13 @@ export class PodCache {
       })
       await unlessAborted(this.#listing, signal)
     }
-    return this.#index.view(() => Math.floor((Date.now() + this.#skewMs) / 1000) * 1000)
+    return this.#index.view(this.#nowMs)
   }
+
+  /** Reads a pod of another request with what the watch has learned about the clock of its node. */
+  readonly recordOf: PodIndex['recordOf'] = (wire, nowMs) => this.#index.recordOf(wire, nowMs)
+
+  readonly #nowMs = (): number => Math.floor((Date.now() + this.#skewMs) / 1000) * 1000
 
   onChange(onChange: (id: WorkloadId) => void): Watching {
     const listener = { onChange }
@@ -74,7 +79,7 @@ export class PodCache {
     signal.throwIfAborted()
     const skewMs = (dateMs ?? Date.now()) - Date.now()
     this.#skewMs = Math.abs(skewMs) < LEAST_SKEW_MS ? 0 : skewMs
-    this.#index.replaceAll(items)
+    this.#index.replaceAll(items, this.#nowMs())
     this.#heardAtMs = Date.now()
     let begins = 0
     this.#watch = new Watch(this.#api, WATCHED, {
@@ -95,7 +100,7 @@ export class PodCache {
     if (type === 'BOOKMARK') return
     const pod = indexedPod(object)
     if (type === 'DELETED') this.#index.remove(pod.record.uid)
-    else this.#index.update(pod)
+    else this.#index.update(pod, { atMs: this.#nowMs(), isLive: type === 'MODIFIED' })
     if (pod.id !== null) for (const listener of this.#listeners) listener.onChange(pod.id)
   }
 }

@@ -10,6 +10,8 @@ import { isFinished } from '../../../core/workloads/workload.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
 import { METADATA, understood } from '../client/objects.js'
 import { type IndexedPod, indexedPod, recordAt } from './indexed-pod.js'
+import { aheadMsOf, type NodeClock, type Sighting, stampsOf } from './node-clock.js'
+import { podRecord, type WirePod } from './pod-record.js'
 
 const VERSIONED = z.object({ metadata: METADATA.pick({ uid: true, resourceVersion: true }) })
 
@@ -32,6 +34,9 @@ export class PodIndex {
   readonly #byWorkload = new Map<WorkloadId, Group<Tally>>()
   readonly #byNode = new Map<string, Group<Amounts>>()
 
+  /** By UID, for the few pods whose node has a wrong clock. */
+  readonly #aheadMs = new Map<string, number>()
+
   /** Reads a pod of a new list. An unchanged one needs no time, and no memory beside the old list. */
   read(item: unknown): IndexedPod {
     const { uid, resourceVersion } = understood(item, VERSIONED, 'read the pods').metadata
@@ -39,24 +44,34 @@ export class PodIndex {
     return known !== undefined && known.version === resourceVersion ? known : indexedPod(item)
   }
 
-  replaceAll(pods: readonly IndexedPod[]): void {
-    const listed = new Set(pods)
-    for (const [uid, pod] of this.#pods) if (!listed.has(pod)) this.remove(uid)
-    for (const pod of pods) if (!this.#pods.has(pod.record.uid)) this.update(pod)
+  /** For a pod from another request. `nowMs` is the time of the API server. */
+  recordOf(wire: WirePod, nowMs: number): PodRecord {
+    const known = this.#clockOf(wire.metadata.uid ?? '')
+    return podRecord(wire, nowMs, aheadMsOf(stampsOf(wire), known, { atMs: nowMs, isLive: false }))
+  }
+
+  replaceAll(pods: readonly IndexedPod[], atMs: number): void {
+    const listed = new Set(pods.map(({ record }) => record.uid))
+    for (const uid of this.#pods.keys()) if (!listed.has(uid)) this.remove(uid)
+    for (const pod of pods) if (this.#pods.get(pod.record.uid) !== pod) this.update(pod, { atMs, isLive: false })
     for (const groups of [this.#byWorkload, this.#byNode])
       for (const [name, group] of groups) if (group.pods.size === 0) groups.delete(name)
   }
 
-  update(pod: IndexedPod): void {
-    this.remove(pod.record.uid)
+  update(pod: IndexedPod, seen: Sighting): void {
+    const { uid } = pod.record
+    const aheadMs = aheadMsOf(pod, this.#clockOf(uid), seen)
+    this.remove(uid)
     if (pod.id === null && isFinished(pod.record)) return
-    this.#pods.set(pod.record.uid, pod)
+    if (aheadMs !== 0) this.#aheadMs.set(uid, aheadMs)
+    this.#pods.set(uid, pod)
     this.#file(pod, true)
   }
 
   remove(uid: string): void {
     const pod = this.#pods.get(uid)
     this.#pods.delete(uid)
+    this.#aheadMs.delete(uid)
     if (pod !== undefined) this.#file(pod, false)
   }
 
@@ -64,7 +79,7 @@ export class PodIndex {
   view(nowMs: () => number): ClusterPods {
     const recordsOf = (pods: Iterable<IndexedPod> = []): PodRecord[] => {
       const atMs = nowMs()
-      return Array.from(pods, (pod) => recordAt(pod, atMs))
+      return Array.from(pods, (pod) => recordAt(pod, atMs, this.#aheadMs.get(pod.record.uid) ?? 0))
     }
     return {
       tallies: () => Array.from(this.#byWorkload, ([id, group]) => tallyOf(id, group)),
@@ -75,6 +90,11 @@ export class PodIndex {
       where: (matches) => recordsOf([...this.#pods.values()].filter(({ record }) => matches(record))),
       all: () => recordsOf(this.#pods.values()),
     }
+  }
+
+  #clockOf(uid: string): NodeClock | undefined {
+    const pod = this.#pods.get(uid)
+    return pod && { changedAtMs: pod.changedAtMs, aheadMs: this.#aheadMs.get(uid) ?? 0 }
   }
 
   #file(pod: IndexedPod, isPresent: boolean): void {

@@ -7,7 +7,8 @@ import { type Call, objectPath } from '../client/call.js'
 import { labelSelector, SELECTOR, selectorText } from '../client/label-selector.js'
 import { find, list, METADATA } from '../client/objects.js'
 import { REPLICA_STATUS, whyPodsAreRefused } from '../replica-failure.js'
-import { podRecord, readPod } from './pod-record.js'
+import type { PodIndex } from './pod-index.js'
+import { readPod } from './pod-record.js'
 import { stopPatch } from './pod-stop.js'
 import { readQuotaRoom } from './quota-room.js'
 
@@ -25,7 +26,7 @@ const DEPLOYMENT = OBJECT.extend({
   status: REPLICA_STATUS.extend({ availableReplicas: z.number().nullish() }).nullish(),
 })
 
-export function podMoves(api: KubernetesApi): PodMoves {
+export function podMoves(api: KubernetesApi, recordOf: PodIndex['recordOf']): PodMoves {
   return {
     selectedPods: async ({ namespace, ...selector }, signal) => {
       const within = namespace === null ? '' : `/namespaces/${encodeURIComponent(namespace)}`
@@ -36,7 +37,7 @@ export function podMoves(api: KubernetesApi): PodMoves {
         query,
       }
       const { items, dateMs } = await list(api, call, readPod, signal)
-      return items.map((pod) => podRecord(pod, dateMs ?? Date.now()))
+      return items.map((pod) => recordOf(pod, dateMs ?? Date.now()))
     },
     patchPod: async (pod, change, signal) => {
       const path = objectPath('/api/v1', 'pods', pod.namespace, pod.name)

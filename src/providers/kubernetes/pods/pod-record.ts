@@ -49,12 +49,16 @@ export function readPod(item: unknown): WirePod {
   return understood(item, POD, 'read the pods')
 }
 
-/** Calculates ages from `nowMs`, the current time of the API server, because the worker's clock may be wrong. */
-export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): PodRecord {
+/**
+ * Calculates ages from `nowMs`, the current time of the API server, because the worker's clock may be wrong. The clock
+ * of the pod's node is `aheadMs` ahead of that.
+ */
+export function podRecord({ metadata, spec, status }: WirePod, nowMs: number, aheadMs = 0): PodRecord {
   const controller = metadata.ownerReferences?.find((owner) => owner.controller === true)
   const volumes = spec?.volumes ?? []
   const hasData = volumes.some(({ persistentVolumeClaim }) => persistentVolumeClaim)
-  const pendingSeconds = (Date.parse(status?.startTime ?? '') - Date.parse(metadata.creationTimestamp ?? '')) / 1000
+  const startedAtMs = Date.parse(status?.startTime ?? '') - aheadMs
+  const pendingSeconds = (startedAtMs - Date.parse(metadata.creationTimestamp ?? '')) / 1000
   const writesTo = writtenVolume(spec ?? {})
   const emptyDirPaths = emptyDirPathsOf(spec ?? {})
   return {
@@ -66,7 +70,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number): P
     annotations: Object.fromEntries(
       Object.entries(metadata.annotations ?? {}).filter(([key]) => key === RESTARTED_AT || KEPT_ANNOTATION.test(key)),
     ),
-    ...podStatus(status ?? {}, nowMs),
+    ...podStatus(status ?? {}, nowMs + aheadMs),
     ...podNeeds(spec ?? {}),
     ...(runsToEnd(spec ?? {}, controller?.kind) && { runsToEnd: true }),
     ...(hasData && !declaresReadiness(spec ?? {}) && { hasUnprobedData: true }),
