@@ -1,6 +1,7 @@
 import { drainedNodes } from '../../core/choice/plan.js'
 import { selectsPod } from '../../core/drain/filters.js'
 import { whyLastPodStays, workingAtBaseline } from '../../core/drain/last-pod.js'
+import { whyUnsealedStay } from '../../core/drain/sealed-pods.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { keptPodFindings, mayKeepPods } from '../../core/forecast/kept-pods.js'
 import type { PodRecord } from '../../core/model/pods.js'
@@ -43,8 +44,9 @@ export async function keptPodsInPlan({
     const count = countOf({ id, workload, pods: workloads.pods.of(id), past: { ...WHOLE, before: 'asItIs' } }, around)
     const own = drained.filter((pod) => workloadOf(pod) === id)
     const isLast = count.ready === 1 && !own.some(({ uid }) => workloads.moved.has(uid))
-    const asLast = isLast ? whyLastPodStays(count, limitOf(count.pods, guards), workingAtBaseline(id, baseline)) : null
-    return keptPodFindings(count, own, asLast)
+    const limit = limitOf(count.pods, guards)
+    const asLast = isLast ? whyLastPodStays(count, limit, workingAtBaseline(id, baseline)) : null
+    return keptPodFindings(count, own, asLast ?? whyUnsealedStay(count, limit))
   })
   return found.flat()
 }

@@ -1,8 +1,8 @@
 // The pods that would not come back as they were. A drain keeps them, and the plan names them.
 
 import type { Remedy } from '../findings/remedy.js'
-import type { PodRecord } from '../model/pods.js'
-import { podName } from '../model/pods.js'
+import { isSealed, type PodRecord, podName } from '../model/pods.js'
+import { sayNames } from '../text/lists.js'
 import { runsAmong } from '../workloads/blame.js'
 import type { Gap, Lack } from '../workloads/causes.js'
 import type { Count } from '../workloads/count.js'
@@ -10,7 +10,7 @@ import { isOnDeadNode } from '../workloads/surroundings.js'
 import { partsOf, sayUnready, templateOf } from '../workloads/workload.js'
 
 export interface KeptPod {
-  readonly code: 'podsRefused' | 'updateStuck' | 'earlierPodBroken' | 'lastWorkingPod'
+  readonly code: 'podsRefused' | 'updateStuck' | 'earlierPodBroken' | 'lastWorkingPod' | 'sealedPod'
   readonly why: string
   readonly remedies: readonly Remedy[]
 }
@@ -64,7 +64,9 @@ function brokenPodBefore(pod: PodRecord, count: Count, gaps: readonly Gap[]): Ke
   const { id, workload } = count
   if (!workload.isOrdered) return null
   const broken = gaps.flatMap((gap) => (gap.cause === 'starting' ? [] : (gap.pod ?? [])))
-  const earlier = broken.find((one) => numberOf(one) < numberOf(pod))
+  // The controller does not know of a seal.
+  const isSeen = (one: PodRecord): boolean => !(one.ready && isSealed(one))
+  const earlier = broken.find((one) => isSeen(one) && numberOf(one) < numberOf(pod))
   if (earlier === undefined) return null
   const { nodeName } = earlier
   const orChange = nodeName === null ? '' : `. If this change is the fix, begin with --node ${nodeName} (nodes)`
@@ -78,6 +80,7 @@ function brokenPodBefore(pod: PodRecord, count: Count, gaps: readonly Gap[]): Ke
 export function repairOf(pod: Lack, { id, around }: Count, orChange = ''): Remedy {
   if (pod === null) return { kind: 'repair', text: `find out why ${id} creates no new pod` }
   if (isOnDeadNode(pod, around)) return freeFromDeadNode(pod)
+  if (isSealed(pod)) return unseal([pod])
   return { kind: 'repair', text: `fix pod ${podName(pod)}${orChange}` }
 }
 
@@ -92,4 +95,8 @@ function freeFromDeadNode({ name, namespace, nodeName }: PodRecord): Remedy {
 
 function numberOf({ name }: PodRecord): number {
   return Number(name.slice(name.lastIndexOf('-') + 1))
+}
+
+export function unseal(pods: readonly PodRecord[]): Remedy {
+  return { kind: 'repair', text: `unseal pod ${sayNames(pods.map(podName), 3)}` }
 }

@@ -1,7 +1,6 @@
 import type { Baseline } from '../model/baseline.js'
 import type { NodeRecord } from '../model/node.js'
-import type { PodRecord } from '../model/pods.js'
-import { podName } from '../model/pods.js'
+import { isSealed, type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadPolicy } from '../model/spec.js'
 import type { Disturbed, WorkloadId } from '../model/workload-state.js'
 import { allowedLoss, gapsInLimit } from '../workloads/allowance.js'
@@ -35,6 +34,7 @@ import { isPausing } from './giving-way.js'
 import { isMovingBrokenPod, whyLastPodStays } from './last-pod.js'
 import { type KeptPod, whyNoComeback } from './no-comeback.js'
 import { isPromising, needsProof, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
+import { whyUnsealedStay } from './sealed-pods.js'
 import { inLeavingOrder } from './urgency.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
@@ -104,7 +104,7 @@ export function needsTurns(id: WorkloadId, workload: Workload, pods: readonly Po
 }
 
 function setsPace(pods: readonly PodRecord[], { budget }: Limit): boolean {
-  return budget === undefined || pods.some(({ hasUnprobedData }) => hasUnprobedData)
+  return budget === undefined || pods.some((pod) => pod.hasUnprobedData || isSealed(pod) !== undefined)
 }
 
 /** Counts the pods of a workload right before an eviction. */
@@ -115,7 +115,7 @@ export function turnOf(facts: PaceFacts): Turn {
   const isUp = (pod: PodRecord): boolean => count.available.some(({ uid }) => uid === pod.uid)
   const kept = new Map<string, KeptPod>()
   for (const pod of due.filter(isUp)) {
-    const why = whyNoComeback(pod, count)
+    const why = whyNoComeback(pod, count) ?? whyUnsealedStay(count, limit)
     if (why !== null) kept.set(pod.uid, why)
   }
   const free = due.filter(({ uid }) => !kept.has(uid))

@@ -42,8 +42,8 @@ export function forSingleReplica(proof: Proof): Proof {
 }
 
 /** True for an unproven pod that has shown no fault. */
-export function isPromising({ ready, crash }: PodRecord): boolean {
-  return ready && crash === undefined
+export function isPromising(pod: PodRecord): boolean {
+  return isServing(pod) && pod.crash === undefined
 }
 
 export function sayUnprovenPod(pod: PodRecord, { proofSeconds }: Proof): string {

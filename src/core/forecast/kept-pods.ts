@@ -27,7 +27,7 @@ export function mayKeepPods(
   )
 }
 
-/** `drained` has the pods of this workload on the nodes that the plan drains. `asLast`: why its only working pod stays. */
+/** `drained` has the pods of this workload on the nodes that the plan drains. `asLast`: why its last working pods stay. */
 export function keptPodFindings(count: Count, drained: readonly PodRecord[], asLast: KeptPod | null = null): Finding[] {
   const { id, available, oldGaps } = count
   if (hasStuckUpdate(count, oldGaps)) {
@@ -37,7 +37,7 @@ export function keptPodFindings(count: Count, drained: readonly PodRecord[], asL
   for (const pod of drained.filter((one) => available.includes(one))) {
     const found = whyNoComeback(pod, count) ?? asLast
     if (found === null) continue
-    const until = found === asLast ? ' until a second one works' : ''
+    const until = found.code === 'lastWorkingPod' ? ' until a second one works' : ''
     const reason = `the drain of ${pod.nodeName} will keep pod ${podName(pod)}${until}, because ${found.why}`
     const finding = withRemedies(warning(found.code, id, reason), found.remedies)
     const mayHealWithItsNode = found.code === 'earlierPodBroken' || found === asLast

@@ -146,6 +146,12 @@ export function podName(pod: Pick<PodRecord, 'namespace' | 'name'>): string {
   return `${pod.namespace}/${pod.name}`
 }
 
+/** In HA mode, Vault and OpenBao label their own pods. Undefined for any other pod. */
+export function isSealed({ labels }: PodRecord): boolean | undefined {
+  const label = labels['openbao-sealed'] ?? labels['vault-sealed']
+  return label === undefined ? undefined : label === 'true'
+}
+
 /** Returns a selector as a user writes it into a spec. */
 export function asSpecSelector(namespace: string, { matchLabels, matchExpressions }: LabelSelector): object {
   return {

@@ -3,7 +3,7 @@
 import type { Baseline } from '../model/baseline.js'
 import type { Change } from '../model/change.js'
 import { keyOf } from '../model/machine-key.js'
-import type { PodRecord } from '../model/pods.js'
+import { isSealed, type PodRecord } from '../model/pods.js'
 import type { Count } from './count.js'
 import { has } from './judgement.js'
 import { type Memory, pastsIn } from './past.js'
@@ -39,7 +39,9 @@ export function nodesWithFailingPods(pods: PodLookup, timing: Timing): Set<strin
 }
 
 export function failingPods(pods: PodLookup, timing: Timing): PodRecord[] {
-  const troubled = pods.where((pod) => (!pod.ready || pod.crash !== undefined) && workloadOf(pod) !== null)
+  const troubled = pods.where(
+    (pod) => (!pod.ready || isSealed(pod) || pod.crash !== undefined) && workloadOf(pod) !== null,
+  )
   return troubled.filter((pod) => fails(pod, timing))
 }
 

@@ -1,4 +1,4 @@
-import type { Crash, PodRecord } from '../model/pods.js'
+import { type Crash, isSealed, type PodRecord } from '../model/pods.js'
 import type { Workload } from './workload.js'
 
 /**
@@ -63,7 +63,7 @@ export function isAvailable(pod: PodRecord, standard: Standard): boolean {
 
 /** True if it answers requests at this moment. That is no level, because a pod in a crash loop does so now and then. */
 export function isServing(pod: PodRecord): boolean {
-  return pod.ready && !pod.terminating
+  return pod.ready && !pod.terminating && !isSealed(pod)
 }
 
 /** Without a probe, a replica is Ready before it has its data. If the primary went then, writes would be lost. */

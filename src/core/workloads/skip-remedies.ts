@@ -1,6 +1,6 @@
 import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
 import type { Remedy } from '../findings/remedy.js'
-import { asSpecSelector } from '../model/pods.js'
+import { asSpecSelector, isSealed } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
 import type { Count } from './count.js'
 import { isPrimary } from './primaries.js'
@@ -11,8 +11,8 @@ const MOST_SKIPPED = 5
 /** If many workloads fail together, to skip them is no way out. */
 export function skipRemedies(harmed: readonly Count[], purpose = 'if the change is not the cause'): Remedy[] {
   if (harmed.length === 0 || harmed.length > MOST_SKIPPED) return []
-  // Without its pace, a drain would evict a primary whose replica is down.
-  if (harmed.some(({ available }) => available.some(isPrimary))) return []
+  // Without its pace, a drain would evict a primary whose replica is down, or seal the other pods too.
+  if (harmed.some(({ available, pods }) => available.some(isPrimary) || pods.some(isSealed))) return []
   const skip = harmed.map(selectorOf)
   const names = sayNames(harmed.map(({ id }) => id))
   const text = `${purpose}, stop checking and pacing ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`

@@ -34,6 +34,7 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   if (broken.length > 0 || named.some(hadBrokenSuccessor)) return 'fault beside the change'
   const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1
   if (named.some(({ app }) => app.given.uses && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
+  if (named.some(({ app }) => app.pods.some(({ isSealed }) => isSealed))) return 'sealed pod'
   if (named.some(({ app }) => app.given.lock)) return 'cannot run twice'
   const avoidsCanary = ({ app }: Count): boolean => !app.pods.some(({ machine }) => machine.isChanged)
   if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'

@@ -14,6 +14,7 @@ export const STATED_LIMITS = {
   'silent node': 'A pod on a dead node looks Ready',
   'cannot run twice': 'A program that cannot run twice',
   'client in a crash loop': 'A client that crashes without its server',
+  'sealed pod': 'A sealed pod does not count as working',
   'empty canary': 'if the canary had pods at the failure, it needs pods again',
 } as const
 

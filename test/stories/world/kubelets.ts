@@ -179,11 +179,11 @@ export class RunningPod {
     this.container.start()
     const sealedFor = this.app?.given.sealedFor
     if (sealedFor === undefined) return
-    this.setSealed(this.#world.hasBegun)
-    if (this.isSealed) later(() => this.setSealed(false), sealedFor * 1000)
+    this.#setSealed(this.#world.hasBegun)
+    if (this.isSealed) later(() => this.#setSealed(false), sealedFor * 1000)
   }
 
-  setSealed(isSealed: boolean): void {
+  #setSealed(isSealed: boolean): void {
     if (this.#isGone) return
     const labels = { ...this.object.metadata.labels, [SEALED]: String(isSealed) }
     this.#world.store.put(PODS, { ...this.object, metadata: { ...this.object.metadata, labels } })

@@ -47,6 +47,9 @@ const crashed = (count: number) => ({ readySeconds: 100, crash: { count, ranSeco
 it.each<[Health, string, Pod, Partial<Standard>]>([
   ['failing', 'has had its time', { ready: false, ageSeconds: 300 }, {}],
   ['failing', 'is Ready in a crash loop', crashed(2), { mostSeconds: 60 }],
+  ['failing', 'stays sealed in Vault', { ageSeconds: 300, labels: { 'vault-sealed': 'true' } }, {}],
+  ['starting', 'is still sealed in OpenBao', { ageSeconds: 40, labels: { 'openbao-sealed': 'true' } }, {}],
+  ['proven', 'is unsealed', { readySeconds: 31, labels: { 'openbao-sealed': 'false' } }, {}],
   ['starting', 'is new', { ready: false, ageSeconds: 5 }, {}],
   ['starting', 'warms up', { readySeconds: 40 }, { warmUpSeconds: 41 }],
   ['available', 'has crashed once', crashed(1), {}],
