@@ -5,7 +5,7 @@ import { tell } from './tell.js'
 
 const player = new Player()
 
-/** Plays a hand-written story. It fails at each wrong end that no stated limit explains. */
+/** Plays a fixed story. It fails at each wrong end that no stated limit explains. */
 export async function play(story: Story): Promise<readonly End[]> {
   const { ends, timeline } = await player.play(story)
   onTestFailed(() => console.error([...timeline, tell(story, ends)].join('\n')))

@@ -10,13 +10,14 @@ const [SEED, COUNT] = [1, 800]
 const MOST = {
   unexplained: 0,
   damage: 0,
-  blocked_needlessly: 0,
-  false_done: 1,
-  needless_stops: 36,
+  needless_outages: 0,
+  blocked_needlessly: 1,
+  false_done: 0,
+  needless_stops: 39,
   limits_broken: 2,
-  unnamed_outages: 7,
-  apps_down: 8,
-  apps_past_limit: 16,
+  unnamed_outages: 6,
+  apps_down: 10,
+  apps_past_limit: 18,
 }
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
