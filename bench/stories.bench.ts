@@ -40,7 +40,8 @@ await (options.show === undefined ? measure(options) : show(options.show, option
 async function measure({ seed, count, threads, verbose, save, against }: Options): Promise<void> {
   if (against && !hasSameStories(against, seed, count)) {
     console.error('The file of --against has other stories. Save it again, with the same --seed, --count and draw.ts.')
-    process.exit(2)
+    process.exitCode = 2
+    return
   }
   const { counts, reports, outcomes, machinesReached } = await new Figures().play(seed, count, threads)
   if (save) writeFileSync(save, JSON.stringify(outcomes))

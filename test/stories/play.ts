@@ -92,7 +92,10 @@ class User implements Controls {
 
   /** Does what a remedy says, and returns the run with the fields that it names. */
   async #follow(run: Run, last: End | undefined): Promise<Run> {
-    const remedy = last?.remedies.find(({ kind, command, spec }) => kind === run.follows && (command ?? spec))
+    const usable = last?.remedies.filter(({ command, spec }) => command ?? spec)
+    const remedy = usable?.find(({ kind, text }) =>
+      run.follows instanceof RegExp ? run.follows.test(text) : kind === run.follows,
+    )
     if (remedy === undefined) throw new Error(`there is no remedy of the kind ${run.follows}: ${last?.said}`)
     const [, verb, ...words] = remedy.command ?? []
     this.#world.trace(`* the user follows the advice: ${remedy.text}`)

@@ -133,8 +133,8 @@ export interface Run {
   readonly onlyAfter?: 'done' | 'stop'
   /** What the operator does about the bad change before the pause. */
   readonly first?: 'repair' | 'restart' | undefined
-  /** After the pause, the operator does what this remedy of the last stop says. */
-  readonly follows?: Remedy['kind']
+  /** After the pause, the operator does what the first remedy of this kind, or with these words, says. */
+  readonly follows?: Remedy['kind'] | RegExp
   /** The operator runs `noderoll plan` before the rollout. */
   readonly plansFirst?: boolean
   /** Default: 400. */
@@ -178,7 +178,7 @@ export interface End {
   readonly harms: readonly Harm[]
   /** Each Ready pod that noderoll has taken, apart from those of DaemonSets. */
   readonly moves: readonly { readonly app: string; readonly from: string; readonly at: number }[]
-  /** By app, for how long it had no Ready pod. Only an outage that has ended counts. */
+  /** By app, for how long it had no Ready pod. An app that is down before and after the rollout may be missing. */
   readonly downSeconds: Readonly<Record<string, number>>
   /** True if the bad change has met a pod. */
   readonly hasMetPod: boolean

@@ -51,7 +51,7 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
   if (type === 'DrainBlocked') {
     if (world.story.hasNoControl) return right('blocked drain without a control')
     const node = result?.failed.find((one) => one.type === type)?.node ?? ''
-    const cause = causeOfBlockedDrain(named)
+    const cause = causeOfBlockedDrain(named, world)
     const isNeedless = await doesPlainDrainWork(world, node)
     return { verdict: BLOCKED, wrongs: isNeedless ? [{ kind: 'blocked_needlessly', what: said, cause }] : [] }
   }

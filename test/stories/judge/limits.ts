@@ -42,7 +42,10 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
 }
 
 /** The plain drain can have luck with the node or the version of a successor. */
-export function causeOfBlockedDrain(named: readonly Count[]): StatedLimit | undefined {
+export function causeOfBlockedDrain(named: readonly Count[], { apps, faults }: World): StatedLimit | undefined {
+  const isBrokenWebhook = ({ given, hasShownOwnFault }: RunningApp): boolean =>
+    given.isWebhook === true && (hasShownOwnFault || faults.hasChangeShown)
+  if (named.some(({ app }) => app.given.volume) && [...apps.values()].some(isBrokenWebhook)) return 'broken webhook'
   return named.some(({ app, broken, hurt }) => broken.length + hurt.length > 0 || app.place !== undefined)
     ? 'failing successor'
     : undefined

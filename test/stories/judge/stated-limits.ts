@@ -15,6 +15,7 @@ export const STATED_LIMITS = {
   'cannot run twice': 'A program that cannot run twice',
   'client in a crash loop': 'A client that crashes without its server',
   'sealed pod': 'A sealed pod does not count as working',
+  'broken webhook': 'While such a webhook is down, the drain waits',
   'empty canary': 'if the canary had pods at the failure, it needs pods again',
 } as const
 

@@ -47,6 +47,7 @@ export class Witness {
 
   close(): void {
     for (const unsubscribe of this.#subscriptions) unsubscribe()
+    for (const [app, since] of this.#downSince) if (this.#atPlan.get(app)?.ready) this.#addOutage(app, since)
     this.wrongs.push(...this.#longOutages.close())
   }
 
@@ -54,7 +55,11 @@ export class Witness {
     const [{ name, ready }, since] = [app, this.#downSince.get(app) ?? seconds()]
     this.fewest[name] = Math.min(ready, this.fewest[name] ?? Infinity)
     if (ready === 0) this.#downSince.set(app, since)
-    else if (this.#downSince.delete(app)) this.downSeconds[name] = (this.downSeconds[name] ?? 0) + seconds() - since
+    else if (this.#downSince.delete(app)) this.#addOutage(app, since)
+  }
+
+  #addOutage({ name }: RunningApp, since: number): void {
+    this.downSeconds[name] = (this.downSeconds[name] ?? 0) + seconds() - since
   }
 
   /** A deploy also starts a second pod, but that one has another version. */

@@ -110,6 +110,7 @@ export class RunningPod {
     this.#isGone = isGone
     // Only noderoll sets a deadline in a story, and that one has passed.
     const mustEnd = object.metadata.deletionTimestamp || object.spec.activeDeadlineSeconds
+    if (isGone && this.app?.given.lock) later(() => this.app?.sync(), WATCH_MS)
     if (!mustEnd || this.isTerminating) return
     this.#endsAt = seconds() + (this.app?.given.stop ?? 1)
     this.#syncIn(WATCH_MS)

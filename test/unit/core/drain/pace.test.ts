@@ -298,7 +298,8 @@ describe('the pace of evictions', () => {
 })
 
 describe('the proof of a new pod', () => {
-  const readyFor = (readySeconds: number, node = 'new-1', more: Pod = {}): Pod => on(node, { ...more, readySeconds })
+  const readyFor = (readySeconds: number, node = 'new-1', more: Pod = {}): Pod =>
+    on(node, { ageSeconds: readySeconds, ...more, readySeconds })
 
   it.each<[string, Pod[], boolean, Drain?]>([
     ['is young on a changed node', [readyFor(29)], false],
