@@ -2,7 +2,7 @@ import type { Occasion, Recovery } from '../../api/workloads.js'
 import { unseal } from '../../core/drain/no-comeback.js'
 import type { Remedy } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { isSealed, type PodRecord, podName } from '../../core/model/pods.js'
+import { awaitsUnseal, type PodRecord, podName } from '../../core/model/pods.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
 import { sayNames, sayReasons } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
@@ -40,7 +40,7 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
   const text = `increase workloads.timeout to ${timeout}, if the pods only start slowly`
   const withoutRoom = harmed.flatMap(({ gaps }) => gaps.flatMap(({ pod }) => (pod && lacksRoom(pod) ? pod : [])))
   const mayBeSlow = harmed.some(({ gaps }) => gaps.some(({ pod }) => !pod?.hasFailed && !pod?.crash))
-  const sealed = harmed.flatMap(({ pods }) => pods.filter(isSealed))
+  const sealed = harmed.flatMap(({ pods }) => pods.filter(awaitsUnseal))
   const remedies: Remedy[] = [
     ...(sealed.length > 0 ? [unseal(sealed)] : []),
     ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),

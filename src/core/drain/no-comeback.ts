@@ -1,7 +1,7 @@
 // The pods that would not come back as they were. A drain keeps them, and the plan names them.
 
 import type { Remedy } from '../findings/remedy.js'
-import { isSealed, type PodRecord, podName } from '../model/pods.js'
+import { awaitsUnseal, isSealed, type PodRecord, podName } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
 import { runsAmong } from '../workloads/blame.js'
 import type { Gap, Lack } from '../workloads/causes.js'
@@ -80,7 +80,7 @@ function brokenPodBefore(pod: PodRecord, count: Count, gaps: readonly Gap[]): Ke
 export function repairOf(pod: Lack, { id, around }: Count, orChange = ''): Remedy {
   if (pod === null) return { kind: 'repair', text: `find out why ${id} creates no new pod` }
   if (isOnDeadNode(pod, around)) return freeFromDeadNode(pod)
-  if (isSealed(pod)) return unseal([pod])
+  if (awaitsUnseal(pod)) return unseal([pod])
   return { kind: 'repair', text: `fix pod ${podName(pod)}${orChange}` }
 }
 

@@ -1,19 +1,15 @@
-import { isSealed, podName } from '../model/pods.js'
-import { counted } from '../text/lists.js'
+import { awaitsUnseal } from '../model/pods.js'
 import type { Count } from '../workloads/count.js'
 import type { Limit } from '../workloads/limit.js'
 import { sayUnready } from '../workloads/workload.js'
 import { type KeptPod, unseal } from './no-comeback.js'
-/** A budget takes a sealed pod for healthy if its probe passes. Returns why noderoll keeps that budget itself, or null. */
-export function whyUnsealedStay({ pods, available }: Count, { budget }: Limit): KeptPod | null {
-  const sealed = pods.filter((pod) => pod.ready && !pod.terminating && isSealed(pod))
+/**
+ * Returns why the working pods must stay while sealed ones use up the limit, or null. Their eviction would seal them
+ * too. A budget may not prevent that, because a sealed pod can pass its probe.
+ */
+export function whyUnsealedStay({ id, pods, ready, wanted }: Count, limit: Limit): KeptPod | null {
+  const sealed = pods.filter(awaitsUnseal)
   const [first] = sealed
-  if (first === undefined || budget === undefined) return null
-  const lost = pods.length - available.length
-  if (budget.expectedPods - lost > budget.desiredHealthy) return null
-  return {
-    code: 'sealedPod',
-    why: `budget ${podName(budget)} needs ${counted(budget.desiredHealthy, 'working pod')}, and ${sayUnready(first)}`,
-    remedies: [unseal(sealed)],
-  }
+  if (first === undefined || wanted - ready < limit.atOnce(wanted)) return null
+  return { code: 'sealedPod', why: `${id} can spare no pod while ${sayUnready(first)}`, remedies: [unseal(sealed)] }
 }

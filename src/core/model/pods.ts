@@ -152,6 +152,11 @@ export function isSealed({ labels }: PodRecord): boolean | undefined {
   return label === undefined ? undefined : label === 'true'
 }
 
+/** The label also outlasts a container that has ended. */
+export function awaitsUnseal(pod: PodRecord): boolean {
+  return isSealed(pod) === true && !pod.terminating && (pod.ready || pod.crash === undefined)
+}
+
 /** Returns a selector as a user writes it into a spec. */
 export function asSpecSelector(namespace: string, { matchLabels, matchExpressions }: LabelSelector): object {
   return {

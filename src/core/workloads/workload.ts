@@ -1,6 +1,6 @@
 import { type Finding, warning } from '../findings/finding.js'
 import { keyOf } from '../model/machine-key.js'
-import { isSealed, type LabelSelector, type PodRecord, podName } from '../model/pods.js'
+import { awaitsUnseal, type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { MaxUnavailable } from '../model/pool.js'
 import type { RolloutSpec, WorkloadPolicy } from '../model/spec.js'
 import type { Replicas, WorkloadId } from '../model/workload-state.js'
@@ -128,8 +128,7 @@ export function sayUnready(pod: PodRecord): string {
   const reason = pod.whyNotReady ?? pod.phase
   if (pod.nodeName === null) return `pod ${podName(pod)} has no node (${reason})`
   if (pod.terminating) return `pod ${podName(pod)} on ${pod.nodeName} is terminating`
-  // The label outlasts a container that has ended.
-  if (isSealed(pod) && (pod.ready || !pod.crash)) return `pod ${podName(pod)} on ${pod.nodeName} is sealed`
+  if (awaitsUnseal(pod)) return `pod ${podName(pod)} on ${pod.nodeName} is sealed`
   if (pod.ready) return `pod ${podName(pod)} on ${pod.nodeName} is Ready, but ${sayNotBack(pod)}`
   return `pod ${podName(pod)} on ${pod.nodeName} ${pod.hasStarted ? 'is not Ready' : 'has not started'} (${reason})`
 }
