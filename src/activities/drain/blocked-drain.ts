@@ -1,5 +1,6 @@
 import { failure } from '../../api/failures.js'
-import { drainAdvice, type StoppedDrain, toEndFirst } from '../../core/drain/drain-advice.js'
+import { drainAdvice, type StoppedDrain } from '../../core/drain/drain-advice.js'
+import { forSingletons } from '../../core/drain/singletons.js'
 import { safestFirst, sayRemedies } from '../../core/findings/remedy.js'
 import { podName } from '../../core/model/pods.js'
 import type { Step } from '../run/define-step.js'
@@ -13,7 +14,7 @@ interface BlockedDrain extends StoppedDrain {
   readonly forced: readonly string[]
   /** By UID, why `drain.startFirst` could not move a pod. */
   readonly obstacles: ReadonlyMap<string, string>
-  readonly stuck: Successors['stuck']
+  readonly awaited: Successors['awaited']
   /** False with `workloads.recovery: ignore`, which also ignores `workloads.skip`. */
   readonly isChecked: boolean
 }
@@ -29,10 +30,12 @@ export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<E
   const message = `the drain did not end within ${limit}: ${[why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')}`
   // Only a rollout prints the remedies of its steps.
   if (unavoidable) return failure('DrainBlocked', [message, sayRemedies(remedies)].filter(Boolean).join('. '))
-  const despiteHarm = standings.flatMap(({ pod, standing }) => {
-    const deployment = standing.kind === 'waits' && drain.stuck.get(pod.uid)
-    return deployment ? toEndFirst(pod, deployment, drain.isChecked && drain.policy.startFirst === 'auto') : []
-  })
+  const moves = standings.flatMap(({ pod }) => (!pod.terminating && drain.awaited.get(pod.uid)) || [])
+  const ofKept = standings.flatMap(({ standing }) => (standing.kind === 'kept' ? standing.remedies : []))
+  const despiteHarm = safestFirst([
+    ...ofKept.filter(({ kind }) => kind === 'repair'),
+    ...forSingletons(moves, drain.isChecked && drain.policy.startFirst === 'auto'),
+  ])
   return failure('DrainBlocked', message, { remedies: safestFirst([...remedies, ...despiteHarm]), despiteHarm })
 }
 

@@ -2,7 +2,7 @@ import { type Comebacks, type FreeRoom, freeWithout } from '../../core/drain/com
 import { refusedByBudgets } from '../../core/drain/disruption-budgets.js'
 import { SCHEDULER_SECONDS } from '../../core/drain/pace.js'
 import { hasItsTurn, type PodStanding } from '../../core/drain/standing.js'
-import { awaitedByStorage, mayBeTied } from '../../core/drain/ties.js'
+import { awaitedByStorage, mayBeTied, withCompanions } from '../../core/drain/ties.js'
 import type { Urgency } from '../../core/drain/urgency.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -25,6 +25,7 @@ export class LastPods {
   #found: Comebacks = { byUid: new Map(), unsure: [], isScarce: false }
   #readAtMs = Number.NEGATIVE_INFINITY
   #placedAtMs: number | null = null
+  #beforeStorage: readonly string[] = []
   #isStalled = false
   #refused: { readonly uids: ReadonlySet<string>; readonly atMs: number } | undefined
 
@@ -64,6 +65,8 @@ export class LastPods {
   readonly goesLast = (pod: PodRecord): boolean =>
     this.isTied(pod) && !this.#freed.has(pod.uid) && this.#context.owner.mayWait?.(pod) !== false
 
+  readonly goesBeforeStorage = ({ uid }: PodRecord): boolean => this.#beforeStorage.includes(uid)
+
   readonly urgencyOf = ({ uid }: PodRecord): Urgency =>
     this.#found.isScarce && !this.#isStalled ? (this.#found.byUid.get(uid)?.urgency ?? 'none') : 'none'
 
@@ -92,12 +95,12 @@ export class LastPods {
   async freeForStorage(standings: readonly PodStanding[]): Promise<void> {
     const tied = this.#pods.filter((pod) => this.isTied(pod) && !pod.terminating)
     const users = awaitedByStorage(tied, standings)
-    // If a budget never lets one of them go, the others would be down in vain.
-    const refused = users.length === 0 ? [] : await this.refused(tied)
-    const isStorage = ({ uid }: PodRecord): boolean =>
-      !this.#freed.has(uid) && standings.some((one) => one.pod.uid === uid && hasItsTurn(one))
-    const guarded = refused.filter((pod) => !isStorage(pod))
-    for (const { uid } of guarded.length > 0 ? guarded : users) this.#freed.add(uid)
+    if (users.every(this.goesBeforeStorage)) return
+    const { step } = this.#context
+    const budgets = await new WorkloadReader(step).budgetsFor(tied)
+    const all = await step.connections.cluster.allPods('recent', step.attempt.signal)
+    const others = tied.filter(({ uid }) => !standings.some((one) => one.pod.uid === uid && hasItsTurn(one)))
+    this.#beforeStorage = withCompanions(users, others, budgets, all).map(({ uid }) => uid)
   }
 
   #mustReadAgain(pods: readonly PodRecord[]): boolean {

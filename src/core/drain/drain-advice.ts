@@ -1,16 +1,16 @@
 import { type Remedy, safestFirst } from '../findings/remedy.js'
-import { asSpecSelector, type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
+import { sayNames } from '../text/lists.js'
 import { isPrimary } from '../workloads/primaries.js'
 import { sayUnready, workloadOf } from '../workloads/workload.js'
-import { atItsSource } from './at-its-source.js'
 import { type BudgetObstacle, budgetObstacle } from './budget-obstacle.js'
 import { mayHoldData, withDataWarning } from './data-warning.js'
 import { askOperator, operatorOf, podWithRole, sayOperatorDecides, switchOver } from './operator-budgets.js'
 import { isOrderStalled } from './order.js'
 import { forEndingPods } from './slow-pods.js'
 import type { PodStanding, Standing } from './standing.js'
-import type { DeploymentRecord } from './start-first.js'
+import { mayStopFirst } from './way-to-move.js'
 
 const FOR_SLOW_PODS: readonly Remedy[] = [
   { kind: 'repair', text: 'find out why the new pods are not available' },
@@ -58,7 +58,12 @@ export function drainAdvice(drain: StoppedDrain, waiting: readonly WaitingBudget
     ...(isOrderStalled(drain.standings) ? [TOGETHER] : []),
     ...(drain.unavoidable
       ? []
-      : [...forEndingPods(pods, drain.policy), ...forPacedPods(drain), ...toGoOn(drain, waiting)]),
+      : [
+          ...forEndingPods(pods, drain.policy),
+          ...forFailedStops(drain),
+          ...forPacedPods(drain),
+          ...toGoOn(drain, waiting),
+        ]),
   ])
   return { reasons, remedies }
 }
@@ -101,17 +106,16 @@ function forPacedPods({ standings }: StoppedDrain): Remedy[] {
   return [...FOR_SLOW_PODS, paced.some(mayHoldData) ? withDataWarning(AT_ONCE) : AT_ONCE]
 }
 
-/** noderoll cannot tell a program that cannot run twice from one that the change has broken. */
-export function toEndFirst({ namespace }: PodRecord, { name, selector }: DeploymentRecord, maySkip: boolean): Remedy[] {
-  const patch = JSON.stringify({ spec: { strategy: { type: 'Recreate', rollingUpdate: null } } })
-  const recreate = atItsSource({
-    kind: 'repair',
-    text: `if Deployment ${namespace}/${name} cannot run twice, give it the strategy Recreate`,
-    command: ['kubectl', 'patch', 'deployment', name, '-n', namespace, '--type=merge', '-p', patch],
-  })
-  const pods = asSpecSelector(namespace, selector)
-  const text = `if the change is not the cause, stop checking Deployment ${namespace}/${name}: add ${JSON.stringify(pods)} to workloads.skip`
-  return maySkip ? [recreate, { kind: 'relax', text, spec: { workloads: { skip: [pods] } } }] : [recreate]
+/** An eviction would pass such a webhook, but two pods could then write to the volume. */
+function forFailedStops({ standings }: StoppedDrain): Remedy[] {
+  const failed = standings.filter(
+    ({ pod, standing }) =>
+      mayStopFirst(pod) && standing.kind === 'later' && /failed calling webhook/.test(standing.why),
+  )
+  const names = sayNames(failed.flatMap(({ pod }) => workloadOf(pod) ?? []))
+  return failed.length === 0
+    ? []
+    : [{ kind: 'repair', text: `repair that webhook, or scale ${names} to 0 for this rollout` }]
 }
 
 function toGoOn(drain: StoppedDrain, waiting: readonly WaitingBudget[]): Remedy[] {

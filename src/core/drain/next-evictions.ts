@@ -3,14 +3,14 @@
 import type { PodRecord } from '../model/pods.js'
 import type { EvictionOrder } from '../model/spec.js'
 import { isServing } from '../workloads/pod-health.js'
-import { workloadOf } from '../workloads/workload.js'
+import { isFinished, workloadOf } from '../workloads/workload.js'
 import type { EvictionTurn } from './balancer-turn.js'
 import { isDetached } from './detached.js'
 import type { PodsLeft } from './filters.js'
-import { groupOf, whoseTurn } from './order.js'
+import { type Group, groupOf, isCritical, isRefusal } from './order.js'
 import type { Standing } from './standing.js'
 import { URGENCIES, type Urgency } from './urgency.js'
-import { mayStopFirst } from './way-to-move.js'
+import { mayServeWebhook, mayStopFirst } from './way-to-move.js'
 
 /** A question to a guard can start a pod, set a label or write a claim. So it names only the pods that are still free. */
 export type Guard = 'successors' | 'balancers' | 'budgets' | 'pace'
@@ -23,6 +23,7 @@ export interface EvictionFacts {
   readonly order: EvictionOrder
   readonly answers: Readonly<Partial<Record<Guard, Holds>>>
   goesLast(pod: PodRecord): boolean
+  goesBeforeStorage(pod: PodRecord): boolean
   /** `none` for all pods, unless the room is scarce. */
   urgencyOf(pod: PodRecord): Urgency
   /** What the API server has answered to the last request for this pod. */
@@ -66,7 +67,7 @@ const TABLE: readonly Row[] = [
 
 /** Returns the pods to evict, or the next guard to ask. Call it again with that answer. */
 export function nextEvictions(facts: EvictionFacts): NextEvictions {
-  const { pods: group, kept, isLast } = groupOf(facts.left, facts.order, facts.goesLast)
+  const { pods: group, kept, isLast } = currentGroup(facts)
   const evictable = facts.left.evict.map(({ pod }) => pod)
   const later = evictable.filter((pod) => !group.includes(pod) && !kept.includes(pod))
   const waiting = new Map<string, Standing>(kept.map(({ uid }) => [uid, LAST]))
@@ -92,6 +93,15 @@ export function nextEvictions(facts: EvictionFacts): NextEvictions {
   return { kind: 'evict', now: free(), waiting }
 }
 
+/** If the storage of the node waits for tied pods, these form a last group of their own. */
+function currentGroup({ left, order, goesLast, goesBeforeStorage, answerTo }: EvictionFacts): Group {
+  const usual = groupOf(left, order, goesLast)
+  const running = [...usual.pods, ...usual.kept].filter(({ terminating }) => !terminating)
+  const early = running.filter((pod) => goesLast(pod) && goesBeforeStorage(pod))
+  const isOnlyStorageLeft = running.every((pod) => goesLast(pod) || isFinished(pod) || isRefusal(answerTo(pod)))
+  return early.length > 0 && isOnlyStorageLeft ? { pods: early, kept: [], isLast: true } : usual
+}
+
 /** The scheduler gives the free room to the pods that come first. */
 function lessUrgentPods({ group, order, isLast, urgencyOf }: Situation): Hold {
   if (isLast || order.by === 'together') return allIf(false)
@@ -112,14 +122,12 @@ function allButSlowWorkloads({ group, answers }: Situation): Hold {
   return (pod) => (slow.size > 0 && !slow.has(workloadOf(pod)) ? LAST : undefined)
 }
 
-/** The order counts only once nothing else waits. */
+/** Critical pods go last, but only once nothing else waits. In any other order, the tied pods are of one group. */
 function laterInOrder({ group, order, answers }: Situation): Hold {
-  if (holdsAny(answers.budgets) || holdsAny(answers.pace)) return allIf(false)
-  const first = whoseTurn(
-    group.map((pod) => ({ pod })),
-    order,
-  )
-  return (pod) => (first.some((one) => one.pod === pod) ? undefined : { kind: 'queued' })
+  if (order.by !== 'criticalLast' || holdsAny(answers.budgets) || holdsAny(answers.pace)) return allIf(false)
+  const hasLateWriter = group.some((pod) => isCritical(pod) && mayStopFirst(pod))
+  const isLate = (pod: PodRecord): boolean => isCritical(pod) || (hasLateWriter && mayServeWebhook(pod))
+  return group.every(isLate) ? allIf(false) : (pod) => (isLate(pod) ? { kind: 'queued' } : undefined)
 }
 
 /** A stop is a patch, and any other pod may serve a webhook for it. While it fails, tied pods would be down in vain. */

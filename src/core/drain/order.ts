@@ -1,7 +1,7 @@
 import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.js'
 import type { EvictionOrder } from '../model/spec.js'
 import { type PodsLeft, selectsPod } from './filters.js'
-import { hasItsTurn, type PodStanding } from './standing.js'
+import { hasItsTurn, type PodStanding, type Standing } from './standing.js'
 
 /** The lowest priority of Kubernetes' built-in priority classes. User-defined classes must have a lower priority. */
 const CRITICAL_PRIORITY = 2_000_000_000
@@ -37,7 +37,7 @@ export function whoseTurn<T extends { readonly pod: PodRecord }>(left: readonly 
   return left.filter((_, index) => turns[index] === first)
 }
 
-interface Group {
+export interface Group {
   readonly pods: readonly PodRecord[]
   /** The tied pods that wait for this group. */
   readonly kept: readonly PodRecord[]
@@ -64,7 +64,11 @@ export function groupOf(
 /** True if the API server refuses to evict each pod whose turn it is. */
 export function isRefused(left: readonly PodStanding[]): boolean {
   const current = left.filter(hasItsTurn)
-  return current.length > 0 && current.every(({ standing: { kind } }) => kind === 'held' || kind === 'later')
+  return current.length > 0 && current.every(({ standing }) => isRefusal(standing))
+}
+
+export function isRefusal({ kind }: Standing): boolean {
+  return kind === 'held' || kind === 'later'
 }
 
 /** True if the API server refuses to evict each pod of the current group, while a later group waits. */

@@ -1,6 +1,6 @@
 import { type LabelSelector, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
-import { isAvailable, isLooping, isServing, type Timing } from '../workloads/pod-health.js'
+import { isAvailable, isServing, type Timing } from '../workloads/pod-health.js'
 import { isFinished, sayUnready } from '../workloads/workload.js'
 import { isDetached, readyBefore, replicaSetOf } from './detached.js'
 import { selectsPod } from './filters.js'
@@ -78,7 +78,7 @@ export type Successor =
   | {
       readonly kind: 'missing' | 'refused' | 'unscheduled' | 'starting' | 'proving' | 'unproven'
       readonly why: string
-      readonly isLooping?: true
+      readonly pod?: PodRecord
     }
 
 /** noderoll may evict the detached pod when its successor is available. `pods` are those of its Deployment. */
@@ -103,6 +103,7 @@ export function successorOf(
   if (proof && doubted && available.filter((one) => !unproven.includes(one)).length < wanted)
     return {
       kind: isPromising(doubted) ? 'proving' : 'unproven',
+      pod: doubted,
       why: available.includes(doubted) ? sayUnprovenPod(doubted, proof) : sayUnready(doubted),
     }
   if (Math.min(ready, deployment.availableReplicas) >= wanted) return { kind: 'available' }
@@ -113,8 +114,7 @@ export function successorOf(
   if (next === undefined)
     return { kind: 'missing', why: `ReplicaSet ${replicaSetOf(pod)} has not created it; check its events` }
   const why = next.ready ? sayUnready(next) : `pod ${podName(next)} is not Ready (${next.whyNotReady ?? next.phase})`
-  if (isLooping(next, timing)) return { kind: 'starting', why, isLooping: true }
-  return { kind: next.nodeName === null && !next.isNominated ? 'unscheduled' : 'starting', why }
+  return { kind: next.nodeName === null && !next.isNominated ? 'unscheduled' : 'starting', why, pod: next }
 }
 
 /** A standby runs without a fault, and becomes Ready only after the old pod has ended. */

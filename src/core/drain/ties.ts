@@ -1,15 +1,17 @@
 import { candidatesAmong } from '../capacity/candidates.js'
 import { isMarked } from '../model/marks.js'
 import type { NodeRecord } from '../model/node.js'
-import { type PodRecord, podName } from '../model/pods.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
 import { belongsToNode, mayFit, roomOn } from '../workloads/room.js'
 import { isFinished, workloadOf } from '../workloads/workload.js'
 import { isDetached } from './detached.js'
+import { selectsPod } from './disruption-budgets.js'
 import { operatorKind } from './operator-budgets.js'
 import { isCritical } from './order.js'
 import { hasItsTurn, type PodStanding } from './standing.js'
 import type { VolumeRecord } from './volumes.js'
-import { mayStopFirst } from './way-to-move.js'
+import { mayServeWebhook, mayStopFirst } from './way-to-move.js'
 
 /** Adds their PersistentVolumes to the pods that have claims. */
 export function withVolumes(pods: readonly PodRecord[], volumes: readonly VolumeRecord[]): PodRecord[] {
@@ -65,9 +67,20 @@ export function asWorking(node: NodeRecord): NodeRecord {
 /** Returns the tied pods that must go before the storage of their node. None goes while another pod must still leave. */
 export function awaitedByStorage(tied: readonly PodRecord[], left: readonly PodStanding[]): PodRecord[] {
   const others = left.filter(({ standing }) => standing.kind !== 'last' && standing.kind !== 'queued')
-  const users = tied.filter((pod) => others.every((one) => hasItsTurn(one) && mayStoreFor(one.pod, pod)))
-  // One of them may serve the webhook for the stop of a writer.
-  return users.length === 0 ? [] : tied.filter((pod) => users.includes(pod) || mayStopFirst(pod))
+  return tied.filter((pod) => others.every((one) => hasItsTurn(one) && mayStoreFor(one.pod, pod)))
+}
+
+/** Adds the tied pods that could otherwise block the drain while the `users` of the storage are down. */
+export function withCompanions(
+  users: readonly PodRecord[],
+  tied: readonly PodRecord[],
+  budgets: readonly BudgetRecord[],
+  pods: PodLookup,
+): PodRecord[] {
+  const hasLimit = (pod: PodRecord): boolean =>
+    pods.of(workloadOf(pod) ?? '').length > 1 || budgets.some((one) => selectsPod(one, pod))
+  const going = [...users, ...tied.filter(hasLimit)]
+  return going.some(mayServeWebhook) ? [...going, ...tied.filter(mayStopFirst)] : going
 }
 
 /**

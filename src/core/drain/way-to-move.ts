@@ -33,6 +33,11 @@ export function mayStopFirst(pod: PodRecord): boolean {
   return pod.writesTo !== undefined && isReplacedAtOnce(workloadOf(pod) ?? '') && !pod.terminating && !isFinished(pod)
 }
 
+/** A stop needs the webhooks for pods. noderoll may not read who serves them, but such a server has no data. */
+export function mayServeWebhook({ claims, writesTo }: PodRecord): boolean {
+  return claims.length === 0 && writesTo === undefined
+}
+
 export function wayToMove(pod: PodRecord, facts: MoveFacts): WayToMove {
   if (facts.startsFirst) return { kind: 'startFirst' }
   const isOnlyWriter = mayStopFirst(pod) && whySecondWriter(pod, facts.replicas ?? 1) !== null

@@ -35,6 +35,7 @@ function decide(names: string, drain: Drain) {
       ...{ left: { evict, wait: [] }, order, answers },
       goesLast: ({ name }) => tied.split(' ').includes(name),
       urgencyOf: ({ name }) => urgent[name] ?? 'none',
+      goesBeforeStorage: () => false,
       answerTo: () => ({ kind: stop }) as Standing,
     })
     if (next.kind === 'evict') return { now: say(next.now), asked, waiting: next.waiting, later }

@@ -1,0 +1,34 @@
+import type { Remedy } from '../findings/remedy.js'
+import { asSpecSelector, type PodRecord } from '../model/pods.js'
+import { atItsSource } from './at-its-source.js'
+import { isPromising } from './proof.js'
+import type { DeploymentRecord } from './start-first.js'
+export interface AwaitedMove {
+  readonly deployment: DeploymentRecord
+  readonly successor: PodRecord
+}
+
+const RECREATE = JSON.stringify({ spec: { strategy: { type: 'Recreate', rollingUpdate: null } } })
+
+/** Returns the ways out for programs that cannot run twice. They look like those that the change has broken. */
+export function forSingletons(moves: readonly AwaitedMove[], maySkip: boolean): Remedy[] {
+  const suspects = moves.filter(
+    ({ deployment, successor }) => deployment.replicas === 1 && successor.hasStarted && !isPromising(successor),
+  )
+  const crashing = suspects.filter(({ successor }) => successor.crash !== undefined)
+  return [...(maySkip && crashing.length > 0 ? [skipAll(crashing)] : []), ...suspects.map(recreate)]
+}
+
+function recreate({ deployment: { name }, successor: { namespace } }: AwaitedMove): Remedy {
+  return atItsSource({
+    kind: 'relax',
+    text: `if Deployment ${namespace}/${name} cannot run twice, give it the strategy Recreate, so that it is down until its new pod works`,
+    command: ['kubectl', 'patch', 'deployment', name, '-n', namespace, '--type=merge', '-p', RECREATE],
+  })
+}
+
+function skipAll(moves: readonly AwaitedMove[]): Remedy {
+  const skip = moves.map(({ deployment, successor }) => asSpecSelector(successor.namespace, deployment.selector))
+  const text = `if a new pod crashes only beside the old one, stop checking it: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  return { kind: 'relax', text, spec: { workloads: { skip } } }
+}
