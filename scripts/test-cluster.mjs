@@ -20,6 +20,7 @@ const KUBEADM_UPGRADES = {
 const DATABASE_PROGRAMS = {
   'test/cluster/cloudnative-pg.test.ts': [ensureOperatorImage, ensureDnsmasq],
   'test/cluster/shared-volume.test.ts': [ensurePostgresImage],
+  'test/cluster/singleton.test.ts': [ensurePostgresImage],
 }
 const LIBVIRT_FILE = 'test/cluster/libvirt.test.ts'
 const OPTIONS = ['--no-file-parallelism', '--testTimeout=1200000', '--reporter=verbose', '--silent=false']
