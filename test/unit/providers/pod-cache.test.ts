@@ -15,11 +15,8 @@ const POD = {
   status: { conditions: [{ type: 'Ready', status: 'True' }] },
 }
 
-it.each<[string, (watch: ServerResponse) => unknown, number]>([
-  ['from its watch', (watch) => watch.write(`${JSON.stringify({ type: 'DELETED', object: POD })}\n`), 1],
-  ['after lost events', (watch) => watch.write(`${JSON.stringify({ type: 'ERROR', object: { code: 410 } })}\n`), 2],
-  ['although its watch is silent', () => vi.setSystemTime(Date.now() + 16_000), 2],
-])('the cache of the pods learns that a workload has lost its last pod %s', async (_, lose, lists) => {
+/** Only the first list has the pod. */
+async function openCache() {
   let listed = 0
   const watches: ServerResponse[] = []
   const server = await standIn((path, outgoing) => {
@@ -36,8 +33,34 @@ it.each<[string, (watch: ServerResponse) => unknown, number]>([
   const read = () => cache.read('recent', new AbortController().signal)
   expect((await read()).tallies()).toMatchObject([{ id: DB, serving: 1, isTroubled: false }])
 
-  lose(await waitUntil(() => watches[0], { for: 'the watch' }))
+  return { read, listed: () => listed, watch: await waitUntil(() => watches[0], { for: 'the watch' }) }
+}
+
+it.each([-3_600, 3_600])(
+  'the cache of the pods dates a change by its watch, if a clock is off by %i s',
+  async (seconds) => {
+    const { read, watch } = await openCache()
+    const lastTransitionTime = new Date(Date.now() + seconds * 1000).toISOString()
+    const object = { ...POD, status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] } }
+
+    watch.write(`${JSON.stringify({ type: 'MODIFIED', object })}\n`)
+
+    const pod = await waitUntil(async () => (await read()).of(DB).find((one) => 'readySeconds' in one), {
+      for: 'the change',
+    })
+    expect(Math.abs(Number(pod.readySeconds))).toBeLessThan(600)
+  },
+)
+
+it.each<[string, (watch: ServerResponse) => unknown, number]>([
+  ['from its watch', (watch) => watch.write(`${JSON.stringify({ type: 'DELETED', object: POD })}\n`), 1],
+  ['after lost events', (watch) => watch.write(`${JSON.stringify({ type: 'ERROR', object: { code: 410 } })}\n`), 2],
+  ['although its watch is silent', () => vi.setSystemTime(Date.now() + 16_000), 2],
+])('the cache of the pods learns that a workload has lost its last pod %s', async (_, lose, lists) => {
+  const { read, listed, watch } = await openCache()
+
+  lose(watch)
 
   await waitUntil(async () => (await read()).of(DB).length === 0, { for: 'the loss' })
-  expect([(await read()).tallies().filter(({ serving }) => serving > 0), listed]).toEqual([[], lists])
+  expect([(await read()).tallies().filter(({ serving }) => serving > 0), listed()]).toEqual([[], lists])
 })
