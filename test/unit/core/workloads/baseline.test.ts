@@ -104,7 +104,7 @@ describe('the baseline', () => {
   })
 
   it.each<[string, Pod[], number | undefined]>([
-    ['forgets damage that has healed', [{ readySeconds: 30 }], undefined],
+    ['forgets damage that has healed', [{ readySeconds: 31 }], undefined],
     ['keeps it while a successor may still crash', [{ readySeconds: 60, ageSeconds: 70 }], 3],
     ['keeps it while a pod on a changed node may still crash', [on('new-1', { readySeconds: 600 })], 3],
     ['forgets it once that pod has outlasted the time limit', [on('new-1', { readySeconds: 601 })], undefined],
@@ -124,8 +124,8 @@ describe('the baseline', () => {
   })
 
   it.each<[string, number | undefined, Pod[], number, number | undefined]>([
-    ['a new pod that has run for the proof time', undefined, [{ ageSeconds: 40, readySeconds: 30 }], 1, 1],
-    ['a new pod that is Ready for a moment', undefined, [{ ageSeconds: 40, readySeconds: 29 }], 1, undefined],
+    ['a new pod that has run for the proof time', undefined, [{ ageSeconds: 40, readySeconds: 31 }], 1, 1],
+    ['a new pod that is Ready for a moment', undefined, [{ ageSeconds: 40, readySeconds: 30 }], 1, undefined],
     ['a new pod that has crashed', undefined, [{ ...RESTARTED, ageSeconds: 40 }], 1, undefined],
     ['a pod that was starting at the baseline', undefined, [{ readySeconds: 1 }], 1, 1],
     ['a pod that was Ready unseen', undefined, [fails('old-1', { wasReady: true })], 1, 1],
