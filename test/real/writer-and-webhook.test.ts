@@ -41,7 +41,8 @@ describeRollout('a writer beside the only pod of a webhook', {}, (bed) => {
     const webhook = {
       ...{ name: 'policy.example.com', failurePolicy: 'Fail', sideEffects: 'None', admissionReviewVersions: ['v1'] },
       clientConfig: { url, caBundle: Buffer.from(certificate.cert).toString('base64') },
-      objectSelector: { matchExpressions: [{ key: 'app', operator: 'NotIn', values: ['policy'] }] },
+      // The test makes each pod Ready with a patch, which a real probe does not need.
+      matchConditions: [{ name: 'noderoll', expression: 'request.dryRun || request.userInfo.username == "noderoll"' }],
       rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE', 'UPDATE'], resources: ['pods'] }],
     }
     await api.ok('POST', HOOKS, { metadata: { name: 'policy' }, webhooks: [webhook] })
