@@ -64,7 +64,8 @@ describeRollout('the baseline of a change', { ...BED, proxy: true }, (bed) => {
   })
 
   it('ends a rollout whose workload recovers in each wait, and fails before each choice', async () => {
-    // Each step must see the latest change of the pod, and a watch can be behind.
+    // Each step must see the latest change of the pod, and a watch can be behind. The worker of the last test has one.
+    await bed.stopWorker()
     bed.forgets = true
     await ops.start(2)
     await ops.workload('Deployment', 'web', 1, { on: 'w-2' })
