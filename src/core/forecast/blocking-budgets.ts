@@ -54,7 +54,7 @@ export function blockingBudgets(
       return isComplete || !isHopeless(budget)
         ? []
         : [blocking(budget, 'cannot drain some nodes', { ...neverAllows(budget, 0), remedies: [] })]
-    const own = broken.filter((pod) => isUnderBudget(budget, pod))
+    const own = missedBy(budget, broken)
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
       const staying = pods.filter(({ ready, uid }) => ready && tied?.has(uid))
       const obstacleWith = ({ length }: readonly PodRecord[]): BudgetObstacle | null =>
@@ -96,6 +96,14 @@ export function blockingBudgets(
 function blocking(budget: BudgetRecord, what: string, { code, why, remedies }: BudgetObstacle): Finding {
   const name = podName(budget)
   return withRemedies(warning(code, name, `noderoll ${what}: disruption budget ${name} ${why}`), remedies)
+}
+
+/** The extra pod of an update can stay Pending while the budget has all its pods. */
+function missedBy(budget: BudgetRecord, broken: readonly PodRecord[]): PodRecord[] {
+  const own = broken.filter((pod) => isUnderBudget(budget, pod))
+  const placed = own.filter(({ nodeName }) => nodeName !== null)
+  const missing = Math.max(0, budget.expectedPods - budget.currentHealthy - placed.length)
+  return [...placed, ...own.filter(({ nodeName }) => nodeName === null).slice(0, missing)]
 }
 
 /** False for a pod that may only be starting. */

@@ -35,3 +35,9 @@ it('warns that a Pending pod of a StatefulSet can take the node of an earlier on
 
   expect([end?.type, codesOf(end)]).toEqual(['DrainBlocked', expect.arrayContaining(['pendingPodsFirst'])])
 })
+
+it('expects no failure for the Pending extra pod of an update, which the PDB does not need', async () => {
+  const [end] = await play({ apps: [{ ...WEB, replicas: 3 }], life: [{ what: 'deploy', at: -1_500 }] })
+
+  expect([end?.type, end?.plan?.findings?.filter(({ fails }) => fails)]).toEqual(['done', []])
+})
