@@ -1,4 +1,4 @@
-import { selectsPod } from '../drain/filters.js'
+import { isInSkip } from '../drain/filters.js'
 import type { Machine, Size } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
@@ -104,7 +104,7 @@ export function oncePerKey(labels: readonly OfferedLabel[]): OfferedLabel[] {
 
 /** False for a pod that has ended, and for one whose workload the spec leaves out of the checks. */
 export function isWatched(pod: PodRecord, { recovery, skip }: WorkloadPolicy): boolean {
-  return !isFinished(pod) && recovery === 'wait' && !skip.some((selector) => selectsPod(selector, pod))
+  return !isFinished(pod) && recovery === 'wait' && !isInSkip(pod, { skip })
 }
 
 /** `verify.criticalPods` decides about the static pods and the critical DaemonSets. */

@@ -41,7 +41,11 @@ it('lets a cancel end before a very slow writer, whose pod the next drain remove
   const ends = await play({ apps: [{ ...WIKI, stop: 300 }], life, runs: [{}, {}] })
 
   expect(ends).toMatchObject([
-    { type: 'cancelled', cordoned: [], said: expect.stringContaining('is still stopping') },
+    {
+      type: 'cancelled',
+      cordoned: [],
+      said: expect.stringMatching(/is still stopping.*kubectl delete pod wiki-\S+ -n default/),
+    },
     { type: 'done', ready: { wiki: 1 }, finishedPods: [] },
   ])
 })

@@ -138,7 +138,7 @@ describe('the check for empty zones', () => {
     [SINGLES, { minAvailable: { count: 3 } }, {}, 'in pools.worker, and remove its minAvailable'],
     [SINGLES, { maxUnavailable: { percent: 10 } }, { workerLimit: { percent: 10 } }, 'use --max-unavailable 1'],
     [old(1, 1, 0), limits(0, 1), {}, 'empty zone instead (z3). To keep each zone, raise the capacity of workers to 3'],
-  ])('refuses %j with %j', (layout, asked, spec, text) => {
+  ])('explains the risk of %j with %j', (layout, asked, spec, text) => {
     expect(emptyZoneVerdict(fleetOf(layout, asked), spec).map(sayFinding)).toEqual([expect.stringContaining(text)])
   })
 
