@@ -43,12 +43,18 @@ async function measure({ seed, count, threads, verbose, save, against }: Options
     process.exitCode = 2
     return
   }
-  const { counts, reports, outcomes, machinesReached } = await new Figures().play(seed, count, threads)
+  const { counts, reports, outcomes, machinesReached, crashOutages } = await new Figures().play(seed, count, threads)
   if (save) writeFileSync(save, JSON.stringify(outcomes))
   const { user, system } = process.cpuUsage()
   for (const { figures, text } of reports) if (verbose || figures.includes('unexplained')) console.error(`${text}\n`)
   for (const [name, value] of Object.entries(counts).sort()) figure('stories', name, value, 'stories')
   figure('stories', 'machines_reached', machinesReached, 'machines')
+  const ended = crashOutages.filter(Number.isFinite).sort((a, b) => a - b)
+  figure('stories', 'crash_outages', crashOutages.length, 'outages')
+  figure('stories', 'crash_outages_ended', ended.length, 'outages')
+  // The others count as endless, so there may be no median.
+  const median = ended[Math.floor(crashOutages.length / 2)]
+  if (median !== undefined) figure('stories', 'crash_outage_median', median, 's')
   figure('stories', 'stories_per_cpu_second', (count * 1e6) / (user + system), '1/s')
   if (against === undefined) return
   const found = compare(against, outcomes)

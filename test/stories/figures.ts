@@ -1,7 +1,7 @@
 import { type Outcome, outcomeOf } from './comparison.js'
 import { storyOf } from './draw.js'
 import { Player } from './player.js'
-import { type End, HARM_KINDS, WRONG_KINDS } from './story.js'
+import { AT_BAD_CHANGE, type End, HARM_KINDS, WRONG_KINDS } from './story.js'
 import { tell } from './tell.js'
 
 /** Counts the ends of stories. A story counts once for each figure, however many of its rollouts show it. */
@@ -11,6 +11,8 @@ export class Figures {
   readonly reports: { readonly figures: readonly string[]; readonly text: string }[] = []
   /** By the number of the story. */
   readonly outcomes: Record<string, Outcome> = {}
+  /** The length of each outage by a crash loop, or Infinity. */
+  readonly crashOutages: number[] = []
   #machines = 0
 
   constructor() {
@@ -42,6 +44,9 @@ export class Figures {
     const figures = error === null ? [...wrongFiguresOf(ends), ...harmFiguresOf(ends)] : ['unexplained']
     const reached = ends.filter(({ hasMetPod }) => hasMetPod).map(({ changed }) => changed.length)
     const verdicts = ends.map(({ verdict }) => `verdict: ${verdict}`)
+    const hitsDaemonSet = story.apps.some(({ name, kind }) => name === story.bad?.app && kind === 'DaemonSet')
+    if (!hitsDaemonSet && ends.some(({ verdict }) => verdict === AT_BAD_CHANGE)) verdicts.push('stops_for_apps')
+    this.crashOutages.push(...ends.flatMap(({ crashOutages }) => crashOutages))
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
       this.counts[name] = (this.counts[name] ?? 0) + 1
     this.#machines += Math.max(0, ...reached)

@@ -8,10 +8,12 @@ import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { planRollout } from '../../src/workflows/read-only.js'
 import { BUDGETS } from '../support/operators/operator.js'
+import { leftAtStop, spreadByRetry } from './judge/aftermath.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
 import { Witness } from './judge/witness.js'
 import type { End, Played, Run, Story } from './story.js'
+import { AT_BAD_CHANGE } from './story.js'
 import { later, resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
 import { asPayload, Execution, type StoryWorker } from './virtual/execution.js'
 import { CancellationScope } from './virtual/sdk.js'
@@ -39,6 +41,7 @@ class User implements Controls {
   readonly #world: World
   readonly #beforeStep: ReturnType<typeof lifeBeforeSteps>
   #worker: StoryWorker
+  #beforeMove = (): void => undefined
 
   constructor(world: World) {
     this.#world = world
@@ -72,7 +75,7 @@ class User implements Controls {
       if (run.onlyAfter && run.onlyAfter !== (last?.type === 'done' ? 'done' : 'stop')) continue
       if (run.spec?.undo && world.changed.length === 0) continue
       if (last !== undefined) await this.#prepare(run)
-      ends.push(await this.#roll(run.follows ? await this.#follow(run, last) : run, before))
+      ends.push(await this.#roll(run.follows ? await this.#follow(run, last) : run, before, last))
       world.moments.emit(`run ${ends.length} ends`)
     }
     return { ends, timeline: world.timeline }
@@ -83,6 +86,7 @@ class User implements Controls {
     const activities = Object.entries(worker.activities).map(([name, act]) => [
       name,
       (...input: { occasion?: { kind: string } }[]) => {
+        if (name === 'moveBack') this.#beforeMove()
         const wait = this.#beforeStep(input[0]?.occasion?.kind === 'atEnd' ? 'the last check' : name)
         return wait ? wait.then(() => act(...input)) : act(...input)
       },
@@ -135,10 +139,14 @@ class User implements Controls {
     }
   }
 
-  async #roll(run: Run, before: readonly Count[]): Promise<End> {
+  async #roll(run: Run, before: readonly Count[], last: End | undefined): Promise<End> {
     const planBefore = run.plansFirst ? await this.#plan(run) : undefined
     const [world, began] = [this.#world, seconds()]
     const witness = new Witness(world, run.spec?.undo)
+    let atFailure: Count[] | undefined
+    this.#beforeMove = () => {
+      atFailure ??= censusOf(world, before)
+    }
     const told = await this.#execute(specOf(world.story, run))
     witness.close()
     world.trace(`= ${told.type}: ${told.said}`)
@@ -152,13 +160,16 @@ class User implements Controls {
       finishedPods: world.kubelets.pods.filter(({ object }) => isFinished(object)).map(({ name }) => name),
       ready: Object.fromEntries(counts.map(({ app }) => [app.name, app.ready])),
       fewest: witness.fewest,
-      harms: witness.harms.found,
+      crashOutages: witness.crashOutages.lengths,
       moves: witness.moves,
       downSeconds: witness.downSeconds,
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }
-    return { ...told, ...state, planBefore, ...(await judge({ ...told, world, run, counts, witness })) }
+    const judged = await judge({ ...told, world, run, counts: atFailure ?? counts, witness })
+    const end = { ...told, ...state, planBefore, ...judged }
+    const left = judged.verdict === AT_BAD_CHANGE ? leftAtStop(counts, world) : []
+    return { ...end, harms: [...witness.harms.found, ...left, ...spreadByRetry(last, run, end)] }
   }
 
   async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'progress' | 'result' | 'remedies'>> {

@@ -159,13 +159,23 @@ export interface Wrong {
   readonly cause?: string | undefined
 }
 
-export const HARM_KINDS = ['apps_down', 'apps_past_limit', 'apps_down_in_any_drain'] as const
+export const HARM_KINDS = [
+  'apps_down',
+  'apps_past_limit',
+  'apps_down_in_any_drain',
+  'apps_short_at_stop',
+  'apps_down_at_stop',
+  'apps_down_beside_room',
+  'retries_spread',
+] as const
 
 export interface Harm {
   readonly kind: (typeof HARM_KINDS)[number]
   readonly app: string
   readonly how: string
 }
+
+export const AT_BAD_CHANGE = 'stop at the bad change'
 
 export interface End {
   /** The outcome, or the failure type. */
@@ -180,6 +190,8 @@ export interface End {
   readonly moves: readonly { readonly app: string; readonly from: string; readonly at: number }[]
   /** By app, for how long it had no Ready pod. An app that is down before and after the rollout may be missing. */
   readonly downSeconds: Readonly<Record<string, number>>
+  /** The length of each outage by a crash loop. Infinity if it has outlasted the rollout. */
+  readonly crashOutages: readonly number[]
   /** True if the bad change has met a pod. */
   readonly hasMetPod: boolean
   readonly changed: readonly string[]

@@ -1,6 +1,7 @@
 // Judges the end of one rollout. It reads the world and what a user is told, and knows none of noderoll's rules.
 
 import type { End, Run, Wrong } from '../story.js'
+import { AT_BAD_CHANGE } from '../story.js'
 import type { World } from '../world/world.js'
 import { aQuarterOf, type Count } from './census.js'
 import { causeOfBlockedDrain, causeOfFalseDone, causeOfStop } from './limits.js'
@@ -10,6 +11,7 @@ import type { Witness } from './witness.js'
 interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result'> {
   readonly world: World
   readonly run: Run
+  /** From before any pod has moved back, because a cure hides why the rollout has stopped. */
   readonly counts: readonly Count[]
   readonly witness: Witness
 }
@@ -47,7 +49,7 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
     app.kind === 'DaemonSet' && broken.some((pod) => app.faultOfVersion(pod) !== undefined)
   const named = counts.filter(({ app }) => said.includes(`default/${app.name}`))
   if (type === 'cancelled') return right('cancelled')
-  if (world.faults.hasChangeShown && run.spec?.undo === world.story.bad?.ofUndo) return right('stop at the bad change')
+  if (world.faults.hasChangeShown && run.spec?.undo === world.story.bad?.ofUndo) return right(AT_BAD_CHANGE)
   if (type === 'DrainBlocked') {
     if (world.story.hasNoControl) return right('blocked drain without a control')
     const node = result?.failed.find((one) => one.type === type)?.node ?? ''

@@ -5,6 +5,7 @@ import { type RunningApp, versionOf } from '../world/app.js'
 import type { RunningPod } from '../world/kubelets.js'
 import type { World } from '../world/world.js'
 import { aQuarterOf } from './census.js'
+import { CrashOutages } from './crash-outages.js'
 import { Harms } from './harm.js'
 import { causeOfBrokenLimit, causeOfOutage, type Sizes, sizesOf } from './limits.js'
 import { LongOutages } from './long-outages.js'
@@ -16,6 +17,7 @@ export class Witness {
   readonly outages = new Map<string, Wrong['cause']>()
   readonly fewest: Record<string, number> = {}
   readonly harms: Harms
+  readonly crashOutages: CrashOutages
   readonly moves: End['moves'][number][] = []
   readonly downSeconds: Record<string, number> = {}
   readonly #downSince = new Map<RunningApp, number>()
@@ -31,6 +33,7 @@ export class Witness {
     this.#atPlan = sizesOf(world)
     this.harms = new Harms(world, isUndo)
     this.#longOutages = new LongOutages(world)
+    this.crashOutages = new CrashOutages(world)
     for (const app of world.apps.values()) this.#count(app)
     this.#subscriptions = [
       world.takenDown.subscribe((pod) => pod.app && pod.app.kind !== 'DaemonSet' && this.#check(pod, pod.app)),
@@ -54,6 +57,7 @@ export class Witness {
   #count(app: RunningApp): void {
     const [{ name, ready }, since] = [app, this.#downSince.get(app) ?? seconds()]
     this.fewest[name] = Math.min(ready, this.fewest[name] ?? Infinity)
+    this.crashOutages.look(app)
     if (ready === 0) this.#downSince.set(app, since)
     else if (this.#downSince.delete(app)) this.#addOutage(app, since)
   }
