@@ -1,7 +1,7 @@
 import type { Node } from '../kinds/node.js'
 import { isFinished, type Pod } from '../kinds/pod.js'
 import { controllerOf } from '../objects/api-object.js'
-import { matchesSelector } from '../objects/label-selector.js'
+import { type LabelSelector, matchesSelector } from '../objects/label-selector.js'
 import { thousandths, wholeUnits } from '../objects/quantity.js'
 
 interface Use {
@@ -34,6 +34,21 @@ export class NodeRoom {
   /** True if a required anti-affinity of this pod matches a pod on the node. Ignores `topologyKey`. */
   hasUnwantedPod(pod: Pod, nodeName: string): boolean {
     const terms = pod.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+    return this.#matchesPodOn(nodeName, pod, terms)
+  }
+
+  /** The same for a preferred anti-affinity. */
+  hasDislikedPod(pod: Pod, nodeName: string): boolean {
+    const terms = pod.spec.affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []
+    return this.#matchesPodOn(
+      nodeName,
+      pod,
+      terms.map(({ podAffinityTerm }) => podAffinityTerm),
+    )
+  }
+
+  #matchesPodOn(nodeName: string, pod: Pod, terms: readonly { readonly labelSelector: LabelSelector }[]): boolean {
+    if (terms.length === 0) return false
     const others = this.#use(nodeName).pods.filter(({ metadata }) => metadata.namespace === pod.metadata.namespace)
     return terms.some(({ labelSelector }) =>
       others.some(({ metadata }) => matchesSelector(labelSelector, metadata.labels ?? {})),

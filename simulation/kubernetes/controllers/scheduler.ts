@@ -94,19 +94,25 @@ function cordoned(node: Node): Node {
 }
 
 /**
- * Returns the node that best matches the pod's preferred affinity. The next criteria are the fewest `PreferNoSchedule`
- * taints, then the fewest pods of the same owner, then the fewest pods in total.
+ * From pkg/scheduler/apis/config/v1/default_plugins.go of Kubernetes. `twin` stands for the default spread (2) and the
+ * free resources (1), which the real scheduler gives only in part.
  */
+const WEIGHTS = { taint: 3, nodeAffinity: 2, antiAffinity: 2, twin: 1.5 }
+
+/** Returns the node with the best score. The next criteria are the fewest pods of the same owner, then the fewest pods. */
 function best(pod: Pod, nodes: readonly Node[], room: NodeRoom): Node | undefined {
   let winner: { readonly node: Node; readonly rank: readonly number[] } | undefined
+  const taintsOn = (node: Node): number => untolerated(pod.spec, node, ['PreferNoSchedule']).length
+  const mostTaints = Math.max(1, ...nodes.map(taintsOn))
+  const mostPreferred = Math.max(1, ...nodes.map((node) => preferenceFor(pod.spec, node)))
   for (const node of nodes) {
     const { name } = node.metadata
-    const rank = [
-      -preferenceFor(pod.spec, node),
-      untolerated(pod.spec, node, ['PreferNoSchedule']).length,
-      room.siblingsOn(name, pod),
-      room.podsOn(name),
-    ]
+    const cost =
+      WEIGHTS.taint * (taintsOn(node) / mostTaints) -
+      WEIGHTS.nodeAffinity * (preferenceFor(pod.spec, node) / mostPreferred) +
+      WEIGHTS.antiAffinity * Number(room.hasDislikedPod(pod, name)) +
+      WEIGHTS.twin * Math.min(1, room.siblingsOn(name, pod))
+    const rank = [cost, room.siblingsOn(name, pod), room.podsOn(name)]
     if (winner === undefined || isLess(rank, winner.rank)) winner = { node, rank }
   }
   return winner?.node

@@ -51,6 +51,9 @@ export interface NodeAffinity {
 }
 
 export interface PodAntiAffinity {
+  readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly {
+    readonly podAffinityTerm: { readonly labelSelector: LabelSelector }
+  }[]
   readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly { readonly labelSelector: LabelSelector }[]
 }
 
