@@ -44,7 +44,9 @@ const FLOORS = {
     'goals',
     'marks',
     'notices',
+    'outages',
     'remedies',
+    'rescue',
     'safety',
     'steering',
     'strategies',
@@ -67,7 +69,7 @@ const ACTIVITIES = [
   // The steps of a node.
   ...['batch', 'preflight', 'drain', 'machine', 'verify', 'cordon', 'steering', 'strategies', 'notice'],
   // The steps of a rollout.
-  ...['change', 'monitoring', 'begin', 'release'],
+  ...['rescue', 'change', 'monitoring', 'begin', 'release'],
   // What may use all of them.
   ...['plan', 'released'],
 ]

@@ -32,6 +32,9 @@ import { preflightBatch } from './preflight/preflight-batch.js'
 import { lookForRelease, release } from './release/release.js'
 import { startMachineOfAnyVersion } from './released/change-and-start.js'
 import { releasedActivities } from './released/released-activities.js'
+import { awaitOutage } from './rescue/await-outage.js'
+import { moveBack } from './rescue/move-back.js'
+import { tryWorkloads } from './rescue/try-workloads.js'
 import { noteReset } from './run/note-reset.js'
 import { steeringActivities } from './steering/steering-activities.js'
 import { checkRebootSignal } from './strategies/reboot/check-reboot-signal.js'
@@ -80,6 +83,9 @@ export function createActivities(world: World): RolloutActivities {
     cordonNodes: cordonNodes(world),
     readWorkloads: readWorkloads(world),
     awaitWorkloads: awaitWorkloads(world),
+    moveBack: moveBack(world),
+    tryWorkloads: tryWorkloads(world),
+    awaitOutage: awaitOutage(world),
     findPodsWithoutRoom: findPodsWithoutRoom(world),
     findUnfitNodes: findUnfitNodes(world),
     drainNode: drainNode(world),

@@ -16,17 +16,19 @@ import type { Remedy } from '../core/findings/remedy.js'
 import type { RefusedSetting } from '../core/goals/refused-settings.js'
 import type { SpareTurn } from '../core/groups/new-node.js'
 import type { Undo } from '../core/marks/undo.js'
+import type { Aftermath } from '../core/model/applications.js'
 import type { Baseline, Batch, PoolCounts, Position, RunningNode, Skip } from '../core/model/batch.js'
 import type { ChangeDescription } from '../core/model/description.js'
 import type { HolderState } from '../core/model/holder.js'
 import type { PowerState } from '../core/model/machine.js'
 import type { PoolSettings } from '../core/model/pool.js'
 import type { Capacity, ClusterState } from '../core/model/record.js'
-import type { DrainPolicy, Job, Limits, RolloutSpec, Target } from '../core/model/spec.js'
+import type { DrainPolicy, Job, Limits, RolloutSpec, Target, WorkloadPolicy } from '../core/model/spec.js'
+import type { OutageCursor, OutageNews } from '../core/outages/outage-sums.js'
 import type { PoolScope } from '../core/pools/pool-scope.js'
 import type { OutcomeToStore } from '../core/safety/release.js'
 import type { Schedule } from '../core/steering/schedule.js'
-import type { Disturbance } from '../core/workloads/ledger.js'
+import type { Changes, Disturbance } from '../core/workloads/ledger.js'
 import type { ChangeActivities } from './changes.js'
 import type { InCluster, NodeJob, RolloutId, WithSpec } from './jobs.js'
 import type { NoticeActivities } from './notices.js'
@@ -69,6 +71,8 @@ export interface Drained {
   readonly isUnfinished?: true
   /** The drain has left pods that only this node can run, or that still need it in its load balancers. */
   readonly hasTiedPods?: true
+  /** Only with `isLastOfPool`: the workloads for which the change of this machine need not wait. */
+  readonly beforeLastChange?: Exempt
   /** The node has been out of its load balancers for `drain.loadBalancerSettle`. */
   readonly hasSettled?: true
   /** Set if the machine will be deleted. All other workloads must first have a Ready pod. */
@@ -126,6 +130,8 @@ export interface Released {
 
 /** The final cleanup of a rollout also judges it. */
 export interface Concluded extends Released {
+  readonly outages?: OutageNews | undefined
+  readonly aftermath?: Aftermath
   readonly verdict?: Pick<Verdict, 'isDone' | 'lacks'>
   /** Only the report reads these names, from the history. */
   readonly namedNodes?: readonly NamedNodes[]
@@ -153,6 +159,8 @@ export interface ClusterStatus {
   readonly account?: NodeAccount
   readonly pools: readonly PoolStatus[]
   readonly marked: readonly Skip[]
+  /** The nodes with the taint `noderoll.io/avoid`. Missing if there are none. */
+  readonly avoidedNodes?: readonly string[]
   /** The failed nodes in `marked`, each with only the reason of its failure. Missing for older noderoll versions. */
   readonly failed?: readonly { readonly node: string; readonly reason: string }[]
   /** The ways on for the open changes. Missing without them, during a rollout, and for older noderoll versions. */
@@ -253,6 +261,13 @@ export interface ReleaseInput extends InCluster {
   readonly change?: { readonly events: readonly ChangeEvent[]; readonly proof: Proof | null }
   /** For the account of the nodes. Older noderoll versions do not set this field. */
   readonly asked?: AccountedJob
+  /** Set if the result says what the applications have gone through. */
+  readonly applications?: {
+    readonly cursor: OutageCursor
+    readonly drain: DrainPolicy
+    readonly workloads: WorkloadPolicy
+    readonly changes: Changes
+  }
   /** The settings that the provider has refused in this rollout. */
   readonly refused?: readonly RefusedSetting[]
   /** Ids of the new machines that have passed the verification. */
@@ -326,6 +341,8 @@ export interface RolloutActivities
         readonly takesTurns?: true
         /** True if no node has ended since the last choice. */
         readonly isRepeated?: boolean
+        /** Asks for the outages since the last report. */
+        readonly outages?: { readonly cursor: OutageCursor | undefined } | undefined
       },
   ): Promise<Choice>
   preflightBatch(input: WithSpec & AtPosition & { readonly batch: Batch }): Promise<void>
@@ -342,6 +359,8 @@ export interface RolloutActivities
       readonly policy: DrainPolicy
       readonly limitSeconds: number
       readonly isRepeated?: true
+      /** After this node, its pool has no unchanged one. */
+      readonly isLastOfPool?: true
       /** From the result of the previous drain of this node. */
       readonly hasSettled?: true | undefined
       /** Leaves the pods that only this node can run: for a second drain if `drain.order` allows it, or untouched. */

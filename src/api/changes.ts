@@ -20,6 +20,8 @@ export interface AcceptResult {
   readonly losses?: readonly string[]
   /** The present state of these workloads counts as normal. */
   readonly workloads: readonly string[]
+  /** These workloads have failed on changed nodes. They stop the change no more, even if they go down. */
+  readonly goingDown?: readonly string[]
   /** These gates do not count until they have passed once. */
   readonly gates: readonly string[]
   readonly openChanges?: readonly OpenChange[]

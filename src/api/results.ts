@@ -1,6 +1,7 @@
 import type { NodeAccount } from '../core/account/account.js'
 import type { OpenChange } from '../core/change/view.js'
 import type { Remedy } from '../core/findings/remedy.js'
+import type { Applications } from '../core/model/applications.js'
 import type { Skip } from '../core/model/batch.js'
 import type { Acceptance } from '../core/model/change.js'
 import type { ChangeDescription } from '../core/model/description.js'
@@ -42,6 +43,8 @@ export interface RolloutResult {
   readonly warnings: readonly string[]
   /** Only for `done`: losses that did not stop the rollout. `warnings` has their reasons. Missing if there are none. */
   readonly lostPods?: readonly LostPods[]
+  /** Missing with `workloads.recovery: ignore`, and if the rollout has ended before its first choice of nodes. */
+  readonly applications?: Applications
   readonly capacity: Capacity | null
   readonly lastError: string | null
   /** Missing if no stage was approved. */
@@ -50,7 +53,7 @@ export interface RolloutResult {
   readonly openChanges?: readonly OpenChange[]
   /** The failures of this change that a person has accepted. Missing if there are none. */
   readonly accepted?: readonly Acceptance[]
-  /** The ways out of a failure, the safest first. Missing for other outcomes, and for older noderoll versions. */
+  /** The ways out of a failure: those of `applications`, then the safest first. Missing for other outcomes. */
   readonly remedies?: readonly Remedy[]
 }
 

@@ -4,13 +4,16 @@ import type { BatchJob } from '../core/model/batch.js'
 import type { LostPods } from '../core/model/lost-pods.js'
 import type { RolloutSpec } from '../core/model/spec.js'
 import type { Disturbed, WorkloadId, WorkloadState } from '../core/model/workload-state.js'
+import type { OutageNews } from '../core/outages/outage-sums.js'
 import type { Changes, Disturbs, WorkloadNews } from '../core/workloads/ledger.js'
 import type { Occasion } from '../core/workloads/waiting.js'
+import type { WithSpec } from './jobs.js'
 
 export type Choice = NextBatch & {
   readonly workloads?: WorkloadNews
   /** True if workloads or their budgets keep slots free. Version 0.4.0 does not set this field. */
   readonly isHeldBack?: boolean
+  readonly outages?: OutageNews | undefined
 }
 
 export type { Occasion }
@@ -55,7 +58,31 @@ export type Recovery =
       readonly remedies?: readonly Remedy[]
     }
 
+export type Broken = Extract<Recovery, { readonly kind: 'broken' }>
+
+export type RescueJob = WithSpec & Pick<RecoveryJob, 'workloads' | 'changes'>
+
+export interface TrialJob extends Omit<RescueJob, 'workloads'> {
+  readonly pool: string
+  readonly passed: readonly WorkloadId[]
+}
+
+/** Without `ids`, the pool owes no further trial. */
+export type Tried =
+  | Broken
+  | { readonly kind: 'passed'; readonly ids: readonly WorkloadId[]; readonly warnings: readonly string[] }
+
 export interface WorkloadActivities {
+  /** Moves the pods that fail on changed nodes to unchanged ones, and waits until they run. */
+  moveBack(input: RescueJob): Promise<{ readonly warnings: readonly string[] }>
+  /** Moves a pod of the next failed workloads to the node of their failure, and waits until it has proven itself. */
+  tryWorkloads(input: TrialJob): Promise<Tried>
+  /** Waits until further workloads fail and are down. Returns none after `forSeconds`. */
+  awaitOutage(input: {
+    readonly spec: RolloutSpec
+    readonly reported: readonly WorkloadId[]
+    readonly forSeconds: number
+  }): Promise<readonly { readonly id: WorkloadId; readonly why: string }[]>
   /** Reads which workloads have pods on a node. */
   readWorkloads(input: { readonly spec: RolloutSpec; readonly nodeName: string }): Promise<Disturbs>
   /** Waits until the workloads have recovered, at most for `workloads.timeout`. */

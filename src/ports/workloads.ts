@@ -1,5 +1,6 @@
 import type { LabelSelector, PodRecord } from '../core/model/pods.js'
 import type { Replicas, WorkloadId } from '../core/model/workload-state.js'
+import type { SeenOutages } from '../core/outages/outage-log.js'
 import type { PodLookup } from '../core/workloads/pod-lookup.js'
 import type { Tally } from '../core/workloads/scope.js'
 import type { Workload } from '../core/workloads/workload.js'
@@ -21,6 +22,8 @@ export interface ClusterPods extends PodLookup {
   workloadsOn(node: string): WorkloadId[]
   /** Also includes the running pods of no workload. */
   all(): PodRecord[]
+  /** The times in which workloads had no serving pod, as far as this worker has watched. */
+  outages(): SeenOutages
 }
 
 /** A workload with the numbers of its status. */

@@ -22,13 +22,20 @@ export const workloads = z
         'how many pods of a workload without a disruption budget noderoll may take down at the same time: a number, or ' +
           'a percentage, rounded down to at least one pod. It limits the choice of nodes and the evictions of each drain',
       ),
+    moveBack: z
+      .boolean()
+      .default(true)
+      .describe(
+        'before a rollout fails, evict the pods that fail on changed nodes, so that unchanged nodes run them. false leaves these pods and their logs, and gives a crash loop the whole timeout',
+      ),
     skip: z
       .array(podSelector)
       .default([])
       .describe('pods whose workloads noderoll does not check. A namespace can be a pattern, such as pr-*'),
   })
   .transform(
-    ({ timeout, skip, ...others }): WorkloadPolicy => ({
+    ({ timeout, skip, moveBack, ...others }): WorkloadPolicy => ({
+      ...(!moveBack && { moveBack }),
       ...others,
       timeoutSeconds: timeout,
       skip: skip.map(toPodSelector),

@@ -1,5 +1,7 @@
 import type { RolloutResult } from '../api/results.js'
 import { noteFailure } from './change/note-failure.js'
+import { withOutageAlarm } from './monitoring/outage-alarm.js'
+import { moveFailingPodsBack } from './phases/move-back.js'
 import { readPlan } from './phases/plan.js'
 import { finishEarlierAttempts, proveChange } from './phases/prove.js'
 import { release } from './phases/release.js'
@@ -13,17 +15,20 @@ import { Scheduler } from './scheduler.js'
  * stop: no phase then begins a node, and there is no proof.
  */
 export async function rollCluster(rollout: Rollout): Promise<RolloutResult> {
-  const proof = await Scheduler.run(rollout, async (scheduler) => {
-    await readPlan(rollout)
-    await finishEarlierAttempts(rollout, scheduler) // only the machines that they have reached, with a proof
-    const lastChoice = await scheduler.rollSelectedNodes() // all other nodes: see roll-node.ts
-    return proveChange(rollout, scheduler, lastChoice) // new machines, hooks, soaks, gates, workloads
-  })
+  const proof = await withOutageAlarm(rollout, () =>
+    Scheduler.run(rollout, async (scheduler) => {
+      await readPlan(rollout)
+      await finishEarlierAttempts(rollout, scheduler) // only the machines that they have reached, with a proof
+      const lastChoice = await scheduler.rollSelectedNodes() // all other nodes: see roll-node.ts
+      return proveChange(rollout, scheduler, lastChoice) // new machines, hooks, soaks, gates, workloads
+    }),
+  )
 
   await takeBackUnfitNodes(rollout) // changed nodes on which no pod starts
   noteFailure(rollout) // from here on, each later rollout answers for this failure
 
   const next = await undoOrEnd(rollout)
   if (next.kind === 'undo') return rollCluster(new Rollout(next.spec, rollout.id, rollout))
+  await moveFailingPodsBack(rollout) // to unchanged nodes
   return release(rollout, next, proof) // uncordon, the verdict, the Lease
 }

@@ -99,7 +99,12 @@ export class Rollout implements RolloutState {
     return result
   }
 
-  hearChoice({ kind, view }: Choice): void {
+  get isCancelledNow(): boolean {
+    return this.isCancelledByTemporal || this.requests.cancel.kind === 'now'
+  }
+
+  hearChoice({ kind, view, outages }: Choice): void {
+    if (outages) this.display.hearOutages(outages)
     this.fleet.look(view)
     this.isRepairing = this.change.known.settling?.hasFailed === true && kind !== 'done'
   }

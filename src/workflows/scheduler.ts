@@ -142,7 +142,12 @@ export class Scheduler {
         const position = { ...fleet.position, ...(spec.slowStart && { slowStarts: fleet.slowStarts }) }
         const input = { ...rollout.inFleet, position, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
         const activity = activityFor(spec, 'chooseNodes')
-        const next = await step(activity, { summary, budgetSeconds }, { ...input, takesTurns: true, isRepeated })
+        const outages = rollout.workloads.isOn ? { cursor: display.outages?.cursor } : undefined
+        const next = await step(
+          activity,
+          { summary, budgetSeconds },
+          { ...input, outages, takesTurns: true, isRepeated },
+        )
         rollout.hearChoice(next)
         return next
       })

@@ -7,7 +7,6 @@ import type { RolloutResult } from '../../src/api/results.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { planRollout } from '../../src/workflows/read-only.js'
-import { BUDGETS } from '../support/operators/operator.js'
 import { leftAtStop, spreadByRetry } from './judge/aftermath.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
@@ -18,6 +17,7 @@ import { later, resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
 import { asPayload, Execution, type StoryWorker } from './virtual/execution.js'
 import { CancellationScope } from './virtual/sdk.js'
 import { startWorker } from './worker/worker.js'
+import { kubectl } from './world/kubectl.js'
 import { type Controls, lifeBeforeSteps, scheduleLife } from './world/life.js'
 import { START_SECONDS, World } from './world/world.js'
 
@@ -42,6 +42,7 @@ class User implements Controls {
   readonly #beforeStep: ReturnType<typeof lifeBeforeSteps>
   #worker: StoryWorker
   #beforeMove = (): void => undefined
+  #givenUp: readonly string[] = []
 
   constructor(world: World) {
     this.#world = world
@@ -101,24 +102,19 @@ class User implements Controls {
       run.follows instanceof RegExp ? run.follows.test(text) : kind === run.follows,
     )
     if (remedy === undefined) throw new Error(`there is no remedy of the kind ${run.follows}: ${last?.said}`)
-    const [, verb, ...words] = remedy.command ?? []
     this.#world.trace(`* the user follows the advice: ${remedy.text}`)
-    if (verb === 'undo') return { ...run, spec: { ...run.spec, undo: true } }
-    if (verb === 'uncordon') for (const name of words) await this.#world.machine(name).setCordon(false)
-    else if (verb === 'accept') await this.#accept(words[1])
-    else if (verb === 'patch') await this.#patch(words)
-    else if (verb !== undefined) throw new Error(`stories cannot run ${remedy.command?.join(' ')}`)
+    const { command, further = [] } = remedy
+    if (command?.[1] === 'undo') return { ...run, spec: { ...run.spec, undo: true } }
+    if (command?.[1] === 'accept') await this.#accept(command[3])
+    else if (command) for (const one of [command, ...further]) await kubectl(this.#world, one.slice(1))
+    if (further.length > 0) await sleep(OLD_SECONDS * 1000)
     return { ...run, spec: { ...run.spec, ...remedy.spec } }
-  }
-
-  async #patch([kind, name, ...flags]: readonly string[]): Promise<void> {
-    const path = kind === 'pdb' ? BUDGETS : `/apis/apps/v1/namespaces/default/${kind}s`
-    await this.#world.api.call('PATCH', `${path}/${name}`, JSON.parse(flags.at(-1) ?? ''))
   }
 
   async #accept(id: string | undefined): Promise<void> {
     this.execution = new Execution(() => this.#worker, this.#world.trace)
-    await CancellationScope.nonCancellable(() => acceptFailure({ spec: TARGET, id, by: 'ops', reason: 'as advised' }))
+    const request = { spec: TARGET, id, by: 'ops', reason: 'as advised' }
+    this.#givenUp = (await CancellationScope.nonCancellable(() => acceptFailure(request))).goingDown ?? []
   }
 
   #plan(run: Run): Promise<End['planBefore']> {
@@ -157,6 +153,9 @@ class User implements Controls {
       cordonedAtStops: stops.map(({ cordoned }) => cordoned),
       changed: world.changed,
       cordoned: world.cordoned,
+      tainted: world.tainted,
+      notifications: Execution.current.notifications,
+      givenUp: this.#givenUp,
       finishedPods: world.kubelets.pods.filter(({ object }) => isFinished(object)).map(({ name }) => name),
       ready: Object.fromEntries(counts.map(({ app }) => [app.name, app.ready])),
       fewest: witness.fewest,
@@ -166,7 +165,7 @@ class User implements Controls {
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }
-    const judged = await judge({ ...told, world, run, counts: atFailure ?? counts, witness })
+    const judged = await judge({ ...told, ...state, world, run, counts: atFailure ?? counts, witness })
     const end = { ...told, ...state, planBefore, ...judged }
     const left = judged.verdict === AT_BAD_CHANGE ? leftAtStop(counts, world) : []
     return { ...end, harms: [...witness.harms.found, ...left, ...spreadByRetry(last, run, end)] }
@@ -179,7 +178,8 @@ class User implements Controls {
     try {
       const result = asPayload(await CancellationScope.nonCancellable(() => currentRollout(asPayload(spec))))
       const progress = execution.send('progress') as End['progress']
-      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), progress, result, remedies: [] }
+      const remedies = result.applications?.remedies ?? []
+      return { type: result.outcome, said: result.warnings.join('\n'), plan: plan(), progress, result, remedies }
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       const result = asPayload(error.details?.[0] as RolloutResult | undefined)

@@ -45,6 +45,8 @@ export interface App {
   /** Its node affinity: required, and preferred. */
   readonly onlyOn?: readonly string[]
   readonly prefers?: string
+  /** Its pods tolerate each soft taint. */
+  readonly ignoresTaints?: true
   /** No two of its pods may share a node. */
   readonly apart?: true
   /** The access mode of its claim. Only for a single replica. */
@@ -88,7 +90,12 @@ export interface BadChange {
   readonly on?: string | undefined
 }
 
-export type Moment = `${string} is cordoned` | `${string} stops` | `${string} returns` | `run ${number} ends`
+export type Moment =
+  | `${string} is cordoned`
+  | `${string} stops`
+  | `${string} returns`
+  | `${string} is tainted`
+  | `run ${number} ends`
 
 export interface LifeEvent {
   readonly what:
@@ -149,6 +156,7 @@ export const WRONG_KINDS = [
   'limits_broken',
   'unnamed_outages',
   'needless_outages',
+  'outages_misreported',
   'damage',
 ] as const
 
@@ -196,12 +204,18 @@ export interface End {
   readonly hasMetPod: boolean
   readonly changed: readonly string[]
   readonly cordoned: readonly string[]
+  /** The nodes with a soft taint. */
+  readonly tainted: readonly string[]
+  /** Only with `notify` in the spec. `at` counts from the start of this rollout. */
+  readonly notifications: readonly { readonly event: string; readonly text: string; readonly at: number }[]
   /** The pods that have ended, and whose objects are still there. */
   readonly finishedPods: readonly string[]
   /** The machines that this rollout has stopped, in their order, and how many nodes were cordoned each time. */
   readonly stopped: readonly string[]
   readonly cordonedAtStops: readonly number[]
   readonly remedies: readonly Remedy[]
+  /** The workloads of which an acceptance before this rollout has said that they will go down. */
+  readonly givenUp: readonly string[]
   /** By app, the Ready pods at the end, and their lowest number during the rollout. */
   readonly ready: Readonly<Record<string, number>>
   readonly fewest: Readonly<Record<string, number>>

@@ -5,6 +5,7 @@ import type { ReadNodes } from '../cluster/facts.js'
 import { hostsConfirm } from '../cluster/host-reads.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { type Seen, timeLimit, waitFor } from '../run/wait.js'
+import { readOutages } from '../workloads/read-outages.js'
 import { type Decision, decideBatch } from './decide-batch.js'
 import { type ChoiceInput, readForChoice } from './read-for-choice.js'
 
@@ -20,7 +21,8 @@ export const chooseNodes = defineStep<'chooseNodes', 'needsLease'>(
       limit: timeLimit(preflightSeconds, 'preflight.timeout', 'PreflightFailed', 'the cluster was not ready'),
       look: async () => {
         const [seen] = await Promise.all([chooseNow(input, step), step.mustHoldLease()])
-        return seen
+        if (!('done' in seen) || input.outages === undefined) return seen
+        return { done: { ...seen.done, outages: await readOutages(step, input.outages.cursor) } }
       },
     })
   },

@@ -7,12 +7,14 @@ import { isDown, reachOf } from '../../core/cluster/reach.js'
 import { type Acceptance, type Change, isInSight, sayKind, union } from '../../core/model/change.js'
 import { keyOf, keysOf, type MachineKey } from '../../core/model/machine-key.js'
 import { nameOf } from '../../core/model/member.js'
+import { brokenByChange } from '../../core/rescue/noted-pods.js'
 import { bounded, sayReasons } from '../../core/text/lists.js'
 import { withBaseline } from '../../core/workloads/baseline.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { type ClusterFacts, readFacts } from '../cluster/facts.js'
 import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { holderState } from '../lease/take-lease.js'
+import { avoidOnlyFor } from '../node/avoid-nodes.js'
 import { defineStep } from '../run/define-step.js'
 import { lossesSinceVerification } from '../workloads/read-losses.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
@@ -58,6 +60,8 @@ export const acceptFailure = defineStep<'acceptFailure'>(
       attempt.signal,
     )
     await inParallel(diminished, READS_AT_ONCE, (one) => forgetLosses(step, one))
+    await avoidOnlyFor(step, changes, facts.nodes)
+    const goingDown = bounded(union(failed.flatMap(brokenByChange)))
     const losses = lost.flatMap((one) => one.losses.map(({ kind, name }) => `${kind} ${name} on ${one.node.name}`))
     return {
       cluster: target.cluster,
@@ -65,6 +69,7 @@ export const acceptFailure = defineStep<'acceptFailure'>(
       nodes: bounded(failed.flatMap((change) => machinesToAccept(change, others)).map(nameOf)),
       ...(losses.length > 0 && { losses: bounded(losses) }),
       workloads: bounded(harmed),
+      ...(goingDown.length > 0 && { goingDown }),
       gates: union(failed.flatMap((change) => change.failure?.gates.map(({ name }) => name) ?? [])),
       ...showChanges(
         changes.filter((one) => isInSight(one, facts.machineGroups)),

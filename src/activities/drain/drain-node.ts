@@ -6,6 +6,8 @@ import { returningOf } from '../../core/drain/returning.js'
 import { cordonAgain } from '../../core/marks/cordon.js'
 import { exclusionForBatch } from '../../core/marks/exclusion.js'
 import { lastEvictionsChange } from '../../core/marks/last-evictions.js'
+import { batchNodeName } from '../../core/model/batch.js'
+import { acceptedWorkloads } from '../../core/model/change.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
 import type { ClusterRecord } from '../../core/model/record.js'
 import { isToDelete } from '../../core/strategies/rules.js'
@@ -15,6 +17,7 @@ import { AlreadyDone, myNode } from '../node/my-node.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
 import { normal } from '../run/node-events.js'
 import { withBlame } from '../workloads/blame-blocked-drain.js'
+import { crashLoopCheck } from '../workloads/early-stop.js'
 import { noteNewcomers } from '../workloads/note-newcomers.js'
 import { drain } from './drain.js'
 import type { DrainJob } from './drain-context.js'
@@ -44,7 +47,8 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
       const node = await myNode(step, input)
       if (node === null) return NOTHING
       const pace = input.pace && paceIn(await noteNewcomers(step, node.name), input.pace)
-      return await drain(step, { ...input, ...(pace && { pace }) }, node, batchOwner(step, input))
+      const job = { ...input, ...(pace && { pace }) }
+      return await drain(step, job, node, batchOwner(step, job))
     } catch (error) {
       if (error instanceof AlreadyDone || (await isDeletedByOthers(step, input, error))) return NOTHING
       throw await withBlame(step, input, error)
@@ -57,6 +61,8 @@ function paceIn(record: ClusterRecord | null, pace: Pace): Pace {
   const change = {
     baseline: record && baselineOf(record, changes),
     isUndo: changes.some(({ isUndone }) => isUndone),
+    hasFailed: changes.some(({ failure }) => failure !== null),
+    accepted: acceptedWorkloads(changes),
     provenPools: changes.flatMap(({ pool, hasRunPod, hasHarmed }) => (hasRunPod && !hasHarmed ? pool : [])),
     hasMachines: changes.some(({ touched, groups }) => touched.length + groups.length > 0),
   }
@@ -75,7 +81,12 @@ async function isDeletedByOthers(
 }
 
 function batchOwner(step: LeaseStep, job: DrainJob): DrainOwner {
+  const { pace } = job
+  const isRepair = pace?.change?.isUndo === true || pace?.change?.hasFailed === true
   return {
+    isRepair,
+    // The drain of a repair is itself the way back for failing pods.
+    ...(pace && !isRepair && { mustBeHarmless: crashLoopCheck(step, pace, job.policy, batchNodeName(job.node)) }),
     confirm: () => myNode(step, job),
     cordonAgain: (node) => cordonAgain(node, job.token),
     exclusion: (node, exclude) => exclusionForBatch(node, job.token, exclude),

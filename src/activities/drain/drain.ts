@@ -2,6 +2,7 @@ import type { Drained } from '../../api/activities.js'
 import { phaseOf } from '../../core/drain/phase.js'
 import { sayWaits } from '../../core/drain/standing.js'
 import type { NodeRecord } from '../../core/model/node.js'
+import { isToDelete } from '../../core/strategies/rules.js'
 import type { Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
 import { Balancers } from './balancers.js'
@@ -65,6 +66,7 @@ export async function drain(step: Step, input: DrainInput, found: NodeRecord, ow
 async function advance(parts: Drain): Promise<Seen<Drained>> {
   const { input, owner, node, pods, balancers, evictor } = parts
   await node.mustBeMine()
+  await owner.mustBeHarmless?.()
   const left = await pods.read()
 
   const first = pods.last.awaitsScheduler ? [AWAITS_SCHEDULER] : await balancers.whyTooEarly()
@@ -91,12 +93,12 @@ async function advance(parts: Drain): Promise<Seen<Drained>> {
   return { done: { ...(await resultOf(parts, await pods.warnOfStaying(left))), ...(hasTiedPods && { hasTiedPods }) } }
 }
 
-async function resultOf({ pods, balancers, evictor }: Drain, warnings: readonly string[]): Promise<Drained> {
+async function resultOf({ input, pods, balancers, evictor }: Drain, warnings: readonly string[]): Promise<Drained> {
   const evictions = await evictor.end()
   return {
     ...evictions,
     warnings: [...evictions.warnings, ...balancers.warnings, ...warnings],
     ...(balancers.hasSettled && { hasSettled: true }),
-    ...(pods.exempt && { beforeDeletion: pods.exempt }),
+    ...(pods.exempt && { [input.node && isToDelete(input.node) ? 'beforeDeletion' : 'beforeLastChange']: pods.exempt }),
   }
 }

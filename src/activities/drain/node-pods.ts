@@ -49,7 +49,7 @@ export class NodePods {
     return this.#leavingCount
   }
 
-  /** Set if the machine will be deleted. Only the first read has seen all pods. */
+  /** Set if the machine will be deleted, or is the last of its pool. Only the first read has seen all pods. */
   get exempt(): Exempt | undefined {
     return this.#exempt
   }
@@ -71,7 +71,8 @@ export class NodePods {
       leaving.filter(({ stop }) => stop !== 'stopped'),
       node.current,
     )
-    if (input.node && isToDelete(input.node)) this.#exempt ??= exemptOf(leaving, this.last.isTied)
+    if (input.isLastOfPool || (input.node && isToDelete(input.node)))
+      this.#exempt ??= exemptOf(leaving, this.last.isTied)
     return left
   }
 

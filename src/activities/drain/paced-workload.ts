@@ -10,6 +10,7 @@ import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
 import type { Gap } from '../../core/workloads/causes.js'
 import { limitOf, sharedVolumes } from '../../core/workloads/limit.js'
 import { isServing } from '../../core/workloads/pod-health.js'
+import { isPrimary } from '../../core/workloads/primaries.js'
 import { isOfOperator, partsOf, templateOf } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import type { WorkloadReader } from '../workloads/workload-reader.js'
@@ -52,7 +53,9 @@ export class PacedWorkload {
     const pods = all.of(id)
     const wanted = isOfOperator(id) ? (this.#before?.wanted ?? sizeBeforeDrains(id, pods, nodes)) : workload.wanted
     if (wanted <= 1) return null
-    const proof = await proofs.read(nodes)
+    // Without a working replica, the eviction of a primary can lose data.
+    const isAccepted = pace.change?.accepted.includes(id) === true && !due.some(isPrimary)
+    const proof = isAccepted ? undefined : await proofs.read(nodes)
     if (!needsTurns(id, workload, due, limit) && !needsProof(pods, proof)) return null
     this.#movesTogether ??= await this.#shareOneVolume(pods, due)
     if (this.#movesTogether) return null
@@ -73,6 +76,7 @@ export class PacedWorkload {
       due,
       gaveWayAtMs,
       proof,
+      isAccepted,
       hasFailedFirst: baseline?.failedFirst?.[keyOf(id)] !== undefined,
       workingAtBaseline: workingAtBaseline(id, baseline),
       awaitsUndo: baseline?.awaitingUndo?.includes(keyOf(id)),

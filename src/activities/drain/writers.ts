@@ -1,8 +1,10 @@
 import { isDetached } from '../../core/drain/detached.js'
+import { needsNoPod } from '../../core/drain/disruption-budgets.js'
 import { type Overlap, twoWriters } from '../../core/drain/two-writers.js'
 import { type MoveFacts, mayStopFirst, type WayToMove, wayToMove } from '../../core/drain/way-to-move.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import type { PodRecord } from '../../core/model/pods.js'
+import { podName } from '../../core/model/pods.js'
 import { workloadOf } from '../../core/workloads/workload.js'
 import type { DeletionAnswer, EvictionAnswer } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
@@ -15,17 +17,40 @@ export type RemovalAnswer = EvictionAnswer | { readonly kind: 'stopping' }
 
 const STOPPING: RemovalAnswer = { kind: 'stopping' }
 
+interface WriterContext {
+  readonly step: Step
+  readonly owner: Pick<DrainContext['owner'], 'graceOf' | 'isRepair'>
+  readonly node: Pick<DrainContext['node'], 'current'>
+}
+
 /** Sends the requests that end pods. It stops the only writer of a volume first, because a ReplicaSet waits for that. */
 export class Writers {
   readonly warnings = new Set<string>()
-  readonly #context: DrainContext
+  readonly #context: WriterContext
   readonly #stopped = new Set<string>()
 
-  constructor(context: DrainContext) {
+  constructor(context: WriterContext) {
     this.#context = context
   }
 
   async stopOrEvict(pod: PodRecord): Promise<RemovalAnswer> {
+    const { step, owner } = this.#context
+    const answer = await this.#stopOrEvict(pod)
+    if (answer.kind !== 'blocked' || pod.ready || !owner.isRepair) return answer
+    const budgets = await step.connections.cluster.budgets(pod.namespace, step.attempt.signal)
+    if (!budgets.some((one) => podName(one) === answer.budget && needsNoPod(one))) return answer
+    try {
+      step.attempt.mayStillAct()
+      const kind = await this.stopOrDelete(pod)
+      return this.#stopped.has(pod.uid) ? STOPPING : { kind }
+    } catch (error) {
+      if (!(error instanceof PortError) || error.kind !== 'refused') throw error
+      const why = error.notAllowed ? 'its deletion needs the ClusterRole noderoll-force' : error.message
+      return { ...answer, why: `${answer.why}, and ${why}` }
+    }
+  }
+
+  async #stopOrEvict(pod: PodRecord): Promise<RemovalAnswer> {
     const { step, owner, node } = this.#context
     const [{ cluster }, { signal }] = [step.connections, step.attempt]
     const isStopUnconfirmed = pod.stop === 'stopping' && node.current.ready !== 'ready'
@@ -44,7 +69,7 @@ export class Writers {
     return way.kind === 'stopFirst' ? STOPPING : this.#evict(pod, way)
   }
 
-  /** For `drain.onBlocked: force`, which ignores the budgets, and leaves the pod its own grace period. */
+  /** Ignores the budgets, and leaves the pod its own grace period. */
   async stopOrDelete(pod: PodRecord): Promise<DeletionAnswer> {
     const { connections, attempt } = this.#context.step
     if (!mayStopFirst(pod)) return connections.cluster.deletePod(pod, false, attempt.signal)

@@ -2,6 +2,7 @@ import { accountOf } from '../../core/account/account-of.js'
 import { showChanges } from '../../core/change/view.js'
 import { byName, compareNames } from '../../core/cluster/order.js'
 import { sayFinding } from '../../core/findings/finding.js'
+import { avoidedAmong } from '../../core/marks/avoid.js'
 import { whyMarked } from '../../core/marks/marked-nodes.js'
 import { isOutOfDate, nameOf } from '../../core/model/member.js'
 import type { ClusterState } from '../../core/model/record.js'
@@ -40,6 +41,7 @@ export const readStatus = defineStep<'readStatus'>(
       lastError,
       capacity,
       pools: pools.map((pool) => ({ ...pool, outOfDateNodes: onPage(pool.outOfDateNodes) })),
+      ...(facts.nodes.some(({ isAvoided }) => isAvoided) && { avoidedNodes: bounded(avoidedAmong(facts.nodes)) }),
       marked: onPage(marked).map(({ node, decision }) => ({
         name: node.name,
         pool: facts.members.find((member) => member.node?.name === node.name)?.pool ?? '',

@@ -1,8 +1,11 @@
+import { DELETE_PODS } from '../../core/access/permissions.js'
+import { plannedChanges } from '../../core/change/planned.js'
 import { drainedNodes, expectedSeconds } from '../../core/choice/plan.js'
-import { sharedBudgets } from '../../core/drain/disruption-budgets.js'
+import { keepsUnhealthy, needsNoPod, sharedBudgets } from '../../core/drain/disruption-budgets.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { blockingBudgets } from '../../core/forecast/blocking-budgets.js'
 import { slowBudgets } from '../../core/forecast/slow-budgets.js'
+import type { BudgetRecord } from '../../core/model/pods.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { podsOf } from '../batch/budgets.js'
 import type { PlanInput } from './check-input.js'
@@ -43,7 +46,7 @@ export async function budgetsInPlan({
         guessed: trial.guessed,
         tied: new Set(trial.tied.map(({ uid }) => uid)),
       },
-      budgets,
+      await asInRepair(budgets, { step, spec, facts }),
       spec.drain,
       spec.steering?.gates,
     ),
@@ -54,4 +57,17 @@ export async function budgetsInPlan({
       ),
     ),
   ]
+}
+
+/** After a failure and in an undo, the drain deletes a broken pod whose budget needs none, if it may. */
+async function asInRepair(
+  budgets: readonly BudgetRecord[],
+  { step, spec, facts }: Pick<PlanInput, 'step' | 'spec' | 'facts'>,
+): Promise<readonly BudgetRecord[]> {
+  if (workloadPolicy(spec).recovery !== 'wait' || !budgets.some((one) => needsNoPod(one) && keepsUnhealthy(one)))
+    return budgets
+  const isRepair = plannedChanges(spec, facts).some(({ isUndone, failure }) => isUndone || failure !== null)
+  if (!isRepair || (await step.connections.cluster.isAllowed(DELETE_PODS, step.attempt.signal)) === false)
+    return budgets
+  return budgets.map((one) => (needsNoPod(one) ? { ...one, allowsUnhealthy: true } : one))
 }

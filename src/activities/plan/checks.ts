@@ -1,4 +1,5 @@
 import { smallNodeWarnings } from '../../core/account/small-nodes.js'
+import { plannedChanges } from '../../core/change/planned.js'
 import { alreadyUnavailable } from '../../core/choice/already-unavailable.js'
 import { cordonWarnings } from '../../core/choice/foreign-cordon.js'
 import { drainedNodes, ONLY_STORED } from '../../core/choice/plan.js'
@@ -11,6 +12,7 @@ import { cannotProve } from '../../core/goals/check-settings.js'
 import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
 import { unknownGroupWarnings } from '../../core/hosts/inventory.js'
 import { scopeRefusals } from '../../core/pools/pool-scope.js'
+import { earlierFailuresInPlan } from '../../core/rescue/trials.js'
 import { lastWorkingInPlan } from '../../core/safety/first-preflight.js'
 import { kuredWarnings } from '../../core/safety/kured.js'
 import { managedNodeWarnings } from '../../core/safety/managed-nodes.js'
@@ -96,6 +98,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ facts, works }) => datastoreNotes(facts, works)),
   at('plan', ({ works, rollout }) => lastWorkingInPlan(works, rollout)),
   at('plan', strandedInPlan),
+  at('plan', ({ spec, facts }) => (facts.changes.length > 0 ? earlierFailuresInPlan(plannedChanges(spec, facts)) : [])),
   at('plan', ({ workloads }) => workloads.findings),
   at('plan', keptPodsInPlan),
   at('plan', ({ workloads, spec }) => (workloads.disturbed.length > 0 ? shortTimeout(workloadPolicy(spec)) : [])),

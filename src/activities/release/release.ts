@@ -9,9 +9,10 @@ import { withoutRefused } from '../../core/goals/refused-settings.js'
 import { bootstrapToStore } from '../../core/groups/bootstrap.js'
 import { emptyGroupWarnings, keptModelWarnings } from '../../core/groups/model-changes.js'
 import { zoneLosses } from '../../core/groups/zone-losses.js'
+import { avoidedAmong } from '../../core/marks/avoid.js'
 import { clearMarksChange } from '../../core/marks/marks.js'
 import { backToQuarantineChange } from '../../core/marks/quarantine.js'
-import { isInSight } from '../../core/model/change.js'
+import { isInSight, union } from '../../core/model/change.js'
 import { isSameRollout } from '../../core/model/holder.js'
 import { type Capacity, type ClusterRecord, isAnothers } from '../../core/model/record.js'
 import { settingsOfPool } from '../../core/pools/settings.js'
@@ -26,7 +27,9 @@ import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
 import { removeStoppedPods } from '../drain/stopped-pods.js'
 import { noteLastPatch } from '../monitoring/note-last-patch.js'
+import { avoidOnlyFor } from '../node/avoid-nodes.js'
 import { allEnded, changeNode } from '../node/change-node.js'
+import { readApplications } from '../rescue/read-applications.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { normal } from '../run/node-events.js'
 import { updateRecord } from '../run/update-record.js'
@@ -64,9 +67,12 @@ export const release = defineStep<'release', 'needsLease'>(
     await allEnded(
       untidy.map(({ name }) => changeNode(step, name, (node) => ({ change: backToQuarantineChange(node) }))),
     )
-    const ofPods = [...(await reattachAll(step)), ...(await removeStoppedPods(step, uncordoned))]
+    const left = union(uncordoned, avoidedAmong(found.nodes))
+    const ofPods = [...(await reattachAll(step)), ...(await removeStoppedPods(step, left))]
+    await avoidOnlyFor(step, input.outcome === null ? [] : (found.record.value.changes ?? []), found.nodes)
     const surplus = [...withdrawn, ...bounded(ofPods), ...(await releaseStrategies(step))]
     const { facts, ended, report } = await look(step, input)
+    const applications = await readApplications(step, input, facts)
     const groups = facts.machineGroups
     surplus.push(
       ...runningChanges(facts).flatMap((change) => zoneLosses(change, facts.members)),
@@ -93,6 +99,7 @@ export const release = defineStep<'release', 'needsLease'>(
     return {
       ...report(record, uncordoned),
       ...account,
+      ...applications,
       ...(surplus.length > 0 && { surplus }),
       ...(input.outcome && { verdict }),
     }
@@ -110,7 +117,7 @@ export const lookForRelease = defineStep<'lookForRelease'>(
     const needed =
       lease.value.holder !== null ||
       decided.some(({ decision }) => decision.kind === 'giveBack') ||
-      facts.nodes.some((node) => backToQuarantineChange(node) !== null) ||
+      facts.nodes.some((node) => node.isAvoided || backToQuarantineChange(node) !== null) ||
       (facts.record.version !== null && isUnfinished(stored, wanted)) ||
       (await detachedPods(step)).length > 0
     return { needed, report: report(wanted) }

@@ -12,7 +12,9 @@ import { harmInSoak } from '../../core/workloads/waiting.js'
 import { byWorkload, isFinished, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep } from '../run/define-step.js'
+import { crashingWorkloads } from '../workloads/broken-recovery.js'
 import { type ChangedFacts, lostOffers, readChanged, surveyChange } from '../workloads/changed-facts.js'
+import { hopelessAmong } from '../workloads/early-stop.js'
 import { learnFrom } from '../workloads/stored-baseline.js'
 import { READS_AT_ONCE, WorkloadReader } from '../workloads/workload-reader.js'
 import { findDonor } from './find-donor.js'
@@ -60,7 +62,12 @@ export const checkSoak = defineStep<'checkSoak'>(
     const survey = await surveyChange(step, facts, { spec, reader, open: workloads, inProgress: [], waitedSeconds })
     const judged = await survey.withTroubled(workloads.map(({ id }) => id))
     await learnFrom(survey, judged)
-    return { ...ofNodes, harmed: bounded([...lost, ...judged.flatMap(harmInSoak)]) }
+    const harms = judged.flatMap(harmInSoak)
+    if (harms.length === 0) return { ...ofNodes, harmed: lost }
+    const now = await surveyChange(step, facts, { spec, reader, open: workloads, inProgress: [] })
+    const hopeless = await hopelessAmong(await now.of(harms.map(({ id }) => id)), now, facts, spec.drain)
+    const crashing = hopeless.length > 0 && { crashing: crashingWorkloads(hopeless).why }
+    return { ...ofNodes, harmed: bounded([...lost, ...harms]), ...crashing }
   },
 )
 

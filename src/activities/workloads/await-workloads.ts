@@ -8,7 +8,6 @@ import { cordonsThatHideFailure } from '../../core/workloads/hidden-failure.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { sayUnproven } from '../../core/workloads/ledger.js'
 import { applicationsOn, poolsByProof } from '../../core/workloads/new-pods.js'
-import { timingOf } from '../../core/workloads/pod-health.js'
 import { changedByName, provenPools } from '../../core/workloads/pool-proof.js'
 import { allWorkersLost } from '../../core/workloads/surroundings.js'
 import {
@@ -22,21 +21,27 @@ import {
 } from '../../core/workloads/waiting.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { defineStep, type Step } from '../run/define-step.js'
-import { type Seen, waitFor } from '../run/wait.js'
-import { brokenNodesAfter, brokenWorkloads, noWorkerAfter, sayNoWorker, stillFailed } from './broken-recovery.js'
+import type { Seen } from '../run/wait.js'
+import {
+  brokenNodesAfter,
+  brokenWorkloads,
+  crashingWorkloads,
+  noWorkerAfter,
+  sayNoWorker,
+  stillFailed,
+} from './broken-recovery.js'
 import { type ChangedFacts, lostOffers, readChanged, surveyChange } from './changed-facts.js'
+import { hopelessAmong } from './early-stop.js'
 import { learnFrom } from './stored-baseline.js'
 import type { Survey } from './survey.js'
 import { unfitNodes } from './unfit-nodes.js'
+import { waitForPods } from './wait-for-pods.js'
 import { WorkloadReader } from './workload-reader.js'
 
 /** noderoll looks for a new pod on this many of the latest changed nodes. */
 const MOST_PROOF_NODES = 5
 /** The pods come from a watch. Their controllers cost a request each, and change less often. */
 const READ_AGAIN_MS = 2_000
-const LOOKS_PER_PROOF = 15
-const LEAST_PAUSE_SECONDS = 0.2
-const LONGEST_PAUSE_SECONDS = 2
 
 /** Waits until no workload is worse than it may be. At the time limit, returns what is broken, and why. */
 export const awaitWorkloads = defineStep<'awaitWorkloads'>(
@@ -53,15 +58,7 @@ export const awaitWorkloads = defineStep<'awaitWorkloads'>(
       if (!isEnd || !('done' in seen) || seen.done.kind === 'broken') return seen
       return (await lookAtNodes(job, step)) ?? seen
     }
-    const pause = timingOf(workloadPolicy(job.spec)).proofSeconds / LOOKS_PER_PROOF
-    const slowestSeconds = Math.min(LONGEST_PAUSE_SECONDS, Math.max(LEAST_PAUSE_SECONDS, pause))
-    return waitFor(step.attempt, {
-      look,
-      watch: (wake) => [step.connections.cluster.watchAllPods(wake)],
-      limit: null,
-      slowestSeconds,
-      leastSeconds: slowestSeconds / 2,
-    })
+    return waitForPods(step, job.spec, look)
   },
 )
 
@@ -95,7 +92,11 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   }
   const { wait, outcome } = afterWaiting({ ...before, awaited }, { occasion, around, judged, ...times })
   looks.wait = wait
-  if (outcome.kind === 'waits') return { why: outcome.why }
+  if (outcome.kind === 'waits') {
+    const hopeless = await hopelessAmong(judged, survey, looks.facts, spec.drain)
+    if (hopeless.length === 0) return { why: outcome.why }
+    return { done: { ...crashingWorkloads(hopeless), unfit: await unfitNodes(hopeless, looks.facts.changed, survey) } }
+  }
   if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed, judged) }
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
   const pools = occasion.kind === 'atEnd' && !spec.settles ? poolsByProof(looks.facts, survey.pods, around) : null

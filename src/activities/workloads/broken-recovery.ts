@@ -1,15 +1,15 @@
-import type { Occasion, Recovery } from '../../api/workloads.js'
+import type { Broken, Occasion, Recovery } from '../../api/workloads.js'
 import { unseal } from '../../core/drain/no-comeback.js'
 import type { Remedy } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { awaitsUnseal, type PodRecord, podName } from '../../core/model/pods.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
-import { sayNames, sayReasons } from '../../core/text/lists.js'
+import { bounded, sayNames, sayReasons } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { lacksRoom } from '../../core/workloads/new-pods.js'
 import { skipRemedies } from '../../core/workloads/skip-remedies.js'
 
-type Broken = Extract<Recovery, { kind: 'broken' }>
+const FIND_CAUSE: Remedy = { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' }
 
 export function stillFailed(nodes: readonly NodeRecord[]): Recovery {
   const why = `workloads have failed with this change, and nothing shows a repair, because its nodes are cordoned: ${sayNames(nodes.map(({ name }) => name))}`
@@ -44,12 +44,19 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
   const remedies: Remedy[] = [
     ...(sealed.length > 0 ? [unseal(sealed)] : []),
     ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),
-    { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' },
+    FIND_CAUSE,
     ...(mayBeSlow ? [{ kind: 'wait' as const, text, spec: { workloads: { timeout } } }] : []),
     ...skipRemedies(harmed),
   ]
   const why = `workloads ${what}: ${sayReasons(harmed.map((one) => one.why))}${kept}`
   return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [] }
+}
+
+/** For a stop before `workloads.timeout`. */
+export function crashingWorkloads(harmed: readonly Judged[]): Broken {
+  const why = `workloads kept crashing on changed nodes: ${sayReasons(harmed.map((one) => one.why))}`
+  const failing = bounded(harmed.map(({ id }) => id))
+  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies: skipRemedies(harmed), unfit: [], failing }
 }
 
 function makeRoom(pods: readonly PodRecord[]): Remedy {

@@ -3,11 +3,12 @@ import type { AcceptResult } from '../../api/changes.js'
 import type { OpenChange } from '../../core/change/view.js'
 import { noderollCommand, type Reader } from '../../core/findings/reader.js'
 import { remedyLines } from '../../core/findings/remedy.js'
+import type { Aftermath } from '../../core/model/applications.js'
 import type { Acceptance } from '../../core/model/change.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import { sayMoment } from '../../core/model/hold.js'
 import { sharedCommand, waysOnOf } from '../../core/remedies/again.js'
-import { isBeside, remediesOfChanges } from '../../core/remedies/ways-out.js'
+import { isBeside, remediesOfChanges, rescueFirst } from '../../core/remedies/ways-out.js'
 import { sayNames } from '../../core/text/lists.js'
 import { paragraphs } from './layout.js'
 
@@ -59,8 +60,9 @@ export function waysOn(
   changes: readonly OpenChange[],
   reader?: Reader,
   last?: ChangeDescription,
+  applications?: Aftermath,
 ): string[] {
-  return remedyLines(waysOnOf(cluster, changes, last), reader)
+  return remedyLines(rescueFirst(applications, waysOnOf(cluster, changes, last)), reader)
 }
 
 /** For a stop that an open change does not record as its failure, such as a blocked drain. */
@@ -81,13 +83,15 @@ export function acceptanceLine({ id, by, at, reason }: Acceptance): string {
 }
 
 export function acceptText(result: AcceptResult, reader?: Reader): string {
-  const { cluster, accepted, nodes, losses = [], workloads, gates, openChanges = [] } = result
+  const { cluster, accepted, nodes, losses = [], workloads, goingDown = [], gates, openChanges = [] } = result
   const line = (what: string, names: readonly string[]): string | false =>
     names.length > 0 && `  ${what}: ${sayNames(names, MOST_ACCEPTED_NAMES)}`
   return paragraphs(
     [
       styleText('green', `${cluster}: ${acceptanceLine(accepted)}`),
       `  failure: ${accepted.failure}`,
+      line('workloads that will go down if they fail on the other nodes too', goingDown),
+      goingDown.length > 0 && '  noderoll no longer stops for them. Their disruption budgets can still block a drain',
       line('nodes that the change now skips', nodes),
       line('losses that no longer keep a node cordoned', losses),
       line('workloads whose present state counts as normal', workloads),

@@ -15,7 +15,7 @@ const HARMS = {
     'emptyDirErased',
     'scratchErased',
   ],
-  outages: ['workloadDown', 'workloadsMayBeDown'],
+  outages: ['workloadDown', 'workloadsMayBeDown', 'workloadTried', 'outageAccepted'],
 } as const
 
 const SOME_NAMES = 5

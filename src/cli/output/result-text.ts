@@ -6,6 +6,7 @@ import { remedyLines } from '../../core/findings/remedy.js'
 import { butLostPods } from '../../core/model/lost-pods.js'
 import { sayState } from '../../core/monitoring/cluster-state.js'
 import { sayCordoned, saySkips } from '../../core/monitoring/shared-reasons.js'
+import { applicationLines } from '../../core/outages/application-lines.js'
 import { nextSteps } from '../../core/remedies/again.js'
 import { causeLines, repeats, stopOf } from '../../core/remedies/stop.js'
 import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
@@ -27,6 +28,7 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
       changeLine(result.change),
       ...accountLines(result.account, ({ why }) => !result.skipped.some((skip) => repeats(skip.why, why))),
       result.added !== undefined && `new nodes: ${sayNames(result.added.names, MOST_NEW_NODES, result.added.count)}`,
+      ...(failed.length === 0 ? applicationLines(result.applications) : []),
       ...accepted.map((one) => styleText('yellow', acceptanceLine(one))),
     ],
     [
@@ -41,7 +43,7 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
       open.filter((one) => !isExplained(one, result)).map((one) => besideRollout(one, result.change)),
       reader,
     ),
-    failed.length === 0 ? waysOn(cluster, open, reader, result.change) : [],
+    failed.length === 0 ? waysOn(cluster, open, reader, result.change, result.applications) : [],
   ).join('\n')
 }
 

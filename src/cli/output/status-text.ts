@@ -4,6 +4,7 @@ import { saySettings } from '../../client/static-texts.js'
 import { type AccountReason, NOT_CHANGED_YET } from '../../core/account/account.js'
 import { sayLastSign, sayOwner } from '../../core/cluster/lock.js'
 import type { Reader } from '../../core/findings/reader.js'
+import { sayAvoided } from '../../core/marks/avoid.js'
 import type { Skip } from '../../core/model/batch.js'
 import { sayMoment } from '../../core/model/hold.js'
 import { parseHolder, shortRunId } from '../../core/model/holder.js'
@@ -55,6 +56,7 @@ export function statusText(status: ClusterStatus & HolderNow, reader?: Reader): 
     ],
     [
       ...markedLines(status, errors).map((line) => styleText('yellow', line)),
+      status.avoidedNodes !== undefined && holder === null && styleText('yellow', sayAvoided(status.avoidedNodes)),
       ...status.problems.map((problem) => styleText('red', `problem: ${problem}`)),
     ],
   ).join('\n')

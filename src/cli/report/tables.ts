@@ -12,6 +12,7 @@ import {
 import { printableLine } from '../../core/text/printable.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import type { KnownSpec } from '../output/known-spec.js'
+import { applicationTables, outageFacts } from './application-tables.js'
 
 /** The content that the Markdown and the HTML page share. Its texts are not escaped. */
 export interface Table {
@@ -49,6 +50,7 @@ export function factsOf(report: RolloutReport): [name: string, value: string][] 
   return [
     ['Nodes', counts.join(', ') || 'none'],
     ...(report.account ? [['Cluster', sayAccount(report.account)] satisfies [string, string]] : []),
+    ...outageFacts(report),
     ['Duration', sayLength(report)],
     [report.isComplete ? 'Started' : 'Covers from', `${sayTime(report.start)} UTC`],
     [report.outcome === 'running' ? 'Reported' : 'Ended', `${sayTime(report.end)} UTC`],
@@ -67,7 +69,10 @@ export function alertsOf({ cluster, error, failed, isComplete, account }: Rollou
   ]
 }
 
-export function nextLines({ remedies = [] }: RolloutReport, spec: KnownSpec): string[] {
+export function nextLines(
+  { applications, remedies = applications?.remedies ?? [] }: RolloutReport,
+  spec: KnownSpec,
+): string[] {
   return remedyLines(remedies, spec).map(printableLine)
 }
 
@@ -88,6 +93,7 @@ export function problemTables(report: RolloutReport): Table[] {
   )
   const decisions = accepted.map(({ at, id, by, reason, failure }) => [sayTime(at), id, by, reason, failure])
   return [
+    ...applicationTables(report),
     { title: 'Accepted failures', head: ['time', 'id', 'by', 'reason', 'failure'], rows: decisions },
     { title: 'Failed steps', head: ['time', 'node', 'step', 'reason'], rows: failed },
     { title: 'Warnings', head: ['warning'], rows: warnings.map((warning) => [warning]) },

@@ -71,11 +71,12 @@ export class HistoryLog {
     const isRunning = this.#outcome === 'running'
     const end = isRunning && now > this.#at ? now : this.#at
     const steps = this.#steps.map((step) => ({ ...step, end: step.end || end }))
-    const { warnings = [], skipped = [], leftCordoned = [], accepted, account } = this.#result ?? {}
+    const { warnings = [], skipped = [], leftCordoned = [], accepted, account, applications } = this.#result ?? {}
     const change = this.#result?.change ?? this.#change
     return {
       ...(change && { change }),
       ...(account && { account }),
+      ...(applications && { applications }),
       outcome: this.#outcome,
       start: this.#start,
       end,
@@ -96,6 +97,8 @@ export class HistoryLog {
 
   async #addStep(event: HistoryEvent): Promise<void> {
     const scheduled = event.activityTaskScheduledEventAttributes
+    // It runs beside the whole rollout, and is no part of its work.
+    if (scheduled?.activityType?.name === 'awaitOutage') return
     if (scheduled) {
       const input = (await this.#first<StepInput>(scheduled.input)) ?? {}
       this.#isUndo ||= input.spec?.job?.undo === 'own'

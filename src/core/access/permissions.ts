@@ -21,6 +21,7 @@ export interface NeededPermission {
 
 export const EVICT: Permission = { verb: 'create', group: '', resource: 'pods', subresource: 'eviction' }
 
+export const DELETE_PODS: Permission = { verb: 'delete', group: '', resource: 'pods' }
 export const GRANT_PERMISSION = 'grant this permission (deploy/rbac.yaml)'
 
 const RECORDS: Readonly<Record<RecordKind, Pick<Permission, 'group' | 'resource'>>> = {
@@ -57,7 +58,7 @@ export function* neededPermissions(
     yield { ...may('list', 'volumeattachments', 'storage.k8s.io'), otherwise }
     yield { ...may('get', 'persistentvolumeclaims'), otherwise }
   }
-  if (drain.onBlocked === 'force') yield { ...may('delete', 'pods'), otherwise: 'drain.onBlocked: force can fail' }
+  if (drain.onBlocked === 'force') yield { permission: DELETE_PODS, otherwise: 'drain.onBlocked: force can fail' }
 }
 
 export function missingPermission({

@@ -9,6 +9,8 @@ import { outsideWindows } from './window.js'
 export interface SoakReport {
   readonly brokenNodes: readonly string[]
   readonly harmed: readonly Harm[]
+  /** Set if a crash loop is an outage, so that the soak fails now. */
+  readonly crashing?: string
   readonly hasPods: boolean
   /** Older noderoll versions do not set this field. */
   readonly observed?: Observed
@@ -76,7 +78,7 @@ export function afterCheck(soak: Soak, { report, gates, nowMs }: SoakCheck, limi
   const overdue = harmed
     .filter(({ sinceMs }) => seen !== null && nowMs - sinceMs >= limits.recoverySeconds * 1000)
     .map(({ why }) => `for more than ${limits.recoverySeconds} s (workloads.timeout), ${why}`)
-  const failures = [...(seen?.brokenNodes ?? []), ...overdue, ...gatesWith('fail')]
+  const failures = [...(seen?.brokenNodes ?? []), ...(seen?.crashing ? [seen.crashing] : overdue), ...gatesWith('fail')]
   const isCalm = unknown.length + harmed.length + failures.length === 0
   const donors = donorsAfter(soak, seen, isCalm)
   const observed = (seen?.observed?.pods ?? -1) >= (soak.observed?.pods ?? 0) ? seen?.observed : soak.observed

@@ -4,6 +4,7 @@ import { keyOf } from '../model/machine-key.js'
 import { type Member, nameOf } from '../model/member.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import type { Loss } from '../offer/losses.js'
+import { brokenByChange } from '../rescue/noted-pods.js'
 import { MOST_NAMES } from '../text/lists.js'
 
 /** An acceptance is part of the ConfigMap, so a change keeps only its latest ones. */
@@ -54,6 +55,7 @@ export function withAcceptance(
 ): Change {
   const { failure, stage, accepted } = change
   const machines = machinesToAccept(change, members).map(({ machine }) => keyOf(machine.id))
+  const workloads = union(brokenByChange(change), accepted.workloads ?? [])
   const isOfSoak = (failure?.soakSeconds ?? null) !== null
   return {
     ...change,
@@ -68,6 +70,7 @@ export function withAcceptance(
       ...accepted,
       failures: [...accepted.failures, acceptance].slice(-MOST_ACCEPTANCES),
       machines: union(accepted.machines, machines),
+      ...(workloads.length > 0 && { workloads }),
       gates: union(accepted.gates, failure?.gates.map(({ name }) => name) ?? []),
     },
   }

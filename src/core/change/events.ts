@@ -5,6 +5,7 @@ import type { VerifiedOffer } from '../model/offer.js'
 import type { Approval, PoolPosition } from '../model/steering-state.js'
 import type { Disturbed, WorkloadId, WorkloadState } from '../model/workload-state.js'
 import { withOffer, withoutMachine } from '../offer/verified-offers.js'
+import { withNotes } from '../rescue/noted-pods.js'
 import { bounded, MOST_NAMES } from '../text/lists.js'
 import { withEvictions, withExcuses } from '../workloads/evictions.js'
 
@@ -137,6 +138,7 @@ export function withEarlierDemands(failure: ChangeFailure, earlier: ChangeFailur
     nodes: bounded(union(failure.nodes, earlier?.nodes ?? [])),
     soakSeconds: failure.soakSeconds ?? earlier?.soakSeconds ?? null,
     ...(earlier?.underPods && { underPods: bounded(union(earlier.underPods, failure.underPods ?? [])) }),
+    ...(earlier?.pods && { pods: withNotes(earlier.pods, failure.pods) }),
     gates: [...others, ...failure.gates],
   }
 }

@@ -6,6 +6,8 @@ import { keyOf } from '../model/machine-key.js'
 import { isMarked } from '../model/marks.js'
 import type { Member } from '../model/member.js'
 import type { PoolPosition, SteeringState } from '../model/steering-state.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { triedWorkloads } from '../rescue/trials.js'
 import type { Ledger } from '../workloads/ledger.js'
 
 /** What a rollout must check before it takes a further machine. */
@@ -14,6 +16,8 @@ export interface Settling {
   /** The soaks and gates of the failure. */
   readonly soaks: readonly { readonly pool: string; readonly seconds: number }[]
   readonly gates: readonly Gate[]
+  /** The pools whose failed workloads must run on their nodes again, each with those that have. */
+  readonly trials?: readonly { readonly pool: string; readonly passed: readonly WorkloadId[] }[]
 }
 
 /** What a rollout takes over from earlier attempts at its changes. It stays small, also for large pools. */
@@ -27,7 +31,9 @@ export interface Inheritance {
 
 export function inheritanceOf(changes: readonly Change[], members: readonly Member[]): Inheritance {
   const failures = changes.flatMap(({ pool, failure }) => (failure === null ? [] : [{ pool, ...failure }]))
+  const trials = changes.flatMap((one) => (triedWorkloads(one).length > 0 ? { pool: one.pool, passed: [] } : []))
   const settling: Settling = {
+    ...(trials.length > 0 && { trials }),
     hasFailed: failures.length > 0,
     soaks: failures.flatMap(({ pool, soakSeconds: seconds }) => (seconds === null ? [] : [{ pool, seconds }])),
     gates: [...new Map(failures.flatMap(({ gates }) => gates).map((gate) => [gate.name, gate])).values()],

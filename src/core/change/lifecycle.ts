@@ -105,10 +105,11 @@ const LIFECYCLE: { readonly [Field in keyof Required<Change>]: Rules<Change[Fiel
   },
   accepted: {
     ...joined(acceptedByBoth),
-    newAim: ({ accepted }) => ({ ...accepted, machines: [], gates: [] }),
+    newAim: ({ accepted }) => ({ ...accepted, machines: [], gates: [], workloads: undefined }),
     newRound: ({ accepted }, { down }) => ({
       ...accepted,
       machines: accepted.machines.filter((key) => down.has(key)),
+      workloads: undefined,
       gates: [],
     }),
   },
@@ -163,7 +164,8 @@ function withoutMachines(offers: readonly SharedOffer[], keys: ReadonlySet<Machi
 
 function failureUnderNewAim({ failure, isUndone }: Change, { isRedone }: NewAim): ChangeFailure | null {
   if (failure === null) return null
-  return { ...failure, soakSeconds: isRedone ? null : failure.soakSeconds, gates: isUndone ? [] : failure.gates }
+  const waived = isUndone && { gates: [], pods: undefined }
+  return { ...failure, soakSeconds: isRedone ? null : failure.soakSeconds, ...waived }
 }
 
 function acceptedByBoth({ accepted: own }: Change, { accepted: other }: Change): Accepted {

@@ -26,6 +26,11 @@ export function keepsUnhealthy({ allowsUnhealthy, currentHealthy, desiredHealthy
   return !allowsUnhealthy && currentHealthy < Math.max(1, desiredHealthy)
 }
 
+/** Such a budget would let a working pod go. Kubernetes still refuses to evict its broken one. */
+export function needsNoPod({ expectedPods, desiredHealthy }: BudgetRecord): boolean {
+  return expectedPods > 0 && desiredHealthy === 0
+}
+
 /** Returns the pods of each budget that does not allow all their evictions now, and those with several budgets. */
 export function refusedByBudgets(pods: readonly PodRecord[], budgets: readonly BudgetRecord[]): PodRecord[] {
   const guarded = pods.filter(needsItsBudget)

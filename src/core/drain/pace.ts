@@ -46,6 +46,9 @@ export interface Pace {
   readonly change?: {
     readonly baseline: Baseline | null
     readonly isUndo: boolean
+    readonly hasFailed: boolean
+    /** The workloads that may fail on changed nodes. */
+    readonly accepted: readonly WorkloadId[]
     readonly provenPools: readonly string[]
     /** False if the change cannot have reached a machine yet. */
     readonly hasMachines: boolean
@@ -70,6 +73,8 @@ export interface PaceFacts {
   /** By UID, when a pod whose eviction was refused last gave its place to the next. */
   readonly gaveWayAtMs?: ReadonlyMap<string, number>
   readonly awaitsUndo?: boolean | undefined
+  /** True if a person has accepted its outage. Only its starting pods then set the pace. */
+  readonly isAccepted?: boolean
   readonly proof?: Proof | undefined
   /** True if one of its pods has failed before the change reached it. That pod fails on a changed node, too. */
   readonly hasFailedFirst?: boolean
@@ -116,7 +121,7 @@ export function turnOf(facts: PaceFacts): Turn {
   const kept = new Map<string, KeptPod>()
   for (const pod of due.filter(isUp)) {
     const why = whyNoComeback(pod, count) ?? whyUnsealedStay(count, limit)
-    if (why !== null) kept.set(pod.uid, why)
+    if (why !== null && !(facts.isAccepted && why.code === 'earlierPodBroken')) kept.set(pod.uid, why)
   }
   const free = due.filter(({ uid }) => !kept.has(uid))
   if (!setsPace(facts.pods, limit) && !needsProof(facts.pods, proof))
@@ -125,7 +130,7 @@ export function turnOf(facts: PaceFacts): Turn {
   const unproven = unprovenAmong(count.available, proof)
   const { room, gaps } = roomInLimit(count, unproven, claims, facts)
   const allowed = queueOf(free.filter(isUp), claims, facts).slice(0, Math.max(0, room))
-  const last = allowed.length === count.ready - unproven.length && !facts.awaitsUndo ? allowed.at(-1) : undefined
+  const last = allowed.length === count.ready - unproven.length && !mayFail(facts) ? allowed.at(-1) : undefined
   const stays = last && whyLastPodStays(count, limit, facts.workingAtBaseline ?? 0)
   if (stays) kept.set(last.uid, stays)
   const up = stays || (last && isMovingBrokenPod(count, due)) ? allowed.slice(0, -1) : allowed
@@ -146,6 +151,10 @@ export function turnOf(facts: PaceFacts): Turn {
   const hasQueue = count.available.filter(({ nodeName }) => cordoned.has(nodeName ?? '')).length > up.length
   const isProving = unproven.some(isPromising)
   return { next: [...down, ...up], why, kept, wanted: count.wanted, hasQueue, isProving }
+}
+
+function mayFail({ awaitsUndo, isAccepted }: PaceFacts): boolean {
+  return awaitsUndo === true || isAccepted === true
 }
 
 /** A claimed pod keeps its place, because its eviction may be on its way. */
@@ -210,7 +219,9 @@ function patienceSeconds({ pod, cause }: Gap, isOld: boolean, claims: ClaimsByNo
   const node = facts.due[0]?.nodeName ?? ''
   // A pod that another drain has evicted returns with the node of that drain.
   const followsOthers = !hasEvicted(claims, facts.due) && [...claims.keys()].some((name) => name !== node)
-  if (facts.awaitsUndo && pod !== null && !isStarting(pod, timingOf(facts.policy)) && cause !== 'needsNode') return 0
+  // A StatefulSet creates no pod behind a failing one.
+  if (facts.isAccepted && pod === null) return atMost(OPERATOR_SECONDS)
+  if (mayFail(facts) && pod !== null && !isStarting(pod, timingOf(facts.policy)) && cause !== 'needsNode') return 0
   if (cause === 'foreign' || cause === 'deadNode' || isOld) return atMost(facts.policy.timeoutSeconds)
   if (followsOthers || pod?.terminating) return Number.POSITIVE_INFINITY
   if (cause === 'needsNode') return atMost(SCHEDULER_SECONDS)

@@ -29,6 +29,8 @@ export interface Remedy {
   readonly text: string
   /** A program with its arguments. The operator fills in `SPEC` and `TEXT`. */
   readonly command?: readonly string[]
+  /** The commands that follow `command`, in their order. */
+  readonly further?: readonly (readonly string[])[]
   /** Fields to merge into the spec. The items of a list are additions. */
   readonly spec?: Readonly<Record<string, unknown>>
   /** Does the same as a `command` of noderoll, for users of Temporal's tools. The operator fills in `NAME` and `TEXT`. */
@@ -71,10 +73,10 @@ export function remedyLines(remedies: readonly Remedy[], reader: Reader = ANY_NO
   return adviceOf(remedies, reader).flatMap(({ text, commands }) => [text, ...commands.map((one) => `  ${one}`)])
 }
 
-function commandsOf({ command, workflow, spec }: Remedy, { noderoll, temporal }: Reader): string[] {
+function commandsOf({ command, further = [], workflow, spec }: Remedy, { noderoll, temporal }: Reader): string[] {
   const call = spec ? { ...SAME_ROLLOUT, fields: spec } : workflow
   const stock = temporal && call ? [temporalCommand(call, temporal)] : []
   if (command === undefined) return stock
-  if (command[0] !== 'noderoll') return [sayCommand(command), ...stock]
+  if (command[0] !== 'noderoll') return [...[command, ...further].map((one) => sayCommand(one)), ...stock]
   return noderoll || stock.length === 0 ? [noderollCommand(command, noderoll ?? {}), ...stock] : stock
 }

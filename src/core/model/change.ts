@@ -1,3 +1,4 @@
+import type { NotedPod } from './applications.js'
 import type { Gate } from './gate.js'
 import type { MachineKey } from './machine-key.js'
 import type { SharedOffer } from './offer.js'
@@ -119,6 +120,10 @@ export interface ChangeFailure {
   readonly underPods?: readonly string[] | undefined
   /** The workloads that have failed. Missing if it may be any, as in the failures of older versions. */
   readonly workloads?: readonly string[] | undefined
+  /** The pods that have failed on changed nodes. A retry must see their workloads run there. */
+  readonly pods?: readonly NotedPod[] | undefined
+  /** The workloads whose new pods have failed there during a drain. Those pods may be gone. */
+  readonly blamed?: readonly string[] | undefined
   readonly gates: readonly Gate[]
 }
 
@@ -139,6 +144,8 @@ export interface Accepted {
   readonly machines: readonly MachineKey[]
   /** These gates do not count until they have passed once. */
   readonly gates: readonly string[]
+  /** These workloads may fail for the rest of the change. */
+  readonly workloads?: readonly string[] | undefined
   /** The machines that need not offer something, by its name for `verify.mayLose`. */
   readonly losses?: Readonly<Record<string, readonly MachineKey[]>> | undefined
 }
@@ -200,6 +207,10 @@ export function hasWayBack({ settings, models }: Pick<Change, 'settings' | 'mode
 /** False if the change is about scale sets of which the spec lists none. */
 export function isInSight({ groups }: Change, listed: readonly { readonly id: string }[]): boolean {
   return groups.length === 0 || listed.some(({ id }) => groups.includes(id))
+}
+
+export function acceptedWorkloads(changes: readonly Change[]): string[] {
+  return union(changes.flatMap(({ accepted }) => accepted.workloads ?? []))
 }
 
 /** Returns the items of all lists, each once. */

@@ -31,6 +31,8 @@ export interface NodeRecord extends Size {
   readonly unschedulable: boolean
   /** Taints with the effect `NoSchedule` or `NoExecute`, each as `key:effect`. */
   readonly taints: readonly string[]
+  /** Set if it has the taint `noderoll.io/avoid`. */
+  readonly isAvoided?: true
   readonly controlPlane: boolean
   /** True if the node has the etcd role label. Without a control-plane label, the node runs only etcd. */
   readonly etcdRole: boolean
@@ -60,6 +62,7 @@ export interface NodeRecord extends Size {
 /** One update of a Node, sent as one merge patch. Null removes an annotation or label. */
 export interface NodeChange {
   readonly unschedulable?: boolean
+  readonly isAvoided?: boolean
   readonly annotations?: Readonly<Record<string, string | null>>
   readonly labels?: Readonly<Record<string, string | null>>
 }

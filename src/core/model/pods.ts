@@ -25,6 +25,8 @@ export interface PodRecord {
   readonly terminating: boolean
   /** Set if noderoll has told the kubelet to end this pod, which nothing has deleted yet. Its times count as for a deletion. */
   readonly stop?: 'stopping' | 'stopped'
+  /** Set if an eviction or a preemption ends it, so that its controller still wants it. */
+  readonly isEvicted?: true
   readonly ageSeconds: number | null
   /** From its creation until a kubelet took it. Missing if it did not wait, or still does. */
   readonly pendingSeconds?: number
@@ -93,6 +95,9 @@ export interface Crash {
   readonly beganSeconds?: number
   /** The length of the present run, or 0. */
   readonly upSeconds: number
+  readonly exitCode?: number
+  /** For example `Error` or `OOMKilled`. */
+  readonly reason?: string
 }
 
 /** Where a PersistentVolume works. */

@@ -83,6 +83,8 @@ export interface PodSelector extends LabelSelector {
 
 export interface WorkloadPolicy {
   readonly recovery: 'wait' | 'ignore'
+  /** Missing means that failing pods move back. */
+  readonly moveBack?: false
   readonly timeoutSeconds: number
   readonly maxUnavailable: MaxUnavailable
   readonly skip: readonly PodSelector[]

@@ -1,5 +1,6 @@
 import type { EndpointUse } from '../access/endpoints.js'
 import type { NodeAccount } from '../account/account.js'
+import type { Applications } from '../model/applications.js'
 import type { ChangeDescription } from '../model/description.js'
 import type { EVENTS, Subscription } from '../model/subscription.js'
 
@@ -13,6 +14,7 @@ export interface Notification {
   readonly change?: ChangeDescription
   /** The state of every node. Only for the end of a rollout. */
   readonly account?: NodeAccount
+  readonly applications?: Applications
 }
 
 export function endpointsOfNotify(notify: readonly Subscription[] = []): EndpointUse[] {

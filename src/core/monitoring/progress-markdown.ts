@@ -1,8 +1,10 @@
 import { sayChange } from '../description/say.js'
 import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../findings/reader.js'
 import { adviceOf } from '../findings/remedy.js'
+import type { Applications } from '../model/applications.js'
 import type { PoolCounts, Skip } from '../model/batch.js'
 import { type Progress, sayStep } from '../model/progress.js'
+import { applicationLines } from '../outages/application-lines.js'
 import { causeLines, type Stop } from '../remedies/stop.js'
 import { bounded, sayReasons } from '../text/lists.js'
 import { inWebUi, printableLine } from '../text/printable.js'
@@ -16,12 +18,17 @@ export function progressMarkdown(
   reader: Reader = ANY_NODEROLL_USER,
   stop: Stop | null = null,
   leftCordoned: readonly Skip[] = [],
+  applications?: Applications,
 ): string {
   const shared = withSharedWaits(progress.nodes)
   const nodes = shared.rows.sort((a, b) => Number(b.waitsFor.length > 0) - Number(a.waitsFor.length > 0))
   const lines = [`**${inWebUi(progress.cluster)}**: ${inWebUi(headline(progress))}`, '']
   if (stop !== null) lines.push(...stopLines(stop, reader))
   else if (progress.lastError !== null) lines.push(inWebUi(progress.lastError), '')
+  if (stop === null) {
+    const left = { causes: [], state: applicationLines(applications), remedies: applications?.remedies ?? [] }
+    lines.push(...stopLines(left, reader))
+  }
   for (const line of sayCordoned(leftCordoned)) lines.push(inWebUi(line), '')
   if (progress.change) lines.push(`change: ${inWebUi(sayChange(progress.change))}`, '')
   const waits = sayWaits(progress)

@@ -1,6 +1,8 @@
 // The one view of a stop: its causes, the state of the nodes, and the ways out. Each output only lays it out.
 
 import type { Remedy } from '../findings/remedy.js'
+import type { Applications } from '../model/applications.js'
+import { applicationLines } from '../outages/application-lines.js'
 import { counted, sayNames } from '../text/lists.js'
 
 const MOST_CAUSES = 10
@@ -34,15 +36,18 @@ interface Ended {
   readonly failed?: readonly NodeFailure[]
   readonly done?: { readonly count: number }
   readonly undone?: unknown
+  readonly applications?: Applications | undefined
   readonly change?: { readonly isUndo?: boolean | undefined } | undefined
   readonly remedies?: readonly Remedy[] | undefined
 }
 
-export function stopOf({ cluster, failed = [], done = { count: 0 }, undone, change, remedies = [] }: Ended): Stop {
+export function stopOf(ended: Ended): Stop {
+  const { cluster, failed = [], done = { count: 0 }, undone, change, applications, remedies = [] } = ended
   const [were, stay] = done.count === 1 ? ['was', 'stays'] : ['were', 'stay']
   const state = change?.isUndo ? `rolled back before, and ${stay} so` : 'done before, and noderoll has not undone that'
   const kept = `${counted(done.count, 'node')} ${were} ${state}`
-  return { causes: causesOf(failed, cluster), state: done.count > 0 && undone === undefined ? [kept] : [], remedies }
+  const nodes = done.count > 0 && undone === undefined ? [kept] : []
+  return { causes: causesOf(failed, cluster), state: [...applicationLines(applications), ...nodes], remedies }
 }
 
 /** Joins the failures that differ only in the name of their node. */

@@ -1,5 +1,6 @@
 import type { OpenChange } from '../change/view.js'
 import { type Remedy, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
+import type { Aftermath } from '../model/applications.js'
 import type { ChangeDescription } from '../model/description.js'
 import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.js'
 
@@ -37,6 +38,13 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   if (first?.kind !== 'repair' && first?.kind !== 'wait')
     return safestFirst([{ ...usualRemedy(stopped), workflow: SAME_ROLLOUT }, ...ofSteps, ...others])
   return safestFirst([{ ...first, text: `${first.text}, then ${AGAIN}`, workflow: SAME_ROLLOUT }, ...later, ...others])
+}
+
+/** What brings a broken pod back comes before each other way out. */
+export function rescueFirst(applications: Aftermath | undefined, others: readonly Remedy[]): Remedy[] {
+  const rescue = applications?.remedies ?? []
+  const hasUndo = rescue.some(({ kind }) => kind === 'undo')
+  return [...rescue, ...others.filter(({ kind }) => !(hasUndo && kind === 'undo'))]
 }
 
 /** True if a rollout with this description only works beside the open change, so that their remedies differ. */

@@ -1,5 +1,6 @@
 import type { NamedNodes, NodeAccount } from '../account/account.js'
 import type { Remedy } from '../findings/remedy.js'
+import type { Applications } from '../model/applications.js'
 import type { BatchNode } from '../model/batch.js'
 import type { Acceptance } from '../model/change.js'
 import type { ChangeDescription } from '../model/description.js'
@@ -76,6 +77,7 @@ export interface RolloutReport extends Period {
   /** The parts of `error`: each cause with the state of its node, and the ways out. Missing if there is no result. */
   readonly failed?: readonly { readonly node: string; readonly reason: string; readonly outcome: string }[]
   readonly remedies?: readonly Remedy[]
+  readonly applications?: Applications
   readonly warnings: readonly string[]
   /** The failures of this change that a person has accepted. Missing if there are none, or if there is no result. */
   readonly accepted?: readonly Acceptance[]

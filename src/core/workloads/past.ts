@@ -17,6 +17,8 @@ export interface Memory {
   readonly baselineOfUndo?: Baseline | null | undefined
   /** The keys of the workloads that an undo judges only in its last check. */
   readonly awaitingUndo?: readonly string[] | undefined
+  /** A person has accepted that these workloads fail on changed nodes. */
+  readonly accepted?: readonly WorkloadId[]
 }
 
 /** What noderoll remembers of one workload. */
@@ -45,7 +47,7 @@ export function pastsIn(memory: Memory): (id: WorkloadId, createdAtMs?: number) 
   const { baseline, evicted } = memory
   const listsAll = baseline !== null && hasRoomForMore(baseline)
   return (id, createdAtMs = 0) => {
-    if (memory.awaitingUndo?.includes(keyOf(id))) return { ...WHOLE, before: 'asItIs' }
+    if (memory.awaitingUndo?.includes(keyOf(id)) || memory.accepted?.includes(id)) return { ...WHOLE, before: 'asItIs' }
     const [key, known] = [keyOf(id), { evicted: evicted.get(id), hasFailed: hasFailedIn(memory, id) }]
     if (baseline === null || key > (baseline.lastKey ?? key))
       return { ...WHOLE, ...known, before: known.evicted ?? 'asItIs' }

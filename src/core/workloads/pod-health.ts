@@ -61,6 +61,11 @@ export function isAvailable(pod: PodRecord, standard: Standard): boolean {
   return isAtLeast('available', pod, standard)
 }
 
+/** The shortest proof. Without a probe, even a program that crashes at its start is Ready for a moment. */
+export function hasSurvivedStart(pod: PodRecord, timing: Timing): boolean {
+  return isAtLeast('proven', pod, { ...timing, provenSeconds: timing.proofSeconds / 6 })
+}
+
 /** True if it answers requests at this moment. That is no level, because a pod in a crash loop does so now and then. */
 export function isServing(pod: PodRecord): boolean {
   return pod.ready && !pod.terminating && !isSealed(pod)

@@ -4,6 +4,7 @@ import { isLeft, isOutOfService, reachedBy } from '../cluster/reach.js'
 import { selectsPod } from '../drain/filters.js'
 import type { Baseline } from '../model/baseline.js'
 import type { Change } from '../model/change.js'
+import { acceptedWorkloads } from '../model/change.js'
 import type { Member } from '../model/member.js'
 import { CRITICAL_CLASSES, type PodRecord } from '../model/pods.js'
 import type { RolloutSpec } from '../model/spec.js'
@@ -49,6 +50,7 @@ export function memoryOf(
   return {
     baseline,
     evicted: byId([...open, ...unproven]),
+    accepted: acceptedWorkloads(changes),
     hasFailed: failures.length > 0,
     failed: areNamed ? failures.flatMap(({ workloads = [] }) => workloads) : undefined,
   }

@@ -12,7 +12,14 @@ import type { ChangedNode } from './changed-nodes.js'
 import { hadOf, isDownSinceBaseline } from './count.js'
 import { failsOnChanged, gapsWith, has, type Judged, sayLack } from './judgement.js'
 import { limitOf } from './limit.js'
-import { isAtLeast, isPlaceholder, mayCrashAgain, type Timing, watchSecondsAfter } from './pod-health.js'
+import {
+  hasSurvivedStart,
+  isAtLeast,
+  isPlaceholder,
+  mayCrashAgain,
+  type Timing,
+  watchSecondsAfter,
+} from './pod-health.js'
 import { type Healings, healingsAfter } from './relapse.js'
 import { skipRemedies } from './skip-remedies.js'
 import { isLate, isOnChanged, type Surroundings } from './surroundings.js'
@@ -24,7 +31,13 @@ export type Occasion =
   /** No new pod has proven a changed node of this pool yet. */
   | { readonly kind: 'beforeChange'; readonly pool: string }
   /** Each workload needs a Ready pod, unless that pod must wait for the deletion, as those of `tied` do. */
-  | { readonly kind: 'beforeDeletion'; readonly tied: readonly WorkloadId[]; readonly hasSpare: boolean }
+  | {
+      readonly kind: 'beforeDeletion'
+      readonly tied: readonly WorkloadId[]
+      readonly hasSpare: boolean
+      /** Set for the last unchanged node of a pool, with any strategy. After its change, no pod can move back. */
+      readonly isLast?: boolean
+    }
   /** Also checks the nodes of the open changes. */
   | { readonly kind: 'atEnd' }
 
@@ -170,7 +183,7 @@ export function lostPodsAmong(judged: readonly Judged[]): LostPods[] {
   })
 }
 
-function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] {
+function laggingAmong(awaited: readonly Judged[], { occasion, judged }: Look): Judged[] {
   switch (occasion.kind) {
     case 'beforeNode':
       return awaited.filter((one) => {
@@ -179,7 +192,12 @@ function laggingAmong(awaited: readonly Judged[], { occasion }: Look): Judged[] 
         return gaps.length > bearableGaps(one, limitOf(one.pods, one.guards)).length || undecidedPods(one).length > 0
       })
     case 'beforeDeletion':
-      return needingMachine(awaited, occasion.tied, occasion.hasSpare)
+      return [
+        ...needingMachine(awaited, occasion.tied, occasion.hasSpare),
+        ...(occasion.isLast
+          ? judged.filter((one) => (awaited.includes(one) || isShaky(one)) && hasOnlyJustStarted(one))
+          : []),
+      ]
     case 'beforeChange':
       return awaited.filter((one) => has(one, 'starting') && !hasRecovered(one))
     case 'atEnd':
@@ -245,11 +263,17 @@ export function isShaky(judged: Judged): boolean {
   )
 }
 
+function hasOnlyJustStarted({ available, around }: Judged): boolean {
+  const mayStillCrash = (pod: PodRecord): boolean => isOnChanged(pod, around) && !hasSurvivedStart(pod, around)
+  return available.length > 0 && available.every(mayStillCrash) && !isLate(around)
+}
+
 function isDownForNode(judged: Judged): boolean {
   return judged.ready === 0 && has(judged, 'needsNode') && !has(judged, 'starting', 'blamed') && !isDaemonSet(judged.id)
 }
 
 function sayOpen(judged: Judged): string {
+  if (judged.gaps.length === 0 && hasOnlyJustStarted(judged)) return `${judged.id} must keep running on a changed node`
   return judged.gaps.length > 0 ? judged.why : sayLack(judged, [...gapsInLimit(judged), ...judged.oldGaps])
 }
 

@@ -2,7 +2,6 @@ import type { TemporalFailure } from '@temporalio/common'
 import { CancellationScope, condition, setHandler, sleep, upsertMemo } from '@temporalio/workflow'
 import { metricsQuery } from '../../api/monitoring.js'
 import type { RolloutResult } from '../../api/results.js'
-import type { NodeAccount } from '../../core/account/account.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
 import { holdCommands, type Reader } from '../../core/findings/reader.js'
@@ -19,6 +18,7 @@ import { sayState } from '../../core/monitoring/cluster-state.js'
 import { sayOutOfDate } from '../../core/monitoring/headline.js'
 import type { Notification } from '../../core/monitoring/notification.js'
 import { startTiming, type Timing, withProgress } from '../../core/monitoring/timing.js'
+import { applicationLines } from '../../core/outages/application-lines.js'
 import { causeLines, type Stop } from '../../core/remedies/stop.js'
 import { counted } from '../../core/text/lists.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
@@ -115,10 +115,17 @@ export class Monitor {
     const { done, startedAt, lastError } = this.rollout.progress()
     const total = `${counted(done.count, 'node')} done in ${sayTimeSpan((Date.now() - Date.parse(startedAt)) / 1000)}`
     const remarks = lastError === null ? [] : [lastError]
-    const { account } = resultIn(end)
+    const { account, applications } = resultIn(end)
+    const data = { ...(account && { account }), ...(applications && { applications }) }
+    const rescue = remedyLines(applications?.remedies ?? [], team(this.rollout.reader))
     const nodes = account === undefined ? [] : [sayAccount(account), ...account.reasons.map(sayAccountReason)]
     const send = (event: Notification['event'], first: string, ...rest: string[]): void =>
-      this.send(event, [first, ...nodes, ...rest], this.subscriptions, account)
+      this.send(
+        event,
+        [first, ...applicationLines(applications), ...rescue, ...nodes, ...rest],
+        this.subscriptions,
+        data,
+      )
     if ('outcome' in end) {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
       const state = `${total}${left}${butLostPods(end.lostPods)}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
@@ -130,9 +137,13 @@ export class Monitor {
         ...stop.state,
         ...remedyLines(stop.remedies, team(this.rollout.reader)),
       ]
-      this.send('failed', [...lines, ...nodes], this.subscriptions, account)
+      this.send('failed', [...lines, ...nodes], this.subscriptions, data)
     }
     this.subscriptions = []
+  }
+
+  reportOutage(why: string): void {
+    this.send('blocked', [why])
   }
 
   /** `noderoll list` and the tab Memo of the Web UI need no worker to show the change. */
@@ -177,7 +188,7 @@ export class Monitor {
     event: Notification['event'],
     lines: readonly string[],
     to = this.subscriptions,
-    account?: NodeAccount,
+    data: Pick<Notification, 'account' | 'applications'> = {},
   ): void {
     if (to.length === 0) return
     const { cluster } = this.rollout.progress()
@@ -185,8 +196,6 @@ export class Monitor {
     const { description: change } = this.rollout
     const content = change ? { lines: [`Change: ${sayChange(change)}`, ...lines], change } : { lines }
     this.starting++
-    void notify(to, { kind: 'rollout', event, cluster, title, ...content, ...(account && { account }) }).then(
-      () => this.starting--,
-    )
+    void notify(to, { kind: 'rollout', event, cluster, title, ...content, ...data }).then(() => this.starting--)
   }
 }

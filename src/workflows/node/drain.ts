@@ -42,17 +42,27 @@ export async function evictPods(node: RollingNode, part: Part, hasSettled?: true
   if (!isDrained(job.node)) return null
   const limitSeconds = Math.max(0, Math.min(policy.timeoutSeconds, node.secondsLeft))
   const pace = paceOf(node)
-  const input: DrainJob = { ...job, policy, limitSeconds, hasSettled, ...(pace && { pace }), ...PARTS[part] }
+  const last = part === 'movable' && isLastOfPool(node) && { isLastOfPool: true as const }
+  const input: DrainJob = { ...job, policy, limitSeconds, hasSettled, ...last, ...(pace && { pace }), ...PARTS[part] }
   let round = await evictRound(node, input)
   // Only the first round has seen all pods.
-  const { beforeDeletion } = round.output
+  const { beforeDeletion, beforeLastChange } = round.output
   // A slow pace is no fault. The time limits start again for as long as successors become available.
   while (round.output.isUnfinished && pace !== undefined) {
     round = await evictRound(node, { ...input, hasSettled: round.output.hasSettled })
   }
   node.spend(round.workedSeconds)
   if (!round.output.hasTiedPods) node.enter('drained')
-  return { ...round.output, ...(beforeDeletion && { beforeDeletion }) }
+  return { ...round.output, ...(beforeDeletion && { beforeDeletion }), ...(beforeLastChange && { beforeLastChange }) }
+}
+
+/** True if only the nodes in progress can still take a failing pod back. A skipped node may be down or cordoned. */
+export function isLastOfPool({ job: { node }, rollout: { spec, fleet, change } }: RollingNode): boolean {
+  const { counts, skipped, quarantined = [] } = fleet.view
+  const isOwn = ({ pool }: { readonly pool?: string | null }): boolean => pool === node.pool
+  const left = (counts.find(isOwn)?.outOfDate ?? 0) - [...skipped, ...quarantined].filter(isOwn).length
+  const hasChangedNode = Object.keys(change.known.ledger.pools).length > 0
+  return hasChangedNode && left <= fleet.nodes.running.length && !spec.job?.undo && !change.isSettling
 }
 
 function paceOf({ name, rollout: { spec, workloads } }: RollingNode): Pace | undefined {

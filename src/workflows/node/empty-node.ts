@@ -1,7 +1,7 @@
-import type { Exempt } from '../../core/drain/evicted.js'
+import type { Drained } from '../../api/activities.js'
 import { noteTrial } from '../slow-start.js'
 import { awaitEvictedPods, waitFor } from '../workloads/recovery.js'
-import { drain } from './drain.js'
+import { drain, isLastOfPool } from './drain.js'
 import type { RollingNode } from './rolling-node.js'
 
 /** Drains a node. A pod that only this node can run is down from its eviction on, so it goes after all waits. */
@@ -9,13 +9,26 @@ export async function emptyNode(node: RollingNode): Promise<void> {
   const moved = await drain(node, 'movable')
   const hasRunPods = await awaitEvictedPods(node) // only until a new pod has started on a changed node
   await noteTrial(node, hasRunPods)
-  if (moved?.beforeDeletion) await awaitReadyElsewhere(node, moved.beforeDeletion)
+  if (moved) await awaitReadyElsewhere(node, moved)
   if (moved?.hasTiedPods) await drain(node, 'tied', moved.hasSettled)
 }
 
-async function awaitReadyElsewhere({ name, job, rollout }: RollingNode, { tied, unready }: Exempt): Promise<void> {
+/** After a deletion, or the change of the last node of a pool, a failing pod may have no node to go back to. */
+async function awaitReadyElsewhere(node: RollingNode, { beforeDeletion, beforeLastChange }: Drained): Promise<void> {
+  const { name, job, rollout } = node
+  const exempt = beforeDeletion ?? beforeLastChange
+  if (exempt === undefined) return
+  const { tied, unready } = exempt
   const served = rollout.workloads.evictedFrom(name).filter(({ id, ready }) => ready > 0 && !unready.includes(id))
-  if (served.length === 0) return
-  const occasion = { kind: 'beforeDeletion', tied, hasSpare: Boolean(job.node.surge) } as const
+  // The pods of earlier nodes may need this one, too.
+  const followsOtherPods =
+    beforeLastChange !== undefined && rollout.change.known.ledger.pools[job.node.pool] === 'proven'
+  if (served.length === 0 && !followsOtherPods) return
+  const occasion = {
+    kind: 'beforeDeletion',
+    tied,
+    hasSpare: Boolean(job.node.surge),
+    isLast: isLastOfPool(node),
+  } as const
   await rollout.whileAdmitted('takeDown', () => waitFor(rollout, name, occasion, served))
 }

@@ -5,6 +5,7 @@ import type { RolloutResult } from '../../api/results.js'
 import type { Proof } from '../../core/change/verdict.js'
 import { averageSeconds } from '../../core/choice/node-times.js'
 import { skippedIn } from '../../core/model/progress.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
 import { startLeftMachines } from '../after-reset.js'
 import { type Ending, lastErrorOf, notReleased, resultOf, rolloutFailure } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
@@ -17,9 +18,11 @@ export async function release(rollout: Rollout, claimed: Ending, proof: Proof | 
   const released = await cleanUp(rollout, claimed, proof)
   const ending = 'why' in released ? claimed : judged(claimed, released, rollout)
   const found = 'why' in released ? null : released
+  const applications = rollout.display.sumUpApplications(found ?? {})
   const result = {
     ...resultOf(rollout.spec, ending, rollout, found),
     ...(found?.account && { account: found.account }),
+    ...(applications && { applications }),
   }
   if (ending.kind === 'failed')
     throw rolloutFailure(result, ending.failures, skippedIn(rollout.fleet.view), rollout.display.reader)
@@ -53,7 +56,7 @@ async function cleanUp(
   proof: Proof | null,
 ): Promise<Concluded | { readonly why: string }> {
   const { display, fleet, id } = rollout
-  const { target, limits, job, only } = rollout.spec
+  const { target, limits, job, only, drain } = rollout.spec
   display.explainEnd(lastErrorOf(ending, rollout, target.cluster))
   display.enter('releasing')
   const outcome = {
@@ -69,7 +72,18 @@ async function cleanUp(
     skipped: fleet.view.skipped,
     considered: fleet.considered,
   }
-  const input = { target, rollout: id, outcome, asked, change, refused, startupTaints: limits.startupTaints ?? [] }
+  const watched = { drain, workloads: workloadPolicy(rollout.spec), changes: rollout.change.known.ledger.changes }
+  const applications = display.outages && { applications: { ...watched, cursor: display.outages.cursor } }
+  const input = {
+    target,
+    rollout: id,
+    outcome,
+    asked,
+    change,
+    refused,
+    ...applications,
+    startupTaints: limits.startupTaints ?? [],
+  }
   const options = { summary: `rollout ${ending.kind}`, budgetSeconds: limits.releaseSeconds }
   try {
     return await CancellationScope.nonCancellable(() => step('release', options, input))

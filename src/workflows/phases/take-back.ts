@@ -20,8 +20,7 @@ async function takeBack(rollout: Rollout): Promise<void> {
     node.useBaseline(baseline, token)
     const strategy = strategyOf(unfit)
     const canUndo = strategy.compensatesLater && token !== undefined
-    const advice = canUndo ? '' : '. Delete the pods that are stuck on this node, so that they start on another node'
-    const failure = node.failure('verify', 'VerifyFailed', `${why}${advice}`)
+    const failure = node.failure('verify', 'VerifyFailed', why)
     if (token !== undefined) fleet.takeBack(node.name)
     node.enter('failed')
     await markFailed(rollout, node.job, failure.failed)

@@ -1,6 +1,6 @@
 import type { TemporalFailure } from '@temporalio/common'
 import { setCurrentDetails, upsertSearchAttributes } from '@temporalio/workflow'
-import type { Drained, PlanReport } from '../../api/activities.js'
+import type { Concluded, Drained, PlanReport } from '../../api/activities.js'
 import { SEARCH_ATTRIBUTES } from '../../api/messages.js'
 import type { RolloutResult } from '../../api/results.js'
 import type { SteeringPlan } from '../../api/steering.js'
@@ -9,6 +9,7 @@ import { passedBudgets } from '../../core/drain/disruption-budgets.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import type { Fields } from '../../core/findings/further-fields.js'
 import type { Reader } from '../../core/findings/reader.js'
+import type { Applications } from '../../core/model/applications.js'
 import { batchNodeName, leftToRoll } from '../../core/model/batch.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import { type Hold, sayHold } from '../../core/model/hold.js'
@@ -17,6 +18,7 @@ import { expectedEnd, type Phase, type Progress, skippedIn } from '../../core/mo
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/model/steering-policy.js'
 import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
+import { type OutageNews, type OutageSums, outagesOf, withNews } from '../../core/outages/outage-sums.js'
 import { withoutPassedBudgets } from '../../core/remedies/older-sentences.js'
 import type { Stop } from '../../core/remedies/stop.js'
 import { expectedSteeredEnd } from '../../core/steering/expected-end.js'
@@ -28,7 +30,7 @@ import type { Fleet } from './fleet.js'
 import type { Requests } from './requests.js'
 import type { Steering } from './steering.js'
 
-export interface CarriedDisplay extends Pick<Display, 'plan' | 'warnings' | 'hold'> {
+export interface CarriedDisplay extends Pick<Display, 'plan' | 'warnings' | 'hold' | 'outages'> {
   readonly change: ChangeDescription | undefined
   readonly monitored: Monitored
   readonly jobFields: Fields | undefined
@@ -55,11 +57,13 @@ export class Display {
   warnings: readonly string[]
   /** Not carried over, because a rollout ends in the run of its last check. */
   lostPods: readonly LostPods[] = []
+  outages: OutageSums | undefined
   hold: Hold | null
   lastError: string | null = null
   private outcome: Progress['outcome']
   private stop: Stop | null = null
   private leftCordoned: RolloutResult['leftCordoned'] = []
+  private applications: Applications | undefined
   private cluster: string
   private jobFields: Fields | undefined
   private policy: SteeringPolicy | undefined
@@ -82,6 +86,7 @@ export class Display {
     this.description = earlier.change
     this.warnings = earlier.warnings ?? []
     this.hold = earlier.hold ?? null
+    this.outages = earlier.outages
     this.startedAtMs = earlier.startedAtMs ?? Date.now()
     this.pausedMs = earlier.pausedMs ?? 0
     this.forcedBudgets = earlier.forcedBudgets ?? []
@@ -100,6 +105,7 @@ export class Display {
       forcedBudgets,
       searchAttributes,
       jobFields: this.jobFields,
+      outages: this.outages,
       monitored: this.monitor.monitored,
     }
   }
@@ -187,6 +193,19 @@ export class Display {
     this.warnings = bounded([...new Set([...this.warnings, ...warnings])])
   }
 
+  hearOutages(news: OutageNews): void {
+    const beginsLate = this.outages === undefined && this.sources.fleet.batchNumber > 0
+    this.outages = withNews(this.outages, beginsLate ? { ...news, isPartial: true } : news, this.plan?.findings ?? [])
+  }
+
+  /** Adds the last report. Without one, the end of the rollout counts as not watched. */
+  sumUpApplications({ outages, aftermath }: Pick<Concluded, 'outages' | 'aftermath'>): Applications | undefined {
+    if (this.outages === undefined) return undefined
+    this.hearOutages(outages ?? { ...this.outages, workloads: [], isPartial: true })
+    this.applications = { outages: outagesOf(this.outages), ...aftermath }
+    return this.applications
+  }
+
   lastCheckFound(lostPods: readonly LostPods[]): void {
     this.lostPods = lostPods
   }
@@ -219,7 +238,7 @@ export class Display {
   show(): void {
     this.shownAtMs = Date.now()
     const progress = this.progress()
-    setCurrentDetails(progressMarkdown(progress, this.reader, this.stop, this.leftCordoned))
+    setCurrentDetails(progressMarkdown(progress, this.reader, this.stop, this.leftCordoned, this.applications))
     this.monitor.see(progress)
   }
 

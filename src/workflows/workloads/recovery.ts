@@ -1,4 +1,4 @@
-import type { Occasion, Recovery } from '../../api/workloads.js'
+import type { Broken, Occasion, Recovery } from '../../api/workloads.js'
 import { isDrained, takesDown } from '../../core/model/batch.js'
 import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
 import { sayNames } from '../../core/text/lists.js'
@@ -11,6 +11,7 @@ import type { FailedStep } from '../outcome.js'
 import { type Rollout, Withdrawn } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 import { noteUnfitNodes } from './note-unfit-nodes.js'
+import type { WorkloadTracker } from './tracker.js'
 
 /** Stores the workloads of a cordoned node. Reads them again if the node has waited since its choice, as for a spare. */
 export async function noteWorkloads(node: RollingNode): Promise<void> {
@@ -59,6 +60,7 @@ export async function explainBlockedDrain(
   const { change, workloads } = rollout
   const { pool } = job.node
   const evicted = workloads.evictedFrom(name)
+  if (failed.type === 'WorkloadsUnhealthy') workloads.foundFailing(failed.failing ?? [])
   if (failed.type !== 'DrainBlocked' || evicted.length === 0) return failed
   const isUnfit = change.known.ledger.pools[pool] === 'changed' && (await noteUnfitNodes(rollout, name, pool, evicted))
   if (!isUnfit && failed.harm === undefined) return failed
@@ -111,18 +113,17 @@ export async function waitFor(
       if (answer.excused?.length) change.apply({ kind: 'excused', ids: answer.excused, states: answer.states })
       return answer
     case 'broken':
-      workloads.foundUnfit(answer.unfit)
-      workloads.foundFailing(answer.failing ?? [])
-      throw new StepFailed({
-        node: subject,
-        step: 'recovery',
-        type: answer.type,
-        message: answer.why,
-        remedies: answer.remedies ?? [],
-      })
+      throw brokenStep(workloads, subject, answer)
     default:
       throw new Error('this worker does not know the answer of awaitWorkloads; upgrade the worker')
   }
+}
+
+export function brokenStep(workloads: WorkloadTracker, node: string, broken: Broken): StepFailed {
+  const { type, why: message, remedies = [], unfit, failing = [] } = broken
+  workloads.foundUnfit(unfit)
+  workloads.foundFailing(failing)
+  return new StepFailed({ node, step: 'recovery', type, message, remedies })
 }
 
 async function failRolloutOnError(rollout: Rollout, steps: () => Promise<unknown>): Promise<void> {

@@ -25,7 +25,7 @@ it('begins no node while a pod fails on a changed node, although the next nodes 
     bad,
   })
 
-  expect(end).toMatchObject({ type: UNHEALTHY, ready: { web: 1 } })
+  expect(end).toMatchObject({ type: UNHEALTHY, fewest: { web: 1 }, ready: { web: 2 } })
   expect(end?.changed.length).toBeLessThanOrEqual(3)
 })
 

@@ -49,7 +49,7 @@ it('needs an acceptance for a bad deploy that has run only on changed nodes', as
   })
 
   expect(ends).toMatchObject([{ type: UNHEALTHY, said: saying(/Its pod template has changed/) }, { type: 'done' }])
-  expect(ends[0]?.remedies.map(({ kind }) => kind)).toEqual(['repair', 'wait', 'undo', 'relax', 'accept'])
+  expect(ends[0]?.remedies.map(({ kind }) => kind)).toEqual(['undo', 'repair', 'wait', 'relax', 'accept'])
 })
 
 it('drains beside a Deployment whose update is stuck, and keeps its old version', async () => {

@@ -101,8 +101,7 @@ it('takes no second canary while a pod still fails on the first', async () => {
   ])
 })
 
-it('passes a repeated soak once the user has moved a pod of the failed database to the full canary', async () => {
-  const others = ['w-2', 'w-3', 'w-4']
+it('moves a replica of the failed database to the full canary before it repeats the soak', async () => {
   const ends = await play({
     nodes: 4,
     apps: [
@@ -113,14 +112,11 @@ it('passes a repeated soak once the user has moved a pod of the failed database 
     life: [
       { what: 'change turns bad', at: 400 },
       { what: 'create', app: 'web', at: 450 },
-      { what: 'delete pods', on: 'w-1', after: 'run 1 ends', at: 1 },
-      ...others.map((on) => ({ what: 'cordon', on, after: 'run 2 ends', lasts: 60 }) as const),
-      { what: 'delete pods', on: 'w-2', after: 'run 2 ends', at: 5 },
     ],
     spec: { stages: [{ nodes: 1, soak: '15m' }] },
-    runs: [{}, { first: 'repair' }, {}],
+    runs: [{}, { first: 'repair' }],
   })
 
-  expect(ends.map(({ type }) => type)).toEqual(['SoakFailed', 'SoakFailed', 'done'])
-  expect(ends[1]?.remedies[0]?.text).toMatch(/cordon the other nodes, delete one such pod/)
+  expect(ends).toMatchObject([{ type: 'SoakFailed' }, { type: 'done', fewest: { pg: 1 } }])
+  expect(ends[1]?.moves[0]).toMatchObject({ app: 'pg', from: expect.not.stringMatching('w-3') })
 })

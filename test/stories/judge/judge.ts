@@ -6,9 +6,10 @@ import type { World } from '../world/world.js'
 import { aQuarterOf, type Count } from './census.js'
 import { causeOfBlockedDrain, causeOfFalseDone, causeOfStop } from './limits.js'
 import { doesPlainDrainWork } from './plain-drain.js'
+import { misreportedOutages } from './reported-outages.js'
 import type { Witness } from './witness.js'
 
-interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result'> {
+interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result' | 'givenUp'> {
   readonly world: World
   readonly run: Run
   /** From before any pod has moved back, because a cure hides why the rollout has stopped. */
@@ -22,13 +23,22 @@ type Judged = Pick<End, 'verdict' | 'wrongs'>
 export const BLOCKED = 'blocked drain'
 
 export async function judge(ended: Case): Promise<Judged> {
-  const onTheWay = [...ended.witness.wrongs, ...unnamedOutages(ended), ...unfinishedNodes(ended)]
+  const isAccepted = ({ kind, what }: Wrong): boolean =>
+    kind === 'limits_broken' && ended.givenUp.some((id) => what.startsWith(`${id.split('/')[1]} `))
+  const misreported = misreportedOutages(ended.result, ended.witness, ended.world)
+  const onTheWay = [
+    ...ended.witness.wrongs.filter((one) => !isAccepted(one)),
+    ...misreported,
+    ...unnamedOutages(ended),
+    ...unfinishedNodes(ended),
+  ]
   const { verdict, wrongs } = ended.type === 'done' ? judgeDone(ended) : await judgeStop(ended)
   return { verdict, wrongs: [...wrongs, ...onTheWay] }
 }
 
-function judgeDone({ counts, world, result }: Case): Judged {
-  const worse = counts.filter(({ hurt, lost }) => hurt.length > 0 && lost > 0)
+function judgeDone({ counts, world, result, givenUp }: Case): Judged {
+  const isGivenUp = ({ name }: Count['app']): boolean => givenUp.some((id) => id.endsWith(`/${name}`))
+  const worse = counts.filter(({ app, hurt, lost }) => hurt.length > 0 && lost > 0 && !isGivenUp(app))
   const shown = worse.find(({ hurt }) => hurt.some(({ failedAt }) => failedAt.change !== undefined))
   if (shown !== undefined) {
     const isReported = result?.lostPods?.some(({ workload }) => workload.endsWith(`/${shown.app.name}`)) ?? false
@@ -47,7 +57,9 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
     lost - hurt.length > (sound + hurt.length === 0 ? 0 : aQuarterOf(wanted))
   const isStuck = ({ app, broken }: Count): boolean =>
     app.kind === 'DaemonSet' && broken.some((pod) => app.faultOfVersion(pod) !== undefined)
-  const named = counts.filter(({ app }) => said.includes(`default/${app.name}`))
+  // The list of outages also names apps that have stopped nothing.
+  const reasons = said.replace(/^(Outages|Still down).*/gm, '')
+  const named = counts.filter(({ app }) => reasons.includes(`default/${app.name}`))
   if (type === 'cancelled') return right('cancelled')
   if (world.faults.hasChangeShown && run.spec?.undo === world.story.bad?.ofUndo) return right(AT_BAD_CHANGE)
   if (type === 'DrainBlocked') {
@@ -61,13 +73,21 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
   if (counts.some(isStuck)) return right('stop at a bad DaemonSet')
   return {
     verdict: 'needless stop',
-    wrongs: [{ kind: 'needless_stops', what: said, cause: causeOfStop(named, world, type) }],
+    wrongs: [
+      {
+        kind: 'needless_stops',
+        what: said,
+        cause: /has not run on .* since its failure/.test(said)
+          ? 'trial without a pod'
+          : causeOfStop(named, world, type),
+      },
+    ],
   }
 }
 
 function unnamedOutages({ witness, plan }: Case): Wrong[] {
-  const lines =
-    plan?.findings?.filter(({ code }) => ['workloadDown', 'workloadsMayBeDown', 'mayEndFirst'].includes(code)) ?? []
+  const codes = ['workloadDown', 'workloadsMayBeDown', 'mayEndFirst', 'workloadTried', 'outageAccepted']
+  const lines = plan?.findings?.filter(({ code }) => codes.includes(code)) ?? []
   return [...witness.outages]
     .filter(([name]) => !lines.some(({ reason }) => reason.includes(`default/${name}`)))
     .map(([name, cause]) => ({ kind: 'unnamed_outages', what: `${name} was down`, cause }))

@@ -17,6 +17,7 @@ export class Witness {
   readonly outages = new Map<string, Wrong['cause']>()
   readonly fewest: Record<string, number> = {}
   readonly harms: Harms
+  readonly workingAtStart: readonly RunningApp[]
   readonly crashOutages: CrashOutages
   readonly moves: End['moves'][number][] = []
   readonly downSeconds: Record<string, number> = {}
@@ -31,6 +32,8 @@ export class Witness {
     this.#isUndo = isUndo
     this.#world = world
     this.#atPlan = sizesOf(world)
+    const works = (pod: RunningPod): boolean => pod.isServing && world.faults.of(pod) === null
+    this.workingAtStart = [...world.apps.values()].filter(({ kind, pods }) => kind !== 'DaemonSet' && pods.some(works))
     this.harms = new Harms(world, isUndo)
     this.#longOutages = new LongOutages(world)
     this.crashOutages = new CrashOutages(world)

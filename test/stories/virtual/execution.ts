@@ -30,6 +30,8 @@ export class Execution {
   readonly conditions = new Map<() => void, () => boolean>()
   /** As in Temporal, only an event lets the workflow test its conditions again. */
   hasNews = true
+  readonly notifications: { readonly event: string; readonly text: string; readonly at: number }[] = []
+  readonly #beganMs = Date.now()
   readonly #worker: () => StoryWorker
   readonly #trace: (line: string) => void
 
@@ -48,6 +50,11 @@ export class Execution {
     if (handler === undefined) throw new Error(`the workflow has no handler for ${name}`)
     this.hasNews = true
     return asPayload(handler(...input))
+  }
+
+  notify(event: string, text: string): void {
+    this.#trace(`@ ${event}`)
+    this.notifications.push({ event, text, at: (Date.now() - this.#beganMs) / 1000 })
   }
 
   wake(): boolean {

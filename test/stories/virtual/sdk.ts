@@ -86,7 +86,10 @@ export const patched = () => true
 export const allHandlersFinished = () => true
 export const ActivityCancellationType = {}
 export const continueAsNew = unsupported('continueAsNew')
-export const startChild = unsupported('startChild')
+/** The only child delivers a notification. */
+export async function startChild(_: string, { args }: { args: [unknown, { event: string; lines: string[] }] }) {
+  Execution.current.notify(args[1].event, args[1].lines.join('\n'))
+}
 
 export const Context = { current: () => owners.getStore() as { info?: object; cancellationSignal?: AbortSignal } }
 export const activityInfo = () => Context.current().info

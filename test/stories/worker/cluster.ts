@@ -14,10 +14,8 @@ import { readNode } from '../../../src/providers/kubernetes/nodes/node-record.js
 import { patchNode } from '../../../src/providers/kubernetes/nodes/nodes.js'
 import { readBudget } from '../../../src/providers/kubernetes/pods/budget-record.js'
 import { indexedPod } from '../../../src/providers/kubernetes/pods/indexed-pod.js'
-import { type Sighting, stampsOf } from '../../../src/providers/kubernetes/pods/node-clock.js'
 import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
 import { podMoves } from '../../../src/providers/kubernetes/pods/pod-moves.js'
-import type { WirePod } from '../../../src/providers/kubernetes/pods/pod-record.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
 import { owners, sleep } from '../virtual/clock.js'
 import type { World } from '../world/world.js'
@@ -114,23 +112,24 @@ function clientOf({ api }: World): KubernetesApi {
   return { call, proxyTo: () => null } as unknown as KubernetesApi
 }
 
-/** Reads a changed pod only when a step asks. */
-function podIndexOf({ store }: World): () => PodIndex {
-  const index = new PodIndex()
-  const unread = new Map<string, ApiObject | null>(store.list(PODS).map((pod) => [pod.metadata.uid, pod]))
-  const sightings = new Map<string, Sighting>()
-  const changeOf = (pod: ApiObject | null) => pod && stampsOf(pod as unknown as WirePod).changedAtMs
+/** As in a real worker, the watch begins when the first step asks. It rests while no rollout runs. */
+function podIndexOf({ store, moments }: World): () => PodIndex {
+  let index: PodIndex | undefined
+  moments.subscribe((moment) => {
+    if (moment.startsWith('run ')) index = undefined
+  })
   store.subscribe(({ resource, before, object, deleted }) => {
     if (resource !== PODS) return
-    unread.set(object.metadata.uid, deleted ? null : object)
-    if (changeOf(object) !== changeOf(before)) sightings.set(object.metadata.uid, { atMs: nowMs(), isLive: true })
+    if (deleted) index?.remove(object.metadata.uid, nowMs())
+    else index?.update(once(object, indexedPod), { atMs: nowMs(), isLive: before !== null })
   })
   return () => {
-    for (const [uid, pod] of unread) {
-      if (pod === null) index.remove(uid)
-      else index.update(once(pod, indexedPod), sightings.get(uid) ?? { atMs: nowMs(), isLive: false })
-    }
-    unread.clear()
+    if (index !== undefined) return index
+    index = new PodIndex()
+    index.replaceAll(
+      store.list(PODS).map((pod) => once(pod, indexedPod)),
+      nowMs(),
+    )
     return index
   }
 }

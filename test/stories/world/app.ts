@@ -126,6 +126,7 @@ export class RunningApp {
       containers: [{ name, image: name, resources, readinessProbe: { tcpSocket: { port: 80 } } }],
       nodeSelector: pinnedTo && { [HOST]: pinnedTo },
       affinity: affinityOf(this.given),
+      tolerations: this.given.ignoresTaints && [{ operator: 'Exists', effect: 'PreferNoSchedule' }],
       priorityClassName: isCritical && 'system-node-critical',
       volumes: volume && (await networkVolume(this.#world.api, name, volume)),
     }

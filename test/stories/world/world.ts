@@ -43,6 +43,9 @@ export class World {
     startControllers(this.registry, new Gate())
     bootstrap(this.registry, [])
     this.store.subscribe(noteChange)
+    this.store.subscribe(({ resource, object: { metadata } }) => {
+      if (resource === NODES && this.tainted.includes(metadata.name)) this.moments.emit(`${metadata.name} is tainted`)
+    })
   }
 
   async build(): Promise<void> {
@@ -95,6 +98,13 @@ export class World {
   get cordoned(): string[] {
     const all = this.store.list(NODES).flatMap(({ metadata, spec }) => (spec.unschedulable ? metadata.name : []))
     return all.filter((name) => !this.machine(name).isCordonedByHand)
+  }
+
+  get tainted(): string[] {
+    const nodes = this.store
+      .list(NODES)
+      .filter(({ spec }) => spec.taints?.some((one) => one.effect === 'PreferNoSchedule'))
+    return nodes.map(({ metadata }) => metadata.name)
   }
 
   get changed(): string[] {

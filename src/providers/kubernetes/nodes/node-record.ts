@@ -3,6 +3,7 @@ import { CLAIMS_MARK } from '../../../core/drain/claims.js'
 import { EXCLUDE_KEY } from '../../../core/goals/selection.js'
 import { SPARE_MARK } from '../../../core/groups/spare-mark.js'
 import { ADDED_ANNOTATIONS } from '../../../core/marks/additions.js'
+import { isAvoidTaint } from '../../../core/marks/avoid.js'
 import { CANARY_MARK } from '../../../core/marks/canary.js'
 import type { Size } from '../../../core/model/machine.js'
 import type { NodeRecord, Readiness } from '../../../core/model/node.js'
@@ -26,7 +27,7 @@ export const NODE = z.object({
     .object({
       providerID: TEXT,
       unschedulable: z.boolean().nullish(),
-      taints: z.array(z.object({ key: z.string(), effect: TEXT })).nullish(),
+      taints: z.array(z.looseObject({ key: z.string(), effect: TEXT })).nullish(),
     })
     .nullish(),
   status: z
@@ -97,6 +98,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     taints: taints
       .filter(({ effect }) => effect === 'NoSchedule' || effect === 'NoExecute')
       .map(({ key, effect }) => `${key}:${effect}`),
+    ...(taints.some(isAvoidTaint) && { isAvoided: true as const }),
     controlPlane:
       Object.keys(labels).some((label) => CONTROL_PLANE_LABEL.test(label)) || labels['kubernetes.io/role'] === 'master',
     etcdRole: 'node-role.kubernetes.io/etcd' in labels,

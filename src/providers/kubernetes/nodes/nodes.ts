@@ -1,3 +1,4 @@
+import { AVOID_TAINT, isAvoidTaint } from '../../../core/marks/avoid.js'
 import type { NodeChange } from '../../../core/model/node.js'
 import { PortError } from '../../../ports/errors.js'
 import type { KubernetesApi } from '../client/api.js'
@@ -21,8 +22,11 @@ export async function patchNode(
 ): Promise<WireNode> {
   const doing = `patch node ${name}`
   const path = nodePath(name)
-  const { unschedulable, labels, annotations } = change
-  const spec = unschedulable === undefined ? undefined : { unschedulable }
+  const { unschedulable, isAvoided, labels, annotations } = change
+  // A merge patch replaces the whole list. The `resourceVersion` protects the taints of other clients.
+  const taints =
+    isAvoided === undefined ? undefined : taintsOf(await get(api, { doing, path }, NODE, signal), isAvoided)
+  const spec = unschedulable === undefined && taints === undefined ? undefined : { unschedulable, taints }
   const body = { metadata: { resourceVersion, labels, annotations }, spec }
   const answered = objectIn(await api.call({ doing, method: 'PATCH', path, body }, signal), NODE, doing)
   const stored = await get(api, { doing: `read node ${name} after the patch`, path }, NODE, signal)
@@ -32,11 +36,16 @@ export async function patchNode(
   throw new PortError('conflict', `could not ${doing}: ${why}`)
 }
 
+function taintsOf({ spec }: WireNode, isAvoided: boolean): object[] {
+  return [...(spec?.taints ?? []).filter((taint) => !isAvoidTaint(taint)), ...(isAvoided ? [AVOID_TAINT] : [])]
+}
+
 /** Compares the node with `change`, and returns the names of the fields that differ. */
 function missingIn({ metadata, spec }: WireNode, change: NodeChange): string[] {
   const isCordonMissing = change.unschedulable !== undefined && change.unschedulable !== (spec?.unschedulable === true)
   return [
     ...(isCordonMissing ? ['spec.unschedulable'] : []),
+    ...(change.isAvoided === !spec?.taints?.some(isAvoidTaint) ? ['spec.taints'] : []),
     ...differing(metadata.labels, change.labels),
     ...differing(metadata.annotations, change.annotations),
   ]

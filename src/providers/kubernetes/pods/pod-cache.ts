@@ -1,4 +1,5 @@
 import type { WorkloadId } from '../../../core/model/workload-state.js'
+import { OutageLog } from '../../../core/outages/outage-log.js'
 import { unlessAborted } from '../../../ports/deadline.js'
 import type { Watching } from '../../../ports/watching.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
@@ -20,7 +21,8 @@ const LEAST_SKEW_MS = 2_000
 export class PodCache {
   readonly #api: KubernetesApi
   readonly #listeners = new Set<{ onChange(id: WorkloadId): void }>()
-  #index = new PodIndex()
+  readonly #outages = new OutageLog()
+  #index = new PodIndex(this.#outages)
   #watch: Watch | null = null
   #listing: Promise<void> | null = null
   #open = new AbortController()
@@ -62,8 +64,13 @@ export class PodCache {
     clearTimeout(this.#idle)
     this.#open.abort()
     this.#open = new AbortController()
+    this.#loseWatch()
+    this.#index = new PodIndex(this.#outages)
+  }
+
+  #loseWatch(heardAtMs = this.#heardAtMs): void {
+    this.#outages.interrupt(Math.floor((heardAtMs + this.#skewMs) / 1000) * 1000)
     this.#stopWatching()
-    this.#index = new PodIndex()
   }
 
   #stopWatching(): void {
@@ -73,9 +80,13 @@ export class PodCache {
   }
 
   async #listAndWatch(signal: AbortSignal): Promise<void> {
-    this.#stopWatching()
+    const heardAtMs = this.#heardAtMs
+    if (Date.now() - heardAtMs > SILENT_MS) this.#loseWatch()
+    else this.#stopWatching()
     const call = { doing: `list ${WATCHED.what}`, path: WATCHED.path }
-    const { items, resourceVersion, dateMs } = await list(this.#api, call, (item) => this.#index.read(item), signal)
+    const listing = list(this.#api, call, (item) => this.#index.read(item), signal)
+    listing.catch(() => this.#loseWatch(heardAtMs))
+    const { items, resourceVersion, dateMs } = await listing
     signal.throwIfAborted()
     const skewMs = (dateMs ?? Date.now()) - Date.now()
     this.#skewMs = Math.abs(skewMs) < LEAST_SKEW_MS ? 0 : skewMs
@@ -85,7 +96,7 @@ export class PodCache {
     this.#watch = new Watch(this.#api, WATCHED, {
       // After lost events, the next reader lists the pods again.
       begin: async () => {
-        if (begins++ > 0) this.#stopWatching()
+        if (begins++ > 0) this.#loseWatch()
         return resourceVersion ?? ''
       },
       tell: (event) => this.#tell(event),
@@ -99,7 +110,7 @@ export class PodCache {
     this.#heardAtMs = Date.now()
     if (type === 'BOOKMARK') return
     const pod = indexedPod(object)
-    if (type === 'DELETED') this.#index.remove(pod.record.uid)
+    if (type === 'DELETED') this.#index.remove(pod.record.uid, this.#nowMs())
     else this.#index.update(pod, { atMs: this.#nowMs(), isLive: type === 'MODIFIED' })
     if (pod.id !== null) for (const listener of this.#listeners) listener.onChange(pod.id)
   }

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { keyOf } from '../../../core/model/machine-key.js'
 import type { PodRecord } from '../../../core/model/pods.js'
 import type { WorkloadId } from '../../../core/model/workload-state.js'
+import { OutageLog } from '../../../core/outages/outage-log.js'
 import { isServing } from '../../../core/workloads/pod-health.js'
 import { NO_NODE, takesRoom } from '../../../core/workloads/pod-lookup.js'
 import { type Amounts, requestsOf } from '../../../core/workloads/room.js'
@@ -36,6 +37,11 @@ export class PodIndex {
 
   /** By UID, for the few pods whose node has a wrong clock. */
   readonly #aheadMs = new Map<string, number>()
+  readonly #outages: OutageLog
+
+  constructor(outages = new OutageLog()) {
+    this.#outages = outages
+  }
 
   /** Reads a pod of a new list. An unchanged one needs no time, and no memory beside the old list. */
   read(item: unknown): IndexedPod {
@@ -52,23 +58,33 @@ export class PodIndex {
 
   replaceAll(pods: readonly IndexedPod[], atMs: number): void {
     const listed = new Set(pods.map(({ record }) => record.uid))
-    for (const uid of this.#pods.keys()) if (!listed.has(uid)) this.remove(uid)
+    for (const uid of this.#pods.keys()) if (!listed.has(uid)) this.remove(uid, atMs)
     for (const pod of pods) if (this.#pods.get(pod.record.uid) !== pod) this.update(pod, { atMs, isLive: false })
     for (const groups of [this.#byWorkload, this.#byNode])
       for (const [name, group] of groups) if (group.pods.size === 0) groups.delete(name)
+    this.#outages.resume(
+      pods.map(({ record }) => record),
+      atMs,
+    )
   }
 
   update(pod: IndexedPod, seen: Sighting): void {
     const { uid } = pod.record
     const aheadMs = aheadMsOf(pod, this.#clockOf(uid), seen)
-    this.remove(uid)
+    this.#outages.note(this.#pods.get(uid)?.record, pod.record, seen.atMs)
+    this.#forget(uid)
     if (pod.id === null && isFinished(pod.record)) return
     if (aheadMs !== 0) this.#aheadMs.set(uid, aheadMs)
     this.#pods.set(uid, pod)
     this.#file(pod, true)
   }
 
-  remove(uid: string): void {
+  remove(uid: string, atMs: number): void {
+    this.#outages.note(this.#pods.get(uid)?.record, undefined, atMs)
+    this.#forget(uid)
+  }
+
+  #forget(uid: string): void {
     const pod = this.#pods.get(uid)
     this.#pods.delete(uid)
     this.#aheadMs.delete(uid)
@@ -89,6 +105,7 @@ export class PodIndex {
       requestedOn: (node) => requestedIn(groupIn(this.#byNode, node)),
       where: (matches) => recordsOf([...this.#pods.values()].filter(({ record }) => matches(record))),
       all: () => recordsOf(this.#pods.values()),
+      outages: () => this.#outages.read(nowMs()),
     }
   }
 

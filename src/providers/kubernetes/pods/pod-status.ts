@@ -5,7 +5,7 @@ import { oneLine } from '../client/errors.js'
 const TEXT = z.string().nullish()
 const CAUSE = z.object({ reason: TEXT, message: TEXT })
 // Do not read the message of a terminated container: it can contain the application's log.
-const ENDED = z.object({ reason: TEXT, startedAt: TEXT, finishedAt: TEXT }).nullish()
+const ENDED = z.object({ reason: TEXT, exitCode: z.number().nullish(), startedAt: TEXT, finishedAt: TEXT }).nullish()
 const STATE = z
   .object({ waiting: CAUSE.nullish(), running: z.object({ startedAt: TEXT }).nullish(), terminated: ENDED })
   .nullish()
@@ -44,6 +44,7 @@ export function podStatus(
   | 'hasFailed'
   | 'wasReady'
   | 'crash'
+  | 'isEvicted'
 > {
   const condition = (name: string, is: string) =>
     status.conditions?.find((one) => one.type === name && one.status === is)
@@ -67,6 +68,7 @@ export function podStatus(
     ...(crash && { crash }),
     ...(hasFailed && { hasFailed }),
     ...(wasReady && { wasReady }),
+    ...(condition('DisruptionTarget', 'True') && { isEvicted: true }),
     phase: status.phase ?? 'Unknown',
     ready,
     ...(Number.isNaN(readyMs) ? {} : { readySeconds: Math.floor(readyMs / 1000) }),
@@ -96,5 +98,6 @@ function crashOf(container: Container, nowMs: number): Crash | null {
     ranSeconds: ranMs / 1000 || 0,
     beganSeconds: (nowMs - Date.parse(end.finishedAt ?? '') + ranMs) / 1000 || 0,
     upSeconds: upMsOf(container, nowMs) / 1000,
+    ...(typeof end.exitCode === 'number' && { exitCode: end.exitCode, reason: oneLine(end.reason ?? 'Error') }),
   }
 }

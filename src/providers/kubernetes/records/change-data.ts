@@ -96,6 +96,16 @@ const HOOK = z.object({
   machineId: z.string(),
   data: z.object({ node: z.string() }).catchall(z.string().nullable()),
 })
+const NOTED_POD = z.object({
+  workload: z.string(),
+  pod: z.string(),
+  node: z.string(),
+  reason: z.string(),
+  exitCode: z.number().optional(),
+  uid: z.string(),
+  movedAfter: z.string().optional(),
+  ranSeconds: z.number(),
+})
 const FAILURE = z.object({
   id: z.string(),
   type: z.string(),
@@ -106,6 +116,8 @@ const FAILURE = z.object({
   soakSeconds: z.number().nullable(),
   underPods: TEXTS.optional(),
   workloads: TEXTS.optional(),
+  pods: z.array(NOTED_POD).optional(),
+  blamed: TEXTS.optional(),
   gates: z.array(GATE),
 })
 const ACCEPTANCE = z.object({ id: z.string(), failure: z.string(), by: z.string(), reason: z.string(), at: z.string() })
@@ -158,6 +170,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
     failures: z.array(ACCEPTANCE),
     machines: TEXTS,
     gates: TEXTS,
+    workloads: TEXTS.optional(),
     losses: z.record(z.string(), TEXTS).optional(),
   }),
 })

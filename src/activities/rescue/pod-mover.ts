@@ -1,0 +1,70 @@
+import { type PodRecord, podName } from '../../core/model/pods.js'
+import type { DrainPolicy } from '../../core/model/spec.js'
+import type { Judged } from '../../core/workloads/judgement.js'
+import { PortError } from '../../ports/errors.js'
+import { type RemovalAnswer, Writers } from '../drain/writers.js'
+import { setAvoided } from '../node/avoid-nodes.js'
+import type { LeaseStep } from '../run/define-step.js'
+import { pause } from '../run/wait.js'
+
+/** The scheduler learns of a taint through its own watch. */
+const SCHEDULER_MS = 1_000
+
+/** Evicts single pods as a drain does: budgets hold, and a writer stops first. Taints steer their successors. */
+export class PodMover {
+  /** By UID, why the last request for a pod has failed. */
+  readonly refusals = new Map<string, string>()
+  readonly #step: LeaseStep
+  readonly #policy: DrainPolicy
+  readonly #writers = new Map<string, Writers>()
+  readonly #avoided = new Set<string>()
+
+  constructor(step: LeaseStep, policy: DrainPolicy) {
+    this.#step = step
+    this.#policy = policy
+  }
+
+  get warnings(): string[] {
+    return [...this.refusals.values(), ...[...this.#writers.values()].flatMap(({ warnings }) => [...warnings])]
+  }
+
+  async avoid(nodes: readonly string[]): Promise<void> {
+    const further = nodes.filter((name) => !this.#avoided.has(name))
+    if (further.length === 0) return
+    await this.#step.mustHoldLease()
+    await setAvoided(this.#step, further, true)
+    for (const name of further) this.#avoided.add(name)
+    await pause(SCHEDULER_MS, this.#step.attempt.signal)
+  }
+
+  /** Returns true if the pod has begun to leave. One pod that cannot must not keep the others. */
+  async evict(pod: PodRecord): Promise<boolean> {
+    const answer = await this.#send(pod).catch((error: unknown) => {
+      if (!(error instanceof PortError)) throw error
+      return { kind: 'failed', why: error.message }
+    })
+    this.refusals.delete(pod.uid)
+    if (!('why' in answer)) return true
+    const why = answer.kind === 'blocked' ? `it is protected by ${answer.why}` : answer.why
+    this.refusals.set(pod.uid, `noderoll could not move pod ${podName(pod)}: ${why}`)
+    return false
+  }
+
+  /** A writer that has stopped would stay listed as Failed. */
+  async removeStopped(judged: readonly Judged[]): Promise<void> {
+    for (const pod of judged.flatMap(({ pods }) => pods)) if (pod.stop === 'stopped') await this.evict(pod)
+  }
+
+  async #send(pod: PodRecord): Promise<RemovalAnswer> {
+    const step = this.#step
+    const nodes = await step.connections.cluster.recentNodes(step.attempt.signal)
+    const current = nodes.find(({ name }) => name === pod.nodeName)
+    if (current === undefined) return { kind: 'gone' }
+    const owner = { graceOf: (): number | null => this.#policy.gracePeriodSeconds, isRepair: true }
+    const writers = this.#writers.get(current.name) ?? new Writers({ step, owner, node: { current } })
+    this.#writers.set(current.name, writers)
+    await step.mustHoldLease()
+    step.attempt.mayStillAct()
+    return writers.stopOrEvict(pod)
+  }
+}

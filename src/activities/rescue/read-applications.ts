@@ -1,0 +1,93 @@
+import type { Concluded, ReleaseInput } from '../../api/activities.js'
+import { avoidedAmong } from '../../core/marks/avoid.js'
+import type { Aftermath, FailedPod, NotedPod, PodFailure } from '../../core/model/applications.js'
+import { failureIdOf, hasWayBack, union } from '../../core/model/change.js'
+import { rescueRemedies } from '../../core/rescue/advice.js'
+import { failingOnChanged } from '../../core/rescue/failing-pods.js'
+import { notedIn, noteOf } from '../../core/rescue/noted-pods.js'
+import { bounded } from '../../core/text/lists.js'
+import type { Judged } from '../../core/workloads/judgement.js'
+import { isCreatedSince } from '../../core/workloads/pod-health.js'
+import { isFinished } from '../../core/workloads/workload.js'
+import { PortError } from '../../ports/errors.js'
+import type { ClusterFacts } from '../cluster/facts.js'
+import { inTime } from '../run/attempt.js'
+import type { Step } from '../run/define-step.js'
+import { changedFactsOf, surveyChange } from '../workloads/changed-facts.js'
+import { readMovable } from '../workloads/read-movable.js'
+import { readOutages } from '../workloads/read-outages.js'
+
+const LONGEST_SECONDS = 60
+const MOST_NODES = 10
+
+type Found = Pick<Concluded, 'outages' | 'aftermath'>
+
+/** The part of the final cleanup that looks at the applications. It only informs, so it never fails the cleanup. */
+export async function readApplications(step: Step, input: ReleaseInput, facts: ClusterFacts): Promise<Found> {
+  const { applications, rollout, outcome } = input
+  if (applications === undefined) return {}
+  const tooLate = (): Error => new PortError('unreachable', 'the pods of the cluster did not arrive in time')
+  const seconds = Math.min(LONGEST_SECONDS, step.attempt.givenSeconds / 4)
+  try {
+    return await inTime(step.attempt, seconds, tooLate, async (attempt) => {
+      const outages = await readOutages({ ...step, attempt }, applications.cursor)
+      if (outcome?.clearLastError) return { outages }
+      return {
+        outages,
+        aftermath: await readAftermath({ ...step, attempt }, applications, facts, failureIdOf(rollout)),
+      }
+    })
+  } catch (error) {
+    if (!(error instanceof PortError)) throw error
+    return {}
+  }
+}
+
+async function readAftermath(
+  step: Step,
+  { drain, workloads, changes: latest }: NonNullable<ReleaseInput['applications']>,
+  cluster: ClusterFacts,
+  failureId: string,
+): Promise<Aftermath> {
+  const facts = changedFactsOf(cluster, { workloads }, latest)
+  const { changes, changed, baseline } = facts
+  const moved = notedIn(changes).filter(({ movedAfter }) => movedAfter === failureId)
+  if (baseline === null || changed.length === 0) return {}
+  const survey = await surveyChange(step, facts, { spec: { workloads }, open: [], inProgress: [], isEnd: true })
+  const judged = await survey.withTroubled(moved.map(({ workload }) => workload))
+  const failing = judged.flatMap((one) => failingOnChanged(one, drain))
+  const failedAtMs = Date.parse(changes.find(({ failure }) => failure?.id === failureId)?.failure?.at ?? '')
+
+  const failedPods = bounded([
+    ...moved.flatMap((note) => afterMove(note, judged, failedAtMs) ?? []),
+    ...failing.map((pod) => ({ ...failureIn(noteOf(pod)), runsAgain: false })),
+  ])
+  const avoidedNodes = bounded(avoidedAmong(cluster.nodes))
+  const remedies = rescueRemedies({
+    failing,
+    movable: await readMovable(failing, survey),
+    judged,
+    around: survey.around,
+    open: changed.flatMap(({ member: { node } }) => (node && !node.unschedulable ? node.name : [])),
+    canUndo: changes.some((change) => hasWayBack(change) && !change.isUndone),
+  })
+  return {
+    ...(failedPods.length > 0 && { failedPods }),
+    ...(avoidedNodes.length > 0 && { avoidedNodes }),
+    ...(remedies.length > 0 && { remedies }),
+  }
+}
+
+/** Returns null if the pod has not left. */
+function afterMove(note: NotedPod, judged: readonly Judged[], sinceMs: number): FailedPod | null {
+  const own = judged.find(({ id }) => id === note.workload)
+  const pods = own?.pods.filter((pod) => !pod.terminating && !isFinished(pod)) ?? []
+  if (own === undefined || pods.some(({ uid }) => uid === note.uid)) return null
+  const successors = pods.filter((pod) => isCreatedSince(pod, sinceMs, own.around.nowMs))
+  const movedTo = union(successors.flatMap(({ nodeName }) => nodeName ?? [])).slice(0, MOST_NODES)
+  return { ...failureIn(note), movedTo, runsAgain: own.verdict === 'whole' && own.ready > 0 }
+}
+
+function failureIn({ workload, pod, node, reason, exitCode }: NotedPod): PodFailure {
+  return { workload, pod, node, reason, exitCode }
+}

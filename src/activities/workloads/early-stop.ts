@@ -1,0 +1,90 @@
+// A wait, a drain and a soak all end early at a crash loop that is an outage, if its pod could move back.
+
+import { failure } from '../../api/failures.js'
+import { workingAtBaseline } from '../../core/drain/last-pod.js'
+import type { Pace } from '../../core/drain/pace.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import type { DrainPolicy } from '../../core/model/spec.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
+import { calmSeconds, costlyLoops, hasLoopedLong, hasNeedyBudget } from '../../core/rescue/crash-loops.js'
+import { mayEvict } from '../../core/rescue/failing-pods.js'
+import type { Judged } from '../../core/workloads/judgement.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
+import { byWorkload, workloadPolicy } from '../../core/workloads/workload.js'
+import { PortError } from '../../ports/errors.js'
+import type { Step } from '../run/define-step.js'
+import { crashingWorkloads } from './broken-recovery.js'
+import { type ChangedFacts, readChanged, surveyChange } from './changed-facts.js'
+import { readMovable } from './read-movable.js'
+import type { Survey } from './survey.js'
+
+/** As a share of the time of a proof. */
+const LOOK_AGAIN = 1 / 6
+/** Providers limit the rate of requests. */
+const READ_AGAIN_MS = 60_000
+
+/** Returns the workloads for which the rollout must stop now. */
+export async function hopelessAmong(
+  judged: readonly Judged[],
+  survey: Survey,
+  facts: ChangedFacts,
+  drain: DrainPolicy,
+): Promise<Judged[]> {
+  const { spec, pods, reader } = survey
+  if (workloadPolicy(spec).moveBack === false) return []
+  const looping = await withoutExcuse(
+    judged.flatMap((one) => costlyLoops(one, pods)),
+    survey,
+    facts,
+  )
+  const budgets = await reader.budgetsFor(looping)
+  const free = looping.filter((pod) => mayEvict(pod, drain) && !hasNeedyBudget(pod, budgets))
+  const ids = byWorkload(await readMovable(free, survey))
+  return judged.filter(({ id }) => ids.has(id))
+}
+
+/** Returns the pods that have crashed again while nothing else was down, and after any repair before this rollout. */
+export async function withoutExcuse(
+  looping: readonly PodRecord[],
+  survey: Survey,
+  { changes }: ChangedFacts,
+): Promise<PodRecord[]> {
+  if (looping.length === 0) return []
+  const { pods, around } = survey
+  const disturbed = changes.flatMap(({ workloads }) => workloads.map(({ id }) => id))
+  const ages = changes.map(({ workedAt, since }) => (around.nowMs - Date.parse(workedAt ?? since)) / 1000)
+  const seconds = Math.min(calmSeconds(await survey.withTroubled([]), disturbed, pods, around), ...ages)
+  return looping.filter(({ crash }) => (crash?.beganSeconds ?? Infinity) < seconds)
+}
+
+/** Returns a check for each look of a drain. It sends no request until some pod has crashed for long enough. */
+export function crashLoopCheck(step: Step, pace: Pace, drain: DrainPolicy, node: string): () => Promise<void> {
+  const [spec, timing] = [{ pools: [], workloads: pace.policy }, timingOf(pace.policy)]
+  let lookedAtMs = Date.now()
+  let read: { readonly facts: ChangedFacts; readonly atMs: number } | undefined
+
+  async function findHopeless(): Promise<Judged[]> {
+    const pods = await step.connections.cluster.allPods('recent', step.attempt.signal)
+    const hasWorked = (id: WorkloadId): boolean => workingAtBaseline(id, pace.change?.baseline ?? null) > 0
+    const loops = (id: WorkloadId): boolean => pods.of(id).some((pod) => hasLoopedLong(pod, timing))
+    const ids = pods.tallies().flatMap(({ id, isTroubled }) => (isTroubled && hasWorked(id) && loops(id) ? id : []))
+    if (ids.length === 0) return []
+    if (read === undefined || Date.now() - read.atMs > READ_AGAIN_MS)
+      read = { facts: await readChanged(step, spec, { nodes: [] }, 'recent'), atMs: Date.now() }
+    const survey = await surveyChange(step, read.facts, { spec, open: pace.baselines, inProgress: [node] })
+    return hopelessAmong(await survey.of(ids), survey, read.facts, drain)
+  }
+
+  return async () => {
+    if (!pace.change?.hasMachines || Date.now() - lookedAtMs < LOOK_AGAIN * timing.proofSeconds * 1000) return
+    lookedAtMs = Date.now()
+    const hopeless = await findHopeless().catch((error: unknown) => {
+      // A drain works without the provider.
+      if (!(error instanceof PortError)) throw error
+      return []
+    })
+    if (hopeless.length === 0) return
+    const { type, why, remedies, failing } = crashingWorkloads(hopeless)
+    throw failure(type, why, { remedies, failing })
+  }
+}

@@ -1,0 +1,44 @@
+import { sayAvoided } from '../../core/marks/avoid.js'
+import { sayDownTime, sayPodFault } from '../../core/outages/application-lines.js'
+import type { RolloutReport } from '../../core/report/report.js'
+import { counted } from '../../core/text/lists.js'
+import type { Table } from './tables.js'
+
+export function outageFacts({ applications }: RolloutReport): [name: string, value: string][] {
+  if (applications === undefined) return []
+  const { count, unplanned, isPartial } = applications.outages
+  if (count === 0) return [['New outages', isPartial ? 'none seen, but noderoll has not watched all the time' : 'none']]
+  const surprises = unplanned > 0 ? `, ${unplanned} not named in the plan` : ''
+  return [['New outages', `${isPartial ? 'at least ' : ''}${counted(count, 'workload')}${surprises}`]]
+}
+
+export function applicationTables({ applications }: RolloutReport): Table[] {
+  if (applications === undefined) return []
+  const { outages, failedPods = [], avoidedNodes } = applications
+  const say = (answer: boolean | null): string => (answer === null ? 'unknown' : answer ? 'yes' : 'no')
+  return [
+    {
+      title: 'Pods that failed on changed nodes',
+      ...(avoidedNodes && { about: sayAvoided(avoidedNodes) }),
+      head: ['pod', 'node', 'reason', 'moved to', 'workload runs again'],
+      rows: failedPods.map((one) => [
+        one.pod,
+        one.node,
+        sayPodFault(one),
+        one.movedTo?.join(', ') ?? 'not moved',
+        say(one.runsAgain),
+      ]),
+    },
+    {
+      title: 'Outages',
+      count: outages.count,
+      head: ['workload', 'without a Ready pod', 'named in the plan', 'still down'],
+      rows: outages.workloads.map((one) => [
+        one.workload,
+        sayDownTime(one, outages),
+        say(one.isPlanned),
+        say(one.isStillDown),
+      ]),
+    },
+  ]
+}

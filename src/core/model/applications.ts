@@ -1,0 +1,61 @@
+import type { Remedy } from '../findings/remedy.js'
+import type { WorkloadId } from './workload-state.js'
+
+/** What the applications have gone through in one rollout. Each list has at most 100 entries. */
+export interface Applications extends Aftermath {
+  readonly outages: Outages
+}
+
+/** What a rollout that is not done leaves of its applications. An empty list is missing. */
+export interface Aftermath {
+  readonly failedPods?: readonly FailedPod[]
+  /** The nodes with the taint `noderoll.io/avoid`. */
+  readonly avoidedNodes?: readonly string[]
+  /** The steps that bring back the pods which are still broken. */
+  readonly remedies?: readonly Remedy[]
+}
+
+export interface Outages {
+  /** How many workloads were down, and how many of them the plan had not named. */
+  readonly count: number
+  readonly unplanned: number
+  /** Set if noderoll has not watched all the time. The counts and times may then be too low. */
+  readonly isPartial?: true
+  /** Those that are still down come first, then the longest. */
+  readonly workloads: readonly WorkloadOutage[]
+}
+
+export interface WorkloadOutage {
+  readonly workload: WorkloadId
+  /** The sum of its times without a Ready pod. */
+  readonly seconds: number
+  /** Null if the plan had too many outages to name each. */
+  readonly isPlanned: boolean | null
+  readonly isStillDown: boolean
+}
+
+/** How a pod has failed on a changed node. It has nothing from its log, which may hold secrets. */
+export interface PodFailure {
+  readonly workload: WorkloadId
+  readonly pod: string
+  readonly node: string
+  /** Kubernetes' word for it, such as `OOMKilled` or `ContainersNotReady`. */
+  readonly reason: string
+  readonly exitCode?: number | undefined
+}
+
+export interface FailedPod extends PodFailure {
+  /** The nodes of its workload's new pods. Missing if noderoll has not evicted it. */
+  readonly movedTo?: readonly string[]
+  /** True if its workload has all its pods again. */
+  readonly runsAgain: boolean
+}
+
+/** The open change keeps this, because the move of a pod removes the evidence. */
+export interface NotedPod extends PodFailure {
+  readonly uid: string
+  /** The failure after which noderoll has begun to evict it. */
+  readonly movedAfter?: string | undefined
+  /** How long it ran before it failed. */
+  readonly ranSeconds: number
+}

@@ -1,0 +1,107 @@
+// A workload is down if it had a serving pod, still wants one, and has none. Only its pods show that.
+
+import { servedWorkload } from '../drain/left-down.js'
+import type { PodRecord } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { isPlaceholder, isServing, OPERATOR_SECONDS } from '../workloads/pod-health.js'
+import { belongsToNode } from '../workloads/room.js'
+import { isFinished, isOfOperator } from '../workloads/workload.js'
+
+/** The oldest outages beyond this number count as not watched. */
+const MOST_SPANS = 20_000
+
+export interface DownSpan {
+  readonly id: WorkloadId
+  readonly fromMs: number
+  readonly toMs: number
+  readonly isOpen: boolean
+  /** True if the watch has begun during it, so that the workload may never have run. */
+  readonly wasFound: boolean
+}
+
+export interface SeenOutages {
+  /** From this time on, the watch has had no gap. */
+  readonly sinceMs: number
+  readonly nowMs: number
+  readonly spans: readonly DownSpan[]
+}
+
+interface State {
+  serving: number
+  /** Its pods that are not ending. */
+  wanted: number
+  present: number
+  down?: Pick<DownSpan, 'fromMs' | 'wasFound'> | undefined
+  /** Since when its controller may want no pod, as after scaling to 0, and since when it has none. */
+  unwantedAtMs?: number | undefined
+  emptyAtMs?: number | undefined
+}
+
+/** The outages that the watch of one worker has seen. */
+export class OutageLog {
+  readonly #states = new Map<WorkloadId, State>()
+  readonly #ended: DownSpan[] = []
+  #sinceMs: number | null = null
+
+  /** Call it after each list of all pods. */
+  resume(pods: readonly PodRecord[], atMs: number): void {
+    for (const [id, { present, down }] of this.#states) if (present === 0 && !down) this.#states.delete(id)
+    if (this.#sinceMs !== null) return
+    this.#sinceMs = atMs
+    for (const pod of pods) this.#count(pod, 1)
+    for (const state of this.#states.values())
+      if (state.serving === 0 && state.wanted > 0) state.down = { fromMs: atMs, wasFound: true }
+  }
+
+  /** The watch has heard nothing since this time. */
+  interrupt(atMs: number): void {
+    for (const [id, state] of this.#states) this.#end(id, state, atMs)
+    this.#states.clear()
+    this.#sinceMs = null
+  }
+
+  note(before: PodRecord | undefined, after: PodRecord | undefined, atMs: number): void {
+    if (this.#sinceMs === null) return
+    for (const id of new Set([this.#count(before, -1), this.#count(after, 1)])) {
+      const state = this.#states.get(id ?? '')
+      if (id === null || state === undefined) continue
+      const wasScaledAway =
+        state.unwantedAtMs !== undefined && atMs - (state.emptyAtMs ?? atMs) > OPERATOR_SECONDS * 1000
+      if (wasScaledAway) this.#end(id, state, atMs)
+      // An operator may not want its evicted pod again.
+      const isOwed = !isOfOperator(id) && [before, after].some((pod) => pod?.isEvicted || pod?.stop)
+      state.unwantedAtMs = state.wanted > 0 || isOwed ? undefined : (state.unwantedAtMs ?? atMs)
+      state.emptyAtMs = state.present > 0 ? undefined : (state.emptyAtMs ?? atMs)
+      if (state.serving > 0) this.#end(id, state, atMs)
+      else if (before && isServing(before)) state.down ??= { fromMs: atMs, wasFound: false }
+    }
+  }
+
+  read(nowMs: number): SeenOutages {
+    const open = [...this.#states].flatMap(([id, state]) => spanOf(id, state, nowMs) ?? [])
+    return { sinceMs: this.#sinceMs ?? nowMs, nowMs, spans: [...this.#ended, ...open] }
+  }
+
+  /** A pod that belongs to its node goes down with it in each rollout. */
+  #count(pod: PodRecord | undefined, by: 1 | -1): WorkloadId | null {
+    const id = pod === undefined || belongsToNode(pod) || isPlaceholder(pod) ? null : servedWorkload(pod)
+    if (pod === undefined || id === null || isFinished(pod)) return null
+    const state = this.#states.get(id) ?? { serving: 0, wanted: 0, present: 0 }
+    state.present += by
+    if (!pod.terminating) state.wanted += by
+    if (isServing(pod)) state.serving += by
+    this.#states.set(id, state)
+    return id
+  }
+
+  #end(id: WorkloadId, state: State, atMs: number): void {
+    const span = spanOf(id, state, atMs)
+    state.down = undefined
+    if (span !== null) this.#ended.push({ ...span, isOpen: false })
+    if (this.#ended.length > MOST_SPANS) this.#sinceMs = Math.max(this.#sinceMs ?? 0, this.#ended.shift()?.toMs ?? 0)
+  }
+}
+
+function spanOf(id: WorkloadId, { down, unwantedAtMs }: State, nowMs: number): DownSpan | null {
+  return down ? { id, ...down, toMs: unwantedAtMs ?? nowMs, isOpen: unwantedAtMs === undefined } : null
+}

@@ -1,0 +1,90 @@
+// Each choice of nodes, and the final cleanup, tell the workflow what their worker has seen since the last report.
+
+import { workingAtBaseline } from '../drain/last-pod.js'
+import type { Finding } from '../findings/finding.js'
+import type { Outages, WorkloadOutage } from '../model/applications.js'
+import type { Baseline } from '../model/baseline.js'
+import { union } from '../model/change.js'
+import { keyOf } from '../model/machine-key.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { bounded } from '../text/lists.js'
+import { withoutKind } from '../workloads/workload.js'
+import type { DownSpan, SeenOutages } from './outage-log.js'
+
+/** This limit keeps each payload below 150 kB. */
+const MOST_WORKLOADS = 1_000
+const OUTAGES_IN_PLAN = ['workloadDown', 'workloadsMayBeDown', 'mayEndFirst', 'workloadTried', 'outageAccepted']
+
+/** The times of the first and of the last report, by the clock of the API server. */
+export interface OutageCursor {
+  readonly firstMs: number
+  readonly lastMs: number
+}
+
+export interface OutageNews {
+  readonly cursor: OutageCursor
+  readonly isPartial: boolean
+  readonly workloads: readonly Omit<WorkloadOutage, 'isPlanned'>[]
+}
+
+export interface OutageSums extends OutageNews {
+  readonly workloads: readonly WorkloadOutage[]
+}
+
+/** Returns the outages that have begun during the rollout, and have lasted beyond its last report. */
+export function spansAfter({ spans }: SeenOutages, { firstMs, lastMs }: OutageCursor): DownSpan[] {
+  const isNew = ({ fromMs, wasFound }: DownSpan): boolean => (wasFound ? fromMs > firstMs : fromMs >= firstMs)
+  return spans.filter((span) => isNew(span) && (span.isOpen || span.toMs > Math.max(span.fromMs, lastMs)))
+}
+
+export function newsAfter(watched: SeenOutages, cursor: OutageCursor, baseline: Baseline | null): OutageNews {
+  // A pod in an old crash loop is Ready now and then.
+  const hasWorked = ({ id, wasFound }: DownSpan): boolean =>
+    wasFound ? workingAtBaseline(id, baseline) > 0 : baseline?.broken[keyOf(id)]?.[0] !== 0
+  const sums = new Map<WorkloadId, OutageNews['workloads'][number]>()
+  for (const { id, fromMs, toMs, isOpen } of spansAfter(watched, cursor).filter(hasWorked)) {
+    const seconds = (sums.get(id)?.seconds ?? 0) + Math.max(0, toMs - Math.max(fromMs, cursor.lastMs)) / 1000
+    sums.set(id, { workload: id, seconds, isStillDown: isOpen })
+  }
+  return {
+    cursor: { ...cursor, lastMs: watched.nowMs },
+    isPartial: watched.sinceMs > cursor.lastMs || sums.size > MOST_WORKLOADS,
+    workloads: worstFirst([...sums.values()]),
+  }
+}
+
+export function withNews(sums: OutageSums | undefined, news: OutageNews, plan: readonly Finding[]): OutageSums {
+  const all = new Map(sums?.workloads.map((one) => [one.workload, { ...one, isStillDown: false }]))
+  const named = plan.filter(({ code }) => OUTAGES_IN_PLAN.includes(code))
+  for (const one of news.workloads) {
+    const { seconds = 0, isPlanned = isNamedIn(named, one.workload) } = all.get(one.workload) ?? {}
+    all.set(one.workload, { ...one, seconds: seconds + one.seconds, isPlanned })
+  }
+  const isPartial = sums?.isPartial === true || news.isPartial || all.size > MOST_WORKLOADS
+  return { cursor: news.cursor, isPartial, workloads: worstFirst([...all.values()]) }
+}
+
+export function outagesOf({ workloads, isPartial }: OutageSums): Outages {
+  const unplanned = workloads.filter(({ isPlanned }) => isPlanned === false)
+  // A full list keeps the worst outage, and those that nobody has expected.
+  const kept = new Set(bounded(union(workloads.slice(0, 1), unplanned, workloads)))
+  return {
+    count: workloads.length,
+    unplanned: unplanned.length,
+    ...(isPartial && { isPartial }),
+    workloads: workloads.filter((one) => kept.has(one)),
+  }
+}
+
+function isNamedIn(findings: readonly Finding[], id: WorkloadId): boolean | null {
+  if (findings.some(({ subject, summary }) => subject === id || summary?.names.includes(withoutKind(id)))) return true
+  return findings.some(({ omitted, summary }) => omitted || (summary && summary.count > summary.names.length))
+    ? null
+    : false
+}
+
+function worstFirst<T extends OutageNews['workloads'][number]>(outages: T[]): T[] {
+  return outages
+    .sort((a, b) => Number(b.isStillDown) - Number(a.isStillDown) || b.seconds - a.seconds)
+    .slice(0, MOST_WORKLOADS)
+}

@@ -1,0 +1,67 @@
+// When a longer wait for a crashing pod would only prolong an outage.
+
+import { isDetached } from '../drain/detached.js'
+import { keepsUnhealthy, needsNoPod, selectsPod } from '../drain/disruption-budgets.js'
+import { servedWorkload } from '../drain/left-down.js'
+import type { BudgetRecord, PodRecord } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { gapsWith, has, type Judged } from '../workloads/judgement.js'
+import type { Timing } from '../workloads/pod-health.js'
+import { isAvailable, isLooping, isServing } from '../workloads/pod-health.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
+import { isOnChanged } from '../workloads/surroundings.js'
+import { podsAtOnce } from '../workloads/workload.js'
+import { failingOnUnchanged } from './failing-pods.js'
+
+/** As a share of `workloads.timeout`. */
+const PATIENCE = 0.2
+const FEWEST_CRASHES = 3
+/** A kubelet restarts a container at once, and then doubles this pause. */
+const BACK_OFF_SECONDS = 10
+
+/** A pod does not report when its loop began, so the time comes from its restarts. */
+export function hasLoopedLong(pod: PodRecord, timing: Timing): boolean {
+  if (pod.crash === undefined || pod.terminating || isServing(pod) || !isLooping(pod, timing)) return false
+  const { count, ranSeconds, beganSeconds = 0 } = pod.crash
+  const fromFirstCrash = (count - 1) * ranSeconds + BACK_OFF_SECONDS * (2 ** (count - 2) - 1)
+  const ageAtLastCrash = (pod.ageSeconds ?? 0) - beganSeconds + ranSeconds
+  return count >= FEWEST_CRASHES && Math.min(fromFirstCrash, ageAtLastCrash) >= PATIENCE * timing.timeoutSeconds
+}
+
+/** Returns its pods in such a loop, if it fails only on changed nodes, and has no working pod or is past its limit. */
+export function costlyLoops(judged: Judged, all: PodLookup): PodRecord[] {
+  const { id, ready, expected, guards, around } = judged
+  const blamed = gapsWith(judged, 'blamed').flatMap(({ pod }) => (pod && isOnChanged(pod, around) ? pod : []))
+  const looping = blamed.filter((pod) => hasLoopedLong(pod, around))
+  if (looping.length === 0 || failingOnUnchanged(judged).length > 0) return []
+  const detached = all.where((pod) => isDetached(pod) && isServing(pod) && servedWorkload(pod) === id).length
+  const isDown = ready + detached === 0
+  const isPastLimit = blamed.length - detached > podsAtOnce(expected, guards.workloads.maxUnavailable)
+  return isDown || isPastLimit ? looping : []
+}
+
+/** A budget that needs pods is either still met, or keeps the failing pod where it is. */
+export function hasNeedyBudget(pod: PodRecord, budgets: readonly BudgetRecord[]): boolean {
+  const isMet = ({ currentHealthy, desiredHealthy }: BudgetRecord): boolean => currentHealthy >= desiredHealthy
+  return budgets.some((one) => selectsPod(one, pod) && !needsNoPod(one) && (isMet(one) || keepsUnhealthy(one)))
+}
+
+/**
+ * A pod may crash only because another workload is down. Returns for how long that has been no excuse: since the last
+ * of the `disturbed` workloads came back. 0 while one is still on its way.
+ */
+export function calmSeconds(
+  judged: readonly Judged[],
+  disturbed: readonly WorkloadId[],
+  pods: PodLookup,
+  timing: Timing,
+): number {
+  const isOnItsWay = (one: Judged): boolean =>
+    one.ready === 0 && one.had !== null && has(one, 'starting', 'needsNode') && !has(one, 'blamed', 'foreign')
+  if (judged.some(isOnItsWay)) return 0
+  const upSeconds = disturbed.flatMap((id) => {
+    const times = pods.of(id).flatMap((pod) => (isAvailable(pod, timing) ? (pod.readySeconds ?? 0) : []))
+    return times.length === 0 ? [] : Math.max(...times)
+  })
+  return Math.min(...upSeconds)
+}

@@ -1,0 +1,46 @@
+// What the open change remembers of the pods that have failed on its nodes.
+
+import type { NotedPod } from '../model/applications.js'
+import type { Change } from '../model/change.js'
+import { union } from '../model/change.js'
+import { type PodRecord, podName } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { bounded } from '../text/lists.js'
+import { failingSeconds } from '../workloads/pod-health.js'
+import { isDaemonSet, workloadOf } from '../workloads/workload.js'
+
+export function noteOf(pod: PodRecord, movedAfter?: string): NotedPod {
+  const { uid, crash, wasReady, ageSeconds } = pod
+  return {
+    workload: workloadOf(pod) ?? '',
+    pod: podName(pod),
+    node: pod.nodeName ?? '',
+    reason: crash?.reason ?? pod.whyNotReady?.split(':')[0] ?? pod.phase,
+    exitCode: crash?.exitCode,
+    uid,
+    movedAfter,
+    ranSeconds: crash?.ranSeconds ?? (wasReady ? (ageSeconds ?? 0) - failingSeconds(pod) : 0),
+  }
+}
+
+/** The later note of a pod counts. A full list keeps one pod of as many workloads as it can. */
+export function withNotes(earlier: readonly NotedPod[] = [], later: readonly NotedPod[] = []): readonly NotedPod[] {
+  const all = [...later, ...earlier.filter(({ uid }) => !later.some((one) => one.uid === uid))]
+  const firsts = new Map([...all].reverse().map((one) => [one.workload, one]))
+  const isFirst = (one: NotedPod): boolean => firsts.get(one.workload) === one
+  return bounded(union(all.filter(isFirst), all))
+}
+
+export function notedIn(changes: readonly Change[]): NotedPod[] {
+  return changes.flatMap(({ failure }) => failure?.pods ?? [])
+}
+
+/** A taint does nothing for a DaemonSet. */
+export function nodesOfFailedPods(changes: readonly Change[]): string[] {
+  return union(notedIn(changes).flatMap(({ workload, node }) => (isDaemonSet(workload) ? [] : node)))
+}
+
+/** Returns the workloads that each further changed node would probably break. */
+export function brokenByChange({ failure }: Change): WorkloadId[] {
+  return union(failure?.pods?.map(({ workload }) => workload) ?? [], failure?.underPods ?? [], failure?.blamed ?? [])
+}

@@ -1,0 +1,37 @@
+import { TemporalFailure } from '@temporalio/common'
+import { CancellationScope, condition, patched, sleep } from '@temporalio/workflow'
+import type { WorkloadId } from '../../core/model/workload-state.js'
+import { MOST_NAMES, sayReasons } from '../../core/text/lists.js'
+import type { Rollout } from '../rollout.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+
+const WATCH_SECONDS = 24 * 3600
+/** One outage often takes further workloads with it. */
+const QUIET = '5 minutes'
+
+/** Runs the work, and meanwhile sends `blocked` for each workload that fails and is down. */
+export async function withOutageAlarm<T>(rollout: Rollout, work: () => Promise<T>): Promise<T> {
+  const hasListener = rollout.spec.notify?.some(({ events }) => events.includes('blocked'))
+  if (!hasListener || !rollout.workloads.isOn) return work()
+  const scope = new CancellationScope()
+  void scope
+    .run(() => reportOutages(rollout))
+    .catch((error: unknown) => {
+      // A notification never influences the rollout.
+      if (!(error instanceof TemporalFailure)) throw error
+    })
+  const result = await work()
+  scope.cancel()
+  return result
+}
+
+async function reportOutages({ spec, fleet, change, display }: Rollout): Promise<void> {
+  await condition(() => fleet.batchNumber > 0 || change.isSettling)
+  if (!patched('outage-alarm')) return
+  const options = { summary: 'for the notification "blocked"', budgetSeconds: WATCH_SECONDS + SLACK_SECONDS }
+  for (const reported: WorkloadId[] = []; reported.length < MOST_NAMES; await sleep(QUIET)) {
+    const down = await step('awaitOutage', options, { spec, reported, forSeconds: WATCH_SECONDS })
+    reported.push(...down.map(({ id }) => id))
+    if (down.length > 0) display.monitor.reportOutage(sayReasons(down.map(({ why }) => why)))
+  }
+}

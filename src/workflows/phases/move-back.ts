@@ -1,0 +1,36 @@
+import { ActivityFailure } from '@temporalio/common'
+import { CancellationScope, condition, isCancellation, patched } from '@temporalio/workflow'
+import { type FailureType, failedOf } from '../../api/failures.js'
+import { workloadPolicy } from '../../core/workloads/workload.js'
+import type { Rollout } from '../rollout.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+
+/** A gate often fails because pods do. */
+const OF_APPLICATIONS: readonly FailureType[] = ['WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
+
+/** Gives the pods that fail on changed nodes an unchanged one. It never fails. No node may be in progress. */
+export async function moveFailingPodsBack(rollout: Rollout): Promise<void> {
+  const { ending, display } = rollout
+  const isDue = ending.kind === 'failed' && ending.failures.some(({ type }) => OF_APPLICATIONS.includes(type))
+  if (!isDue || rollout.isCancelledNow || !patched('moves-back')) return
+  try {
+    await CancellationScope.nonCancellable(() => move(rollout))
+  } catch (error) {
+    if (isCancellation(error)) return
+    if (!(error instanceof ActivityFailure)) throw error
+    display.warn([failedOf(error, 'the move of the failing pods').message])
+  }
+}
+
+async function move(rollout: Rollout): Promise<void> {
+  const { spec, id, cluster, change, display } = rollout
+  const { open: workloads, changes } = change.known.ledger
+  display.endHold()
+  // A retry must know of the failure, even if this rollout is terminated after the cure.
+  await rollout.storeChange()
+  const options = { summary: cluster, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
+  const scope = new CancellationScope()
+  void condition(() => rollout.isCancelledNow).then(() => scope.cancel())
+  const { warnings } = await scope.run(() => step('moveBack', options, { spec, rollout: id, workloads, changes }))
+  display.warn(warnings)
+}

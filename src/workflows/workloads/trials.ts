@@ -1,0 +1,28 @@
+import { workloadPolicy } from '../../core/workloads/workload.js'
+import { asStepOf } from '../node/step-failed.js'
+import type { Rollout } from '../rollout.js'
+import { untilWindowOpens } from '../steering/hold.js'
+import { SLACK_SECONDS, step } from '../steps.js'
+import { brokenStep } from './recovery.js'
+
+/** A wait for the workload, its start on the changed node, and the time for which it must run there. */
+const TIMEOUTS_PER_ROUND = 4
+
+/** Tries the next workloads of an earlier failure. Returns true if none is left. Throws `StepFailed` if one fails. */
+export async function tryFailedWorkloads(rollout: Rollout): Promise<boolean> {
+  const { spec, id, cluster, change, display, workloads } = rollout
+  const [owed] = change.known.settling?.trials ?? []
+  if (owed === undefined) return true
+  await untilWindowOpens(rollout, owed.pool)
+  if (!rollout.admits('begin')) return false
+
+  const budgetSeconds = TIMEOUTS_PER_ROUND * workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS
+  const options = { summary: `the workloads that have failed in pool ${owed.pool}`, budgetSeconds }
+  const input = { spec, rollout: id, changes: change.known.ledger.changes, ...owed }
+  const tried = await asStepOf(cluster, 'recovery', step('tryWorkloads', options, input))
+  display.enter(display.phase)
+  if (tried.kind === 'broken') throw brokenStep(workloads, cluster, tried)
+  display.warn(tried.warnings)
+  change.observe({ kind: 'tried', ids: tried.ids })
+  return change.known.settling?.trials?.length === 0
+}

@@ -1,0 +1,104 @@
+import { describe, expect, it } from 'vitest'
+import { play } from '../case.js'
+import type { App, Story } from '../story.js'
+
+const app = { name: 'app', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
+const other = { name: 'other', on: ['w-1', 'w-2', 'w-3', 'w-3'] }
+const bad = { app: 'app', symptom: 'crash' } as const
+const CRASH = { apps: [app, other], bad }
+const FAULTS: [string, Partial<Story>][] = [
+  ['a crash', {}],
+  ['a pod that is never Ready', { bad: { ...bad, symptom: 'unready' } }],
+  ['a late crash', { nodes: 9, bad: { ...bad, symptom: 120 } }],
+  ['a crash of all apps', { bad: { symptom: 'crash' } }],
+  ['a crash on one node', { apps: [{ ...app, on: ['w-3'], prefers: 'w-2' }, other], bad: { ...bad, on: 'w-2' } }],
+  ['a failed soak', { spec: { stages: [{ nodes: 1, soak: '5m' }] } }],
+]
+
+describe('a retry', () => {
+  it.each(FAULTS)('changes no machine after %s, until the cause is repaired', async (_, more) => {
+    const [stop, retry, repaired] = await play({
+      ...CRASH,
+      ...more,
+      runs: [{}, { plansFirst: true }, { first: 'repair' }],
+    })
+
+    expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', stopped: [], ready: { app: 1, other: 4 } })
+    expect(retry?.tainted).toEqual(stop?.tainted)
+    expect(retry?.planBefore?.findings).toContainEqual(
+      expect.objectContaining({ code: 'workloadTried', subject: 'StatefulSet default/app' }),
+    )
+    expect(repaired).toMatchObject({ type: 'done', tainted: [] })
+  })
+
+  it('tries the workload with the most pods alone, so that a single replica keeps running', async () => {
+    const [, retry] = await play({ ...CRASH, bad: { symptom: 'crash' }, runs: [{}, {}] })
+
+    expect(retry?.fewest).toEqual({ app: 1, other: 3 })
+  })
+
+  it('waits for its maintenance window before it moves a pod', async () => {
+    const windows = [{ days: ['Mon'], start: '12:00', duration: '2h', timeZone: 'UTC' }]
+    const [, retry] = await play({ ...CRASH, runs: [{}, { spec: { windows } }] })
+
+    expect(retry?.moves[0]?.at).toBeGreaterThanOrEqual(12 * 3600)
+  })
+
+  it('asks for help if the scheduler sends the pod elsewhere, and passes once it runs there', async () => {
+    const life = [
+      { what: 'cordon', on: 'w-3', after: 'w-2 is cordoned', lasts: 30 },
+      ...['w-2', 'w-3'].map((on) => ({ what: 'cordon', on, after: 'run 2 ends', lasts: 60 }) as const),
+      { what: 'delete pods', on: 'w-3', after: 'run 2 ends', at: 5 },
+    ] as const
+    const apps = [{ ...app, prefers: 'w-3', ignoresTaints: true } as const, other]
+    const [, retry, next] = await play({ apps, bad, life, runs: [{}, { first: 'repair' }, {}] })
+
+    expect(retry?.said).toContain('the scheduler has chosen another node')
+    expect(retry?.remedies[0]?.text).toContain('cordon the other nodes, delete one such pod')
+    expect(next?.type).toBe('done')
+  })
+
+  it('does not stop early at a pod that only awaits its restart after the repair', async () => {
+    const runs = [{ spec: { workloads: { moveBack: false } } }, { first: 'repair', pause: 1 }] as const
+
+    expect(await play({ ...CRASH, runs })).toMatchObject([{}, { type: 'done' }])
+  })
+})
+
+it('removes the taint in an undo, which owes no trial', async () => {
+  const [, undo] = await play({ ...CRASH, runs: [{}, { spec: { undo: true } }] })
+
+  expect(undo).toMatchObject({ type: 'done', tainted: [], fewest: { app: 1 } })
+})
+
+describe('after accept', () => {
+  const runs = [{}, { follows: 'accept' }] as const
+  const replicas = { ...other, name: 'app' }
+
+  it.each<[string, App, Partial<Story>?]>([
+    ['a single replica', app],
+    ['a single replica that starts first', { name: 'app', on: ['w-2'] }, { spec: { drain: { startFirst: 'auto' } } }],
+    ['a Deployment', replicas],
+    ['a Deployment that is never Ready', replicas, { bad: { ...bad, symptom: 'unready' } }],
+    ['a StatefulSet', { ...replicas, kind: 'StatefulSet' }],
+  ])('the fault of %s stops nothing, and each step says that it goes down', async (_, one, more) => {
+    const [, end] = await play({ bad, apps: [one, other], runs, ...more })
+
+    expect(end).toMatchObject({ type: 'done', tainted: [], givenUp: [expect.stringContaining('default/app')] })
+    expect(end?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'outageAccepted' }))
+    expect(end?.result?.applications?.outages.workloads).toMatchObject([{ isStillDown: true }])
+  })
+
+  it('a program that cannot run twice moves, and runs', async () => {
+    const bot = { name: 'bot', on: ['w-2'], start: 0, lock: 10 }
+    const ends = await play({ apps: [bot, other], spec: { drain: { startFirst: 'auto' } }, runs })
+
+    expect(ends[1]).toMatchObject({ type: 'done', ready: { bot: 1 } })
+  })
+
+  it('the outage of another workload still stops the rollout', async () => {
+    const life = [{ what: 'outage', app: 'other', after: 'w-2 stops' }] as const
+
+    expect(await play({ ...CRASH, life, runs })).toMatchObject([{}, { type: 'WorkloadsUnhealthy' }])
+  })
+})
