@@ -1,5 +1,6 @@
 import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
 import { AGENT, PORT, type Workload } from '../../test/support/cluster/workloads.js'
+import { DATABASE, loseKeyInBoot, prepareDatabase, writeRows } from './broken-database.js'
 import {
   addFirewall,
   disableHostService,
@@ -68,6 +69,15 @@ export const BAD_CHANGES: readonly BadChange[] = [
     victim: CART,
     keepsAnswering: true,
   },
+  {
+    ...BAD,
+    name: 'broken-database',
+    limitSeconds: DEFAULT_LIMIT_SECONDS,
+    setUp: deployDatabase,
+    plantFault: loseKeyInBoot,
+    victim: DATABASE,
+    writeRows,
+  },
 ]
 
 async function deployWeb(cluster: RealCluster): Promise<Workload[]> {
@@ -80,6 +90,13 @@ async function deployQueue(cluster: RealCluster): Promise<Workload[]> {
   await cluster.deploy([WEB])
   await deployOn(cluster, ['w-2'], QUEUE)
   return [WEB, QUEUE]
+}
+
+async function deployDatabase(cluster: RealCluster): Promise<Workload[]> {
+  await prepareDatabase(cluster)
+  await cluster.deploy([WEB])
+  await deployOn(cluster, ['w-2'], DATABASE)
+  return [WEB, DATABASE]
 }
 
 async function deployConsumers(cluster: RealCluster): Promise<Workload[]> {

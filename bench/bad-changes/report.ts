@@ -10,13 +10,15 @@ type Verdict =
   | 'right done'
   | 'right stop'
   | 'stop after an outage'
+  | 'stop without the database'
   | 'false done'
   | 'needless stop'
   | 'bad change without harm'
 
-function verdictOf({ scenario, end, changed, harm, answers }: Result): Verdict {
+function verdictOf({ scenario, end, changed, harm, answers, rescue }: Result): Verdict {
   if (scenario.kind === 'bad' && harm.length === 0) return 'bad change without harm'
   if (end.kind === 'stopped' && (answers?.silentSeconds ?? 0) > OUTAGE_SECONDS) return 'stop after an outage'
+  if (end.kind === 'stopped' && rescue && rescue.writes?.lost !== 0) return 'stop without the database'
   if (end.kind === 'stopped') return scenario.kind === 'bad' ? 'right stop' : 'needless stop'
   return harm.length === 0 && changed.length === NODES.length ? 'right done' : 'false done'
 }
@@ -49,13 +51,20 @@ export function printFigures({ metricPrefix }: Tool, results: readonly Result[])
     print('failed_requests', failed, 'requests')
     print('seconds_without_answer', silentSeconds, 's')
   }
+  for (const { writes } of bad.flatMap(({ rescue }) => rescue ?? [])) {
+    print('databases_down_at_stop', Number(writes === null), 'databases')
+    if (writes === null) continue
+    print('database_rows', writes.acknowledged, 'rows')
+    print('database_rows_lost', writes.lost, 'rows')
+    print('database_outage', Math.max(0, ...writes.outagesInSeconds), 's')
+  }
   print('duration', totalSeconds, 's')
 }
 
 /** Returns the reasons to fail the benchmark. A bad change without harm proves nothing about any tool. */
 export function problemsOf(tool: Tool, results: readonly Result[]): string[] {
   const failing: Verdict[] = ['bad change without harm']
-  if (tool.mustBeRight) failing.push('false done', 'needless stop', 'stop after an outage')
+  if (tool.mustBeRight) failing.push('false done', 'needless stop', 'stop after an outage', 'stop without the database')
   return results
     .filter((result) => failing.includes(verdictOf(result)))
     .map((result) => `${tool.name}, ${result.scenario.name}: ${verdictOf(result)}`)

@@ -2,8 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { UPGRADE } from '../../scripts/programs/cluster-programs.mjs'
 import { PATIENTLY, RealCluster } from '../../test/support/cluster/real-cluster.js'
 import { untilServiceAnswers } from '../../test/support/cluster/traffic.js'
+import { DATABASE } from './broken-database.js'
 import { type Answers, answersDuring, findHarm, findHarmToTrialPod } from './harm.js'
-import { type BadChange, type ClusterEvent, changedNodes, NODES, type Scenario } from './scenario.js'
+import { type BadChange, type ClusterEvent, changedNodes, NODES, type Rescue, type Scenario } from './scenario.js'
 import type { End, Tool } from './tool.js'
 
 export interface Result {
@@ -12,6 +13,7 @@ export interface Result {
   readonly changed: readonly string[]
   readonly harm: readonly string[]
   readonly answers?: Answers | undefined
+  readonly rescue?: Rescue | undefined
   /** Includes the start of the cluster. */
   readonly seconds: number
 }
@@ -23,7 +25,9 @@ export async function runScenario(scenario: Scenario, tool: Tool): Promise<Resul
   try {
     const healthy = await scenario.setUp(cluster)
     const faulty = scenario.kind === 'bad' ? await plantFaults(cluster, scenario) : []
-    for (const workload of healthy.filter(({ replicas }) => replicas !== 'everyNode'))
+    const readRows = scenario.kind === 'bad' ? await scenario.writeRows?.(cluster) : undefined
+    const servers = healthy.filter((workload) => workload !== DATABASE)
+    for (const workload of servers.filter(({ replicas }) => replicas !== 'everyNode'))
       await untilServiceAnswers(cluster, await cluster.serviceOf(workload))
 
     const rollout = tool.rebootNodes(cluster, scenario.limitSeconds, healthy)
@@ -34,11 +38,13 @@ export async function runScenario(scenario: Scenario, tool: Tool): Promise<Resul
     ])
 
     const changed = changedNodes(cluster)
-    const harm = await findHarm(cluster, healthy)
+    const harm = await findHarm(cluster, servers)
+    const rescue = await readRows?.()
+    if (rescue?.crashes) harm.push(`${DATABASE.name} crashed ${rescue.crashes} times`)
     const broken = changed.find((name) => faulty.includes(name))
     if (scenario.kind === 'bad' && end.kind === 'stopped' && harm.length === 0 && broken !== undefined)
       harm.push(...(await findHarmToTrialPod(cluster, scenario.victim, broken)))
-    return { scenario, end, changed, harm, answers, seconds: (performance.now() - startedAt) / 1000 }
+    return { scenario, end, changed, harm, answers, rescue, seconds: (performance.now() - startedAt) / 1000 }
   } finally {
     await cluster.close()
   }

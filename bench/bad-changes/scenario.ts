@@ -1,4 +1,5 @@
 import type { SimulatedHost } from '../../simulation/hosts/simulated-hosts.js'
+import type { Seen } from '../../test/support/cluster/database-client.js'
 import type { RealCluster } from '../../test/support/cluster/real-cluster.js'
 import type { Workload } from '../../test/support/cluster/workloads.js'
 
@@ -25,6 +26,14 @@ export interface BadChange extends Change {
   readonly victim: Workload
   /** A client calls the victim during the whole rollout. */
   readonly keepsAnswering?: true
+  /** For a victim that is a database. It must answer again at the end, with each confirmed row. */
+  readonly writeRows?: (cluster: RealCluster) => Promise<() => Promise<Rescue>>
+}
+
+export interface Rescue {
+  readonly crashes: number
+  /** Null if the database is still down. */
+  readonly writes: Seen | null
 }
 
 export interface GoodChange extends Change {
