@@ -8,6 +8,7 @@ import { KubeApi, type KubeApiAccess } from '../simulation/kube-api.js'
 import { SIMULATED_LABELS } from '../src/providers/simulated/recognize.js'
 import type { RolloutRequest } from '../src/spec/schema.js'
 import type { Failure } from './arguments.js'
+import { crashAfterResize } from './bad-app.js'
 import { CANARY_SPEC, failInSoak } from './bad-canary.js'
 import type { Cleanup } from './cleanup.js'
 import type { Variables } from './variables.js'
@@ -58,6 +59,7 @@ export async function simulatedMachines(options: DemoMachinesOptions, cleanup: C
   if (options.fail === 'capacity') {
     cloud.faults.add({ call: 'start', offering: 'large', count: null, effect: { kind: 'capacity' } })
   }
+  if (options.fail === 'app') crashAfterResize(machines)
   if (options.fail === 'canary') cleanup.add(failInSoak(machines, options.kubernetes))
   return {
     url: machines.access.url,

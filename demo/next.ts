@@ -5,7 +5,7 @@ export function sayNext({ fail, provider, workloads }: DemoArguments): string {
   const same = `${provider === 'simulated' ? '' : `--provider ${provider} `}--fail ${fail}`
   const demos: (readonly [options: string, purpose: string])[] = [
     fail === null
-      ? ['--fail start', 'See a broken machine stop the rollout']
+      ? ['--fail app', 'See an application survive a bad change']
       : [`${same} --keep`, 'Inspect this failure yourself'],
     [workloads === 'home' ? '--cluster home --keep' : '--keep', "Roll it yourself, with Temporal's Web UI"],
     ['--help', 'List the other failures, clouds and jobs'],

@@ -6,6 +6,7 @@ import type { RolloutRequest } from '../src/spec/schema.js'
 import { embeddedApi, realApi } from './api.js'
 import { isReady, PODS } from './applications.js'
 import { type DemoArguments, isForPractice } from './arguments.js'
+import { addBadApp, BAD_APP_SPEC } from './bad-app.js'
 import { Cleanup } from './cleanup.js'
 import { HOME_SIZE, startHomeWorkloads } from './home/workloads.js'
 import { sshHosts } from './hosts.js'
@@ -77,6 +78,7 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
   cleanup.add(() => client.close())
   const isHome = size.workloads === 'home'
   await (isHome ? startHomeWorkloads(client, cleanup) : startShop(client, api.access))
+  if (fail === 'app') await addBadApp(client)
   if (fail === 'drain') {
     const never = { spec: { maxUnavailable: 0 } }
     await client.ok('PATCH', '/apis/policy/v1/namespaces/shop/poddisruptionbudgets/web', never)
@@ -99,6 +101,7 @@ async function startParts(size: DemoSize, cleanup: Cleanup): Promise<DemoWorld> 
       ...(fail === 'start' && { machineTimeout: '40s' }),
       verify: { settle: '1s' },
       workloads: { timeout: '1m' },
+      ...(fail === 'app' && BAD_APP_SPEC),
       // As with the spec of `noderoll init`: one worker node at a time, and the usual limit for a drain.
       ...(isHome && {
         pools: { worker: { offering: machines.spec.pools?.worker?.offering } },
