@@ -19,6 +19,8 @@ export interface Frame {
 
 const MOST_NODES = 15
 const BAR_COLUMNS = 30
+/** On a full screen, each wait gets only so many characters. */
+const LONGEST_WAIT = 240
 
 /** Formats the progress as one screen. Leaves one row of the terminal free for the cursor. */
 export function liveText(progress: Progress, frame: Frame, spec: KnownSpec = new KnownSpec()): string {
@@ -35,14 +37,16 @@ export function liveText(progress: Progress, frame: Frame, spec: KnownSpec = new
 
 function liveLines(progress: Progress, frame: Frame, most: number): string[] {
   const { lastError, notes, pools } = progress
-  const { lines, rows } = withSharedWaits(progress.nodes)
+  const nodes = [...progress.nodes].sort((a, b) => rank(a) - rank(b))
+  const { lines, rows } = most > 0 ? withSharedWaits(nodes) : { lines: [], rows: nodes }
+  const isFull = most === 0 && nodes.some(isWaiting)
   const skipped = saySkips(progress.skipped, MOST_NODES)
   return paragraphs(
     [
       `${styleText('bold', progress.cluster)}: ${headline(progress, pools.length > 0)}`,
       changeLine(progress.change),
       timeLine(progress, frame.now),
-      ...waitLines(progress),
+      ...waitLines(isFull ? { ...progress, waitsFor: firstWaits(progress.waitsFor, 0) } : progress),
       ...lines.slice(0, most).map((line) => styleText('yellow', line)),
       ...more(lines.length, most, 'waits'),
       lastError !== null && lastErrorLine(lastError),
@@ -58,15 +62,31 @@ function liveLines(progress: Progress, frame: Frame, most: number): string[] {
   )
 }
 
+/** The first waiting node always shows. */
 function nodeLines(nodes: readonly NodeProgress[], { columns, now }: Frame, most: number): string[] {
-  const shown = [...nodes].sort((a, b) => rank(a) - rank(b)).slice(0, most)
+  const firstWaiting = nodes.find(isWaiting)
+  const shown = nodes.filter((node, at) => at < most || node === firstWaiting)
   const rows = shown.map((node) => [
     node.node,
     sayStep(node.step),
     `${shortTime(node.since)} (${elapsed(node.since, now)})`,
-    node.waitsFor.length === 0 ? '' : styleText('yellow', node.waitsFor.join('; ')),
+    node.waitsFor.length === 0 ? '' : styleText('yellow', firstWaits(node.waitsFor, most).join('; ')),
   ])
-  return [...table([['NODE', 'STEP', 'SINCE', 'WAITS FOR'], ...rows], columns), ...more(nodes.length, most, 'nodes')]
+  return [
+    ...table([['NODE', 'STEP', 'SINCE', 'WAITS FOR'], ...rows], columns),
+    ...more(nodes.length, shown.length, 'nodes'),
+  ]
+}
+
+/** A step names first what an administrator must fix. */
+function firstWaits(waits: readonly string[], most: number): string[] {
+  const cut = (wait: string): string => (wait.length > LONGEST_WAIT ? `${wait.slice(0, LONGEST_WAIT)}...` : wait)
+  const shown = most > 0 ? waits.slice(0, most) : waits.slice(0, 1).map(cut)
+  return [...shown, ...more(waits.length, shown.length, 'waits')]
+}
+
+function isWaiting({ step, waitsFor }: NodeProgress): boolean {
+  return !isEnded(step) && waitsFor.length > 0
 }
 
 /** Sort order of the nodes: failed, blocked, in progress, not yet started, finished. */

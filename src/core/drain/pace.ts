@@ -33,7 +33,7 @@ import { type ClaimsByNode, claimsOn, isClaimed } from './claims.js'
 import { isPausing } from './giving-way.js'
 import { isMovingBrokenPod, whyLastPodStays } from './last-pod.js'
 import { type KeptPod, whyNoComeback } from './no-comeback.js'
-import { isPromising, needsProof, type Proof, sayUnprovenPod, unprovenAmong } from './proof.js'
+import { isPromising, needsProof, type Proof, sayProof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { whyUnsealedStay } from './sealed-pods.js'
 import { inLeavingOrder } from './urgency.js'
 
@@ -146,7 +146,9 @@ export function turnOf(facts: PaceFacts): Turn {
     proof && unproven.includes(pod) ? sayUnprovenPod(pod, proof) : sayUnready(pod)
   const ownReason = gaps.length > 0 ? sayGaps(count, gaps, sayPod) : 'another of its pods goes first'
   const reason = isContested ? 'another drain is evicting one of its pods' : ownReason
-  const why = `${before.id} has ${available} of ${count.wanted} pods available (${source}): ${reason}`
+  const needsOnlyTime = gaps.length > 0 && gaps.every(({ pod }) => pod && unproven.includes(pod) && isPromising(pod))
+  const lack = `${before.id} has ${available} of ${count.wanted} pods available (${source}): ${reason}`
+  const why = proof && needsOnlyTime && !isContested ? sayProof(proof) : lack
   const cordoned = new Set(facts.nodes.flatMap(({ name, unschedulable }) => (unschedulable ? name : [])))
   const hasQueue = count.available.filter(({ nodeName }) => cordoned.has(nodeName ?? '')).length > up.length
   const isProving = unproven.some(isPromising)

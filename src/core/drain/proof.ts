@@ -46,9 +46,13 @@ export function isPromising(pod: PodRecord): boolean {
   return isServing(pod) && pod.crash === undefined
 }
 
-export function sayUnprovenPod(pod: PodRecord, { proofSeconds }: Proof): string {
-  const subject = `pod ${podName(pod)} on the changed node ${pod.nodeName}`
+export function sayUnprovenPod(pod: PodRecord, proof: Proof): string {
   return pod.crash
-    ? `${subject} has crashed, and must show that it keeps running`
-    : `${subject} must first stay Ready for ${Math.round(proofSeconds * 10) / 10} s`
+    ? `pod ${podName(pod)} on the changed node ${pod.nodeName} has crashed, and must show that it keeps running`
+    : sayProof(proof)
+}
+
+/** It names no pod, so that all pods which wait for a proof share one line. */
+export function sayProof({ proofSeconds }: Proof): string {
+  return `a new pod on a changed node must first stay Ready for ${Math.round(proofSeconds * 10) / 10} s`
 }

@@ -13,6 +13,7 @@ import type { JobSpec } from '../model/spec.js'
 import { recordedGroups } from '../pools/affinity-groups.js'
 import { settingDifferences } from '../pools/differences.js'
 import { type EffectivePool, type PooledNodes, poolsToStore, settingsOfPool } from '../pools/settings.js'
+import { SPEC_HOLDS_UNDONE } from '../remedies/for-changes.js'
 import { sayNames } from '../text/lists.js'
 import type { Goal, GoalFacts } from './goal.js'
 import { changeToUndo, isSame } from './last-change.js'
@@ -188,7 +189,7 @@ function stillInSpec({ members }: PooledNodes, { pools = [] }: JobSpec, change: 
   return pools.flatMap(({ name, asked }) => {
     const own = new Set(members.flatMap((member) => (member.pool === name && changeOf(member, change)) || []))
     const edits = new Set([...own].flatMap((one) => [...editsBack(name, asked, one)]))
-    const reason = `the spec still holds the undone change of pool ${name}, so its next rollout would repeat it`
+    const reason = `${SPEC_HOLDS_UNDONE} of pool ${name}, so its next rollout would repeat it`
     return edits.size === 0 ? [] : warning('specHoldsUndone', name, reason, `set ${[...edits].join(', and ')}`)
   })
 }

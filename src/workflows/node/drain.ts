@@ -81,6 +81,7 @@ async function evictRound(node: RollingNode, input: DrainJob): Promise<{ output:
   const options = { summary: `${node.name} (${job.node.why})`, budgetSeconds: limitSeconds + SLACK_SECONDS }
   const activity = stopsWriters(node) ? 'drainNodeWithoutOverlap' : activityFor(policy)
   const round = await rollout.whileAdmitted('takeDown', () => node.run('drain', timedStep(activity, options, input)))
+  rollout.fleet.nodes.hear(node.name, [])
   rollout.display.drained(round.output)
   return round
 }

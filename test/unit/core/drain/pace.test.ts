@@ -327,7 +327,9 @@ describe('the proof of a new pod', () => {
   })
 
   it('says what it waits for', () => {
-    expect(turn([DUE, readyFor(3)], { facts: { proof: PROOF } }).why).toMatch(/new-1 must first stay Ready for 30 s$/)
+    expect(turn([DUE, readyFor(3)], { facts: { proof: PROOF } }).why).toMatch(
+      /^a new pod on a changed node must first stay Ready for 30 s$/,
+    )
   })
 })
 
