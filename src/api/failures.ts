@@ -1,6 +1,7 @@
 import { ActivityFailure, ApplicationFailure, CancelledFailure, TimeoutFailure } from '@temporalio/common'
 import type { Remedy } from '../core/findings/remedy.js'
 import type { RefusedSetting } from '../core/goals/refused-settings.js'
+import type { NotedPod } from '../core/model/applications.js'
 
 /** Do not rename these failure types, because scripts depend on them. docs/troubleshooting.md explains them. */
 export const FAILURE_TYPES = [
@@ -76,6 +77,8 @@ export interface Failed {
   readonly despiteHarm?: readonly Remedy[]
   /** The workloads of those pods. Older workers do not name them. */
   readonly failing?: readonly string[]
+  /** Those that have failed beside a detached pod, whose return removes them. */
+  readonly successors?: readonly NotedPod[]
   /** The sentence of the message that names the workloads which a drain has left down. */
   readonly outage?: string
 }
@@ -85,7 +88,7 @@ export function failedOf(error: unknown, step: string): Failed {
   const root = rootOf(error)
   const type = 'OutcomeUnknown'
   if (root instanceof ApplicationFailure) {
-    const { refused, remedies, cause, harm, despiteHarm, failing, outage }: Partial<Failed> = Object.assign(
+    const { refused, remedies, cause, harm, despiteHarm, failing, successors, outage }: Partial<Failed> = Object.assign(
       {},
       ...(root.details ?? []),
     )
@@ -99,6 +102,7 @@ export function failedOf(error: unknown, step: string): Failed {
       ...(harm && { harm }),
       ...(despiteHarm?.length && { despiteHarm }),
       ...(failing && { failing }),
+      ...(successors?.length && { successors }),
       ...(outage && { outage }),
     }
   }

@@ -1,5 +1,6 @@
 import type { NextBatch } from '../core/choice/next-batch.js'
 import type { Remedy } from '../core/findings/remedy.js'
+import type { NotedPod } from '../core/model/applications.js'
 import type { BatchJob } from '../core/model/batch.js'
 import type { LostPods } from '../core/model/lost-pods.js'
 import type { RolloutSpec } from '../core/model/spec.js'
@@ -55,14 +56,18 @@ export type Recovery =
       readonly unfit: readonly UnfitNode[]
       /** The workloads that are harmed, or have not recovered yet. */
       readonly failing?: readonly WorkloadId[]
+      readonly successors?: readonly NotedPod[]
       readonly remedies?: readonly Remedy[]
     }
 
 export type Broken = Extract<Recovery, { readonly kind: 'broken' }>
 
-export type RescueJob = WithSpec & Pick<RecoveryJob, 'workloads' | 'changes'>
+export interface RescueJob extends WithSpec, Pick<RecoveryJob, 'workloads' | 'changes'> {
+  /** These pods have failed beside their detached predecessors, and are gone. */
+  readonly successors: readonly NotedPod[]
+}
 
-export interface TrialJob extends Omit<RescueJob, 'workloads'> {
+export interface TrialJob extends WithSpec, Pick<RecoveryJob, 'changes'> {
   readonly pool: string
   readonly passed: readonly WorkloadId[]
 }

@@ -126,6 +126,7 @@ class Move {
       const [known, isDue] = [this.#noted.get(pod.uid), due.some(({ uid }) => uid === pod.uid)]
       return known === undefined || (isDue && known.movedAfter !== id) ? noteOf(pod, isDue ? id : undefined) : []
     })
+    notes.push(...this.#job.successors.filter(({ uid }) => !this.#noted.has(uid)))
     if (notes.length === 0) return false
     const pools = new Map(this.#facts.changed.map(({ member }) => [nameOf(member), member.pool]))
     const withOwnNotes = (change: Change): Change => {

@@ -24,6 +24,7 @@ import { mayFit, roomOn } from '../../core/workloads/room.js'
 import { skipRemedies } from '../../core/workloads/skip-remedies.js'
 import { byWorkload, sayUnready } from '../../core/workloads/workload.js'
 import { type VolumeReader, volumeReader } from '../cluster/read-volumes.js'
+import { reattachAll } from '../drain/reattach-pods.js'
 import { avoidOnlyFor } from '../node/avoid-nodes.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
@@ -34,6 +35,7 @@ import type { Survey } from '../workloads/survey.js'
 import { unfitNodes } from '../workloads/unfit-nodes.js'
 import { waitForPods } from '../workloads/wait-for-pods.js'
 import { PodMover } from './pod-mover.js'
+import { startBeside } from './start-beside.js'
 
 interface OpenTrial {
   readonly trial: PodTrial
@@ -47,6 +49,8 @@ export const tryWorkloads = defineStep<'tryWorkloads', 'needsLease'>(
     const facts = await readChanged(step, job.spec, job.changes, 'now')
     const round = new Round(job, step, facts)
     const tried = await waitForPods(step, job.spec, () => round.advance())
+    // The final cleanup names each pod for which this fails.
+    await reattachAll(step)
     const { value: record } = await step.connections.records.read(step.attempt.signal)
     const others = record.changes?.filter((change) => !isOwn(change, step.holder)) ?? []
     await avoidOnlyFor(step, others, await step.connections.cluster.nodes(step.attempt.signal))
@@ -150,7 +154,8 @@ class Round {
     if (pod === undefined) return
     const rivals = nodes.filter((node) => !isTarget(node) && mayFit(pod, roomOn(node, [])))
     await this.#mover.avoid(rivals.map(({ name }) => name))
-    if (await this.#mover.evict(pod)) this.#evicted.set(trial.id, { ...beforeEviction(judged), uid: pod.uid })
+    const hasBegun = (await startBeside(this.#step, pod, this.#job.spec.drain)) || (await this.#mover.evict(pod))
+    if (hasBegun) this.#evicted.set(trial.id, { ...beforeEviction(judged), uid: pod.uid })
   }
 
   #untried({ trial, judged }: OpenTrial): Tried {

@@ -1,6 +1,7 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
 import { union } from '../../core/model/change.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
+import { failingSuccessors } from '../../core/rescue/noted-pods.js'
 import { brokenNodes } from '../../core/safety/health.js'
 import { bounded } from '../../core/text/lists.js'
 import { isFirstInPlace } from '../../core/workloads/changed-nodes.js'
@@ -158,7 +159,7 @@ function provesWithoutDrain(
 ): boolean {
   if (occasion.kind === 'beforeNode') return isFirstInPlace(facts.changed, workloads, spec)
   const isProven = facts.changes.length > 0 && facts.changes.every(({ provenAt }) => provenAt !== null)
-  return occasion.kind === 'atEnd' && !isProven && pods.tallies().length > 0
+  return occasion.kind === 'atEnd' && !isProven && !occasion.isProven && pods.tallies().length > 0
 }
 
 async function failed(
@@ -170,7 +171,13 @@ async function failed(
 ): Promise<Recovery> {
   const unfit = await unfitNodes(harmed, changed, survey)
   const failing = all.filter(({ verdict }) => verdict === 'harmed' || verdict === 'recovering').map(({ id }) => id)
-  return { ...brokenWorkloads(harmed, survey.around.timeoutSeconds, occasion), unfit, failing: bounded(failing) }
+  const successors = failingSuccessors(all, survey.pods)
+  return {
+    ...brokenWorkloads(harmed, survey.around.timeoutSeconds, occasion),
+    unfit,
+    successors,
+    failing: bounded(failing),
+  }
 }
 
 /** Returns null if all nodes that the change has touched are healthy, and the cluster still has a worker node. */

@@ -122,8 +122,6 @@ export interface ChangeFailure {
   readonly workloads?: readonly string[] | undefined
   /** The pods that have failed on changed nodes. A retry must see their workloads run there. */
   readonly pods?: readonly NotedPod[] | undefined
-  /** The workloads whose new pods have failed there during a drain. Those pods may be gone. */
-  readonly blamed?: readonly string[] | undefined
   readonly gates: readonly Gate[]
 }
 

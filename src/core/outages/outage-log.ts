@@ -17,6 +17,8 @@ export interface DownSpan {
   readonly isOpen: boolean
   /** True if the watch has begun during it, so that the workload may never have run. */
   readonly wasFound: boolean
+  /** During this time, it looked like a scaling to 0. */
+  readonly doubted?: { readonly fromMs: number; readonly toMs: number }
 }
 
 export interface SeenOutages {
@@ -31,7 +33,7 @@ interface State {
   /** Its pods that are not ending. */
   wanted: number
   present: number
-  down?: Pick<DownSpan, 'fromMs' | 'wasFound'> | undefined
+  down?: Pick<DownSpan, 'fromMs' | 'wasFound' | 'doubted'> | undefined
   /** Since when its controller may want no pod, as after scaling to 0, and since when it has none. */
   unwantedAtMs?: number | undefined
   emptyAtMs?: number | undefined
@@ -70,7 +72,10 @@ export class OutageLog {
       if (wasScaledAway) this.#end(id, state, atMs)
       // An operator may not want its evicted pod again.
       const isOwed = !isOfOperator(id) && [before, after].some((pod) => pod?.isEvicted || pod?.stop)
-      state.unwantedAtMs = state.wanted > 0 || isOwed ? undefined : (state.unwantedAtMs ?? atMs)
+      const isWanted = state.wanted > 0 || isOwed
+      if (isWanted && state.down && state.unwantedAtMs !== undefined)
+        state.down = { ...state.down, doubted: { fromMs: state.unwantedAtMs, toMs: atMs } }
+      state.unwantedAtMs = isWanted ? undefined : (state.unwantedAtMs ?? atMs)
       state.emptyAtMs = state.present > 0 ? undefined : (state.emptyAtMs ?? atMs)
       if (state.serving > 0) this.#end(id, state, atMs)
       else if (before && isServing(before)) state.down ??= { fromMs: atMs, wasFound: false }

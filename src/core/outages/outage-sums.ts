@@ -42,8 +42,10 @@ export function newsAfter(watched: SeenOutages, cursor: OutageCursor, baseline: 
   const hasWorked = ({ id, wasFound }: DownSpan): boolean =>
     wasFound ? workingAtBaseline(id, baseline) > 0 : baseline?.broken[keyOf(id)]?.[0] !== 0
   const sums = new Map<WorkloadId, OutageNews['workloads'][number]>()
-  for (const { id, fromMs, toMs, isOpen } of spansAfter(watched, cursor).filter(hasWorked)) {
-    const seconds = (sums.get(id)?.seconds ?? 0) + Math.max(0, toMs - Math.max(fromMs, cursor.lastMs)) / 1000
+  for (const { id, fromMs, toMs, isOpen, doubted } of spansAfter(watched, cursor).filter(hasWorked)) {
+    const countedToMs =
+      doubted && cursor.lastMs < doubted.toMs ? Math.min(doubted.fromMs, cursor.lastMs) : cursor.lastMs
+    const seconds = (sums.get(id)?.seconds ?? 0) + Math.max(0, toMs - Math.max(fromMs, countedToMs)) / 1000
     sums.set(id, { workload: id, seconds, isStillDown: isOpen })
   }
   return {

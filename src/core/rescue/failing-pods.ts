@@ -17,11 +17,12 @@ import {
   isLooping,
   isServing,
   isStarting,
+  ROUNDING_SECONDS,
 } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { belongsToNode } from '../workloads/room.js'
 import { isOnChanged, isOnUnchanged, type Surroundings } from '../workloads/surroundings.js'
-import { byWorkload, isFinished } from '../workloads/workload.js'
+import { byWorkload, isFinished, isReplacedAtOnce, templateOf } from '../workloads/workload.js'
 
 /** A pod that has shown no fault counts only if its workload has stopped the rollout. It may just be slow. */
 export function failingOnChanged(judged: Judged, drain: DrainPolicy): PodRecord[] {
@@ -33,7 +34,7 @@ export function failingOnChanged(judged: Judged, drain: DrainPolicy): PodRecord[
     isLooping(pod, around) || (pod.hasFailed === true && hasLasted(pod, around))
   const isOverdue = (pod: PodRecord): boolean => !pod.ready && failingSeconds(pod) >= startSeconds
   return pods
-    .filter((pod) => isOnChanged(pod, around) && isAlive(pod))
+    .filter((pod) => isOnChanged(pod, around) && isAlive(pod) && !wouldAdvanceUpdate(pod, judged))
     .filter((pod) => (past.hasFailed ? showsFault(pod) || isOverdue(pod) : showsFault(pod) && blamed.includes(pod)))
 }
 
@@ -83,12 +84,20 @@ export function sharesVolumeWithStaying(pod: PodRecord, leaving: readonly PodRec
   return pods.on(pod.nodeName ?? '').some((other) => stays(other) && shares(other))
 }
 
-/** A move would only delete the logs of a version that runs nowhere, not even on unchanged nodes. */
+/** A move would only delete the logs of a version that runs nowhere, not even on unchanged nodes. One pod can be an accident. */
 function failsAnywhere(judged: Judged): boolean {
   const { pods, available, around } = judged
   const broken = failingOnUnchanged(judged).filter((pod) => !runsAmong(available, pod))
   const lacking = pods.filter((pod) => isOnChanged(pod, around) && isAlive(pod) && !available.includes(pod))
-  return lacking.every((pod) => runsAmong(broken, pod))
+  return broken.length > 1 && lacking.every((pod) => runsAmong(broken, pod))
+}
+
+/** The new pod of a bad deploy would be Ready for a moment. Its Deployment would then delete a pod that works. */
+function wouldAdvanceUpdate(pod: PodRecord, { id, pods, available }: Judged): boolean {
+  if (pod.crash === undefined || !isReplacedAtOnce(id) || runsAmong(available, pod)) return false
+  const wasReadyBeforeCrash = pod.ready || failingSeconds(pod) <= (pod.crash.beganSeconds ?? 0) + ROUNDING_SECONDS
+  const hasOtherVersion = pods.some((other) => isAlive(other) && !other.crash && templateOf(other) !== templateOf(pod))
+  return wasReadyBeforeCrash && hasOtherVersion
 }
 
 /** A sealed pod needs a person on any node. */

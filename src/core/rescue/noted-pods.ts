@@ -1,12 +1,17 @@
 // What the open change remembers of the pods that have failed on its nodes.
 
+import { isDetached } from '../drain/detached.js'
+import { servedWorkload } from '../drain/left-down.js'
 import type { NotedPod } from '../model/applications.js'
 import type { Change } from '../model/change.js'
 import { union } from '../model/change.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { bounded } from '../text/lists.js'
+import { gapsWith, type Judged } from '../workloads/judgement.js'
 import { failingSeconds } from '../workloads/pod-health.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
+import { isOnChanged } from '../workloads/surroundings.js'
 import { isDaemonSet, workloadOf } from '../workloads/workload.js'
 
 export function noteOf(pod: PodRecord, movedAfter?: string): NotedPod {
@@ -21,6 +26,14 @@ export function noteOf(pod: PodRecord, movedAfter?: string): NotedPod {
     movedAfter,
     ranSeconds: crash?.ranSeconds ?? (wasReady ? (ageSeconds ?? 0) - failingSeconds(pod) : 0),
   }
+}
+
+/** The return of a detached pod removes its failing successor, before the move could note it. */
+export function failingSuccessors(judged: readonly Judged[], pods: PodLookup): readonly NotedPod[] {
+  const detached = new Set(pods.where(isDetached).map(servedWorkload))
+  const notesOf = (one: Judged): NotedPod[] =>
+    gapsWith(one, 'blamed').flatMap(({ pod }) => (pod && isOnChanged(pod, one.around) ? noteOf(pod) : []))
+  return bounded(judged.filter(({ id }) => detached.has(id)).flatMap(notesOf))
 }
 
 /** The later note of a pod counts. A full list keeps one pod of as many workloads as it can. */
@@ -42,5 +55,5 @@ export function nodesOfFailedPods(changes: readonly Change[]): string[] {
 
 /** Returns the workloads that each further changed node would probably break. */
 export function brokenByChange({ failure }: Change): WorkloadId[] {
-  return union(failure?.pods?.map(({ workload }) => workload) ?? [], failure?.underPods ?? [], failure?.blamed ?? [])
+  return union(failure?.pods?.map(({ workload }) => workload) ?? [], failure?.underPods ?? [])
 }

@@ -91,8 +91,8 @@ export function sayTrialNodes({ nodes }: Pick<PodTrial, 'nodes'>): string {
 export function earlierFailuresInPlan(changes: readonly Change[]): Finding[] {
   const tried = changes.flatMap(triedWorkloads).map((id) => {
     const nodes = sayNames(union(notedIn(changes).flatMap(({ workload, node }) => (workload === id ? node : []))))
-    const reason = `${id} has failed on ${nodes}, so noderoll will try one of its pods there before any further machine. That pod is down while it moves; without a repair, it fails again`
-    const summary = 'tried first on the changed node where they have failed, with one pod down meanwhile'
+    const reason = `${id} has failed on ${nodes}, so noderoll will try one of its pods there before any further machine. That pod may be down while it moves; without a repair, it fails again`
+    const summary = 'tried first on the node where they have failed; without a repair, one pod fails again'
     return withSummary(impact('workloadTried', id, reason), summary, [`${withoutKind(id)} (${nodes})`])
   })
   const accepted = acceptedWorkloads(changes).map((id) => {

@@ -38,8 +38,8 @@ export type Occasion =
       /** Set for the last unchanged node of a pool, with any strategy. After its change, no pod can move back. */
       readonly isLast?: boolean
     }
-  /** Also checks the nodes of the open changes. */
-  | { readonly kind: 'atEnd' }
+  /** Also checks the nodes of the open changes. `isProven`: this check has just passed, and no node has begun since. */
+  | { readonly kind: 'atEnd'; readonly isProven?: boolean }
 
 /** What one look passes on to the next. The times count from the start of the wait. */
 export interface Wait {

@@ -125,7 +125,11 @@ export function missingPods({ ready, wanted }: Replicas): number {
 
 /** Example: `pod shop/web-1 on w-1 has not started (ContainerCreating)`. */
 export function sayUnready(pod: PodRecord): string {
-  const reason = pod.whyNotReady ?? pod.phase
+  // Between a crash and its back-off, Kubernetes says only that the container is not ready.
+  const hasJustEnded =
+    pod.hasFailed && pod.crash?.upSeconds === 0 && /^(ContainersNotReady|$)/.test(pod.whyNotReady ?? '')
+  const exitCode = hasJustEnded ? pod.crash?.exitCode : undefined
+  const reason = exitCode === undefined ? (pod.whyNotReady ?? pod.phase) : `exit code ${exitCode}`
   if (pod.nodeName === null) return `pod ${podName(pod)} has no node (${reason})`
   if (pod.terminating) return `pod ${podName(pod)} on ${pod.nodeName} is terminating`
   if (awaitsUnseal(pod)) return `pod ${podName(pod)} on ${pod.nodeName} is sealed`

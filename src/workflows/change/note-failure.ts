@@ -1,8 +1,7 @@
 import type { FailureType } from '../../api/failures.js'
-import { failureIdOf, union } from '../../core/model/change.js'
+import { failureIdOf } from '../../core/model/change.js'
 import { withNode } from '../../core/remedies/stop.js'
 import { currentStage } from '../../core/steering/stages.js'
-import { bounded } from '../../core/text/lists.js'
 import type { BatchFailure } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
 import { openGates } from '../steering/gates.js'
@@ -32,9 +31,8 @@ export function noteFailure(rollout: Rollout): void {
   const isOfGate = cause?.type === 'GateFailed'
   if (cause === undefined || (isOfGate && !hasChanged && soak === null && !change.isSettling)) return
   const workloads = [...rollout.workloads.failed, ...(soak?.harmed.map(({ id }) => id) ?? [])]
-  const blamed = bounded(union(failures.flatMap(({ failing = [] }) => failing)))
+
   const failure = {
-    ...(blamed.length > 0 && { blamed }),
     ...(workloads.length > 0 && { workloads }),
     id: failureIdOf(rollout.id),
     type: cause.type,

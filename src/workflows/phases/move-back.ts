@@ -1,6 +1,8 @@
 import { ActivityFailure } from '@temporalio/common'
 import { CancellationScope, condition, isCancellation, patched } from '@temporalio/workflow'
 import { type FailureType, failedOf } from '../../api/failures.js'
+import type { NotedPod } from '../../core/model/applications.js'
+import { bounded } from '../../core/text/lists.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
@@ -11,10 +13,13 @@ const OF_APPLICATIONS: readonly FailureType[] = ['WorkloadsUnhealthy', 'SoakFail
 /** Gives the pods that fail on changed nodes an unchanged one. It never fails. No node may be in progress. */
 export async function moveFailingPodsBack(rollout: Rollout): Promise<void> {
   const { ending, display } = rollout
-  const isDue = ending.kind === 'failed' && ending.failures.some(({ type }) => OF_APPLICATIONS.includes(type))
+  const failures = ending.kind === 'failed' ? ending.failures : []
+  const isDue = failures.some(({ type }) => OF_APPLICATIONS.includes(type))
   if (!isDue || rollout.isCancelledNow || !patched('moves-back')) return
   try {
-    await CancellationScope.nonCancellable(() => move(rollout))
+    await CancellationScope.nonCancellable(() =>
+      move(rollout, bounded(failures.flatMap((one) => one.successors ?? []))),
+    )
   } catch (error) {
     if (isCancellation(error)) return
     if (!(error instanceof ActivityFailure)) throw error
@@ -22,7 +27,7 @@ export async function moveFailingPodsBack(rollout: Rollout): Promise<void> {
   }
 }
 
-async function move(rollout: Rollout): Promise<void> {
+async function move(rollout: Rollout, successors: readonly NotedPod[]): Promise<void> {
   const { spec, id, cluster, change, display } = rollout
   const { open: workloads, changes } = change.known.ledger
   display.endHold()
@@ -31,6 +36,7 @@ async function move(rollout: Rollout): Promise<void> {
   const options = { summary: cluster, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
   const scope = new CancellationScope()
   void condition(() => rollout.isCancelledNow).then(() => scope.cancel())
-  const { warnings } = await scope.run(() => step('moveBack', options, { spec, rollout: id, workloads, changes }))
+  const input = { spec, rollout: id, workloads, changes, successors }
+  const { warnings } = await scope.run(() => step('moveBack', options, input))
   display.warn(warnings)
 }

@@ -87,7 +87,16 @@ export async function awaitRecovery(rollout: Rollout, ids: readonly WorkloadId[]
 
 /** Throws `StepFailed` if a node that the change has touched, or any workload, is worse than it may be. */
 export async function confirmWorkloads(rollout: Rollout): Promise<void> {
-  const answer = await waitFor(rollout, rollout.cluster, { kind: 'atEnd' }, rollout.change.known.ledger.open)
+  const { spec, cluster, change, fleet, workloads } = rollout
+  // An undo has usually finished all its machines before the check of the earlier attempts.
+  const isProven = Boolean(spec.job?.undo) && workloads.confirmedAtBatch === fleet.batchNumber
+  const answer = await waitFor(
+    rollout,
+    cluster,
+    { kind: 'atEnd', ...(isProven && { isProven }) },
+    change.known.ledger.open,
+  )
+  workloads.confirmed()
   rollout.workloads.sawNewPodsIn(answer.triedPools ?? [])
   rollout.display.lastCheckFound(answer.lostPods ?? [])
 }
@@ -120,10 +129,10 @@ export async function waitFor(
 }
 
 export function brokenStep(workloads: WorkloadTracker, node: string, broken: Broken): StepFailed {
-  const { type, why: message, remedies = [], unfit, failing = [] } = broken
+  const { type, why: message, remedies = [], unfit, failing = [], successors = [] } = broken
   workloads.foundUnfit(unfit)
   workloads.foundFailing(failing)
-  return new StepFailed({ node, step: 'recovery', type, message, remedies })
+  return new StepFailed({ node, step: 'recovery', type, message, remedies, successors })
 }
 
 async function failRolloutOnError(rollout: Rollout, steps: () => Promise<unknown>): Promise<void> {

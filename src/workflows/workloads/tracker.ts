@@ -25,6 +25,8 @@ export class WorkloadTracker {
   readonly triedPools = new Set<string>()
   /** The workloads that have stopped this rollout. */
   readonly failed = new Set<WorkloadId>()
+  /** The number of the last batch before the last check has passed. */
+  confirmedAtBatch: number | null = null
   private readonly spec: () => RolloutSpec
   private readonly state: RolloutState
   /** The workloads of the nodes that are in progress or in quarantine. */
@@ -46,6 +48,10 @@ export class WorkloadTracker {
       occupied: [...this.byNode.keys()].filter((name) => !this.emptied.has(name)),
       waitedSeconds: this.waitedSeconds,
     }
+  }
+
+  confirmed(): void {
+    this.confirmedAtBatch = this.state.fleet.batchNumber
   }
 
   sawNewPodsIn(pools: readonly string[]): void {

@@ -6,12 +6,14 @@ const app = { name: 'app', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteO
 const other = { name: 'other', on: ['w-1', 'w-2', 'w-3', 'w-3'] }
 const bad = { app: 'app', symptom: 'crash' } as const
 const CRASH = { apps: [app, other], bad }
+const STARTS_FIRST = { apps: [{ name: 'app', on: ['w-2'] }, other], spec: { drain: { startFirst: 'auto' } } }
 const FAULTS: [string, Partial<Story>][] = [
   ['a crash', {}],
   ['a pod that is never Ready', { bad: { ...bad, symptom: 'unready' } }],
   ['a late crash', { nodes: 9, bad: { ...bad, symptom: 120 } }],
   ['a crash of all apps', { bad: { symptom: 'crash' } }],
   ['a crash on one node', { apps: [{ ...app, on: ['w-3'], prefers: 'w-2' }, other], bad: { ...bad, on: 'w-2' } }],
+  ['a crash beside the old pod', STARTS_FIRST],
   ['a failed soak', { spec: { stages: [{ nodes: 1, soak: '5m' }] } }],
 ]
 
@@ -26,7 +28,7 @@ describe('a retry', () => {
     expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', stopped: [], ready: { app: 1, other: 4 } })
     expect(retry?.tainted).toEqual(stop?.tainted)
     expect(retry?.planBefore?.findings).toContainEqual(
-      expect.objectContaining({ code: 'workloadTried', subject: 'StatefulSet default/app' }),
+      expect.objectContaining({ code: 'workloadTried', subject: expect.stringContaining('default/app') }),
     )
     expect(repaired).toMatchObject({ type: 'done', tainted: [] })
   })
@@ -35,6 +37,12 @@ describe('a retry', () => {
     const [, retry] = await play({ ...CRASH, bad: { symptom: 'crash' }, runs: [{}, {}] })
 
     expect(retry?.fewest).toEqual({ app: 1, other: 3 })
+  })
+
+  it('keeps the old pod of a single replica running, with drain.startFirst', async () => {
+    const ends = await play({ bad, ...STARTS_FIRST, runs: [{}, {}, { first: 'repair' }] })
+
+    expect(ends.map(({ fewest }) => fewest.app)).toEqual([1, 1, 1])
   })
 
   it('waits for its maintenance window before it moves a pod', async () => {
@@ -69,6 +77,12 @@ it('removes the taint in an undo, which owes no trial', async () => {
   const [, undo] = await play({ ...CRASH, runs: [{}, { spec: { undo: true } }] })
 
   expect(undo).toMatchObject({ type: 'done', tainted: [], fewest: { app: 1 } })
+})
+
+it('proves an undo once', async () => {
+  const [, undo] = await play({ ...CRASH, apps: [app], runs: [{}, { spec: { undo: true } }] })
+
+  expect(undo?.seconds).toBeLessThan(110)
 })
 
 describe('after accept', () => {

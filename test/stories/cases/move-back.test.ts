@@ -65,6 +65,18 @@ describe('a pod that fails on a changed node', () => {
     expect(end?.said).toContain('Still down: default/app')
   })
 
+  it('stays if its new version is Ready for a moment, because that would cost the old version its pods', async () => {
+    const life = [{ what: 'deploy', symptom: 'crash', at: -1_500 }] as const
+    const apps = [
+      { name: 'app', replicas: 6, start: 0, stop: 5 },
+      { name: 'other', replicas: 2 },
+    ]
+    const spec = { drain: { startFirst: 'auto' } }
+    const [end] = await play({ apps, bad: { ...bad, symptom: 'unready' }, life, spec })
+
+    expect(end?.ready.app).toBeGreaterThan(0)
+  })
+
   it('is evicted only once if it returns to that node', async () => {
     const [end] = await play({ ...CRASH, apps: [{ ...app, prefers: 'w-1', ignoresTaints: true }, other] })
 

@@ -10,8 +10,9 @@ const SLACK = 0.05
 export function misreportedOutages(result: End['result'], witness: Witness, world: World): Wrong[] {
   const outages = result?.applications?.outages
   if (outages === undefined) return []
+  // Without any pod, nothing shows whether an app is deleted, or only between two versions.
   return witness.workingAtStart
-    .filter(({ replicas }) => replicas > 0)
+    .filter(({ pods, pending }) => pods.length + pending.length > 0)
     .flatMap(({ name, hasShownOwnFault }) => {
       const real = witness.downSeconds[name] ?? 0
       const told = outages.workloads.find(({ workload }) => workload.endsWith(`/${name}`))?.seconds ?? 0

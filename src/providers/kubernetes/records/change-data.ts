@@ -117,7 +117,6 @@ const FAILURE = z.object({
   underPods: TEXTS.optional(),
   workloads: TEXTS.optional(),
   pods: z.array(NOTED_POD).optional(),
-  blamed: TEXTS.optional(),
   gates: z.array(GATE),
 })
 const ACCEPTANCE = z.object({ id: z.string(), failure: z.string(), by: z.string(), reason: z.string(), at: z.string() })
