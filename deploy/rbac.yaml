@@ -156,8 +156,8 @@ subjects:
     name: noderoll
     namespace: noderoll
 ---
-# Needed only for `drain.onBlocked: force`, which deletes pods despite their PodDisruptionBudget. To grant it, create a
-# ClusterRoleBinding.
+# Needed for `drain.onBlocked: force`, which deletes pods despite their PodDisruptionBudget. After a failure, it also
+# frees a broken pod from a budget that needs no pod. To grant it, create a ClusterRoleBinding.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

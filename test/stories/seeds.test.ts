@@ -45,7 +45,7 @@ it('repeats each story exactly, whatever its thread has played before', async ()
 })
 
 it.each(Object.entries(STATED_LIMITS))('finds the cause "%s" in the manual', (_, words) => {
-  expect(read('../../docs/drain.md') + read('../../docs/steering.md')).toContain(words)
+  expect(['drain', 'steering', 'failures'].map((page) => read(`../../docs/${page}.md`)).join()).toContain(words)
 })
 
 it.each(['judge', 'world'])('keeps the rules of the product out of the %s', (folder) => {

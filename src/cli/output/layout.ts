@@ -73,11 +73,14 @@ function draw(rows: readonly (readonly string[])[]): string[] {
     chars: { ...NO_BORDERS, middle: ' '.repeat(GAP) },
     style: { 'padding-left': 0, 'padding-right': 0, head: [], border: [] },
   })
-  drawn.push(...rows.map((row) => [...row]))
-  return drawn
-    .toString()
-    .split('\n')
-    .map((line) => line.trimEnd())
+  // The library needs seconds to measure a long text. The last column needs no padding, so it gets only a placeholder.
+  drawn.push(...rows.map((row) => [...row.slice(0, -1).map((cell) => cell.replaceAll('\n', ' ')), '|']))
+  const starts = drawn.toString().split('\n')
+  return rows.flatMap((row, index) => {
+    const start = starts[index]?.trimEnd().slice(0, -1) ?? ''
+    const indent = ' '.repeat(longest([start]))
+    return (row.at(-1) ?? '').split('\n').map((line, at) => `${at === 0 ? start : indent}${line}`.trimEnd())
+  })
 }
 
 const NO_BORDERS = Object.fromEntries(
