@@ -70,6 +70,7 @@ export const ON_BOTH = [
   'test/activities/eviction-api.test.ts',
   'test/providers/kubernetes/',
   'test/rollout/drain/start-first.test.ts',
+  'test/rollout/workloads/soft-taint.test.ts',
   'test/simulation/kubelets.test.ts',
   'test/simulation/kubernetes/',
   'test/simulation/pods.test.ts',

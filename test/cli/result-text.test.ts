@@ -26,10 +26,11 @@ describe('the printed result of a rollout', () => {
   const failed = [{ node: 'w-2', step: 'start', type: 'MachineFailed', reason, outcome: 'it stays cordoned' }]
   const pools = [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 1, settings: null }] as const
 
-  it.each([true, false])('repeats no warning of the plan (terminal: %s)', async (live) => {
+  it.each([true, false])('repeats only the warning of the plan that asks for an edit (terminal: %s)', async (live) => {
     const output = { ...createOutput('text'), live }
-    output.hasShownPlan({ warnings: ['planned'] })
-    const ended = result({ outcome: 'done', warnings: ['planned', 'unforeseen'] })
+    const edit = 'the spec still holds the undone change of pool worker'
+    output.hasShownPlan({ warnings: ['planned', edit] })
+    const ended = result({ outcome: 'done', warnings: ['planned', 'unforeseen', edit] })
     const rollout = { result: async () => ended, progress: () => Promise.reject(new Error('ended')) }
     const view = { request: () => ({}), show: vi.fn(), note: vi.fn(), close: vi.fn() }
     const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
@@ -38,7 +39,7 @@ describe('the printed result of a rollout', () => {
     const printed = write.mock.calls.join('')
     write.mockRestore()
 
-    expect(printed.match(/planned|unforeseen|still apply/g)).toEqual(['unforeseen', 'still apply'])
+    expect(printed.match(/planned|unforeseen|undone|still apply/g)).toEqual(['unforeseen', 'undone', 'still apply'])
   })
 
   it('names lost pods in its first line, instead of a healthy cluster', () => {

@@ -4,7 +4,7 @@ import { leftOpenBy } from '../../support/open-change/ends.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { beforeNth, serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { OwnTask } from '../../support/ssh/own-task.js'
 import { waitUntil } from '../../support/wait.js'
@@ -179,16 +179,16 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     expect(await cordoned()).toEqual(['w-2'])
   })
 
-  it('stays on the first host while its workloads are broken, also after an edit', async () => {
+  it('moves a broken pod back, and stays on the first host, also after an edit', async () => {
     const task = await start()
     const { api } = bed.kube
     await runWorkload(api, 'Deployment', 'web', { on: {}, preferred: 'w-2' })
     await untilReadyReplicas(api, 'web', 1)
     bed.cluster.kubelets.script('w-1', { failingApps: ['web'] })
-    bed.expiresAt = /^awaitWorkloads.*web.*w-1/
     const quick = { workloads: { timeout: '30s' } }
 
     expect(await task.roll(quick)).toMatchObject({ type: 'WorkloadsUnhealthy' })
+    expect(await serving(api, 'web')).toMatchObject([{ spec: { nodeName: 'w-2' } }])
     expect(await task.roll(quick)).toMatchObject({ kind: 'failed' })
     await task.write({ apply: 'touch /etc/wanted /etc/other' })
     expect(await task.roll(quick)).toMatchObject({ kind: 'failed' })
