@@ -114,6 +114,7 @@ export const DEMOS = [
   '--fail start',
   '--fail capacity',
   '--fail canary',
+  '--fail app',
   '--cluster home',
 ]
 

@@ -9,7 +9,7 @@ import { skippedIn } from '../core/model/progress.js'
 import { isRolled, type RolloutSpec } from '../core/model/spec.js'
 import { nextSteps } from '../core/remedies/again.js'
 import { UNDO } from '../core/remedies/for-changes.js'
-import { causesOf, sayCause, stopOf } from '../core/remedies/stop.js'
+import { causesOf, PODS_STAY, sayCause, stopOf } from '../core/remedies/stop.js'
 import { rescueFirst, waysOut } from '../core/remedies/ways-out.js'
 import { bounded, counted, sayNames } from '../core/text/lists.js'
 import { startingCommand } from './starter.js'
@@ -22,7 +22,7 @@ const OUTCOMES = {
   stopped: 'noderoll changed no more nodes',
   undone: 'noderoll restored the old settings, and the changed nodes run with them again',
   notUndone: 'the undo is not complete',
-  putBack: 'evicted pods stay on their new nodes',
+  putBack: PODS_STAY,
   left: 'noderoll could not restore every node. Check the nodes that are still cordoned',
   asBefore: 'noderoll restored the old settings, and the node is back in service',
   healthy: 'the node has passed its checks, and is back in service',

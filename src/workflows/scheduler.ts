@@ -20,6 +20,7 @@ import { waitOnHold } from './steering/hold.js'
 import { SLACK_SECONDS, step } from './steps.js'
 import { activityFor } from './task-steps.js'
 import { awaitRecovery } from './workloads/recovery.js'
+import { owesTrials } from './workloads/trials.js'
 
 /** The choice that has found no further node. */
 export type NoneLeft = Extract<Choice, { readonly kind: 'done' }>
@@ -142,7 +143,8 @@ export class Scheduler {
         const position = { ...fleet.position, ...(spec.slowStart && { slowStarts: fleet.slowStarts }) }
         const input = { ...rollout.inFleet, position, rollout: rollout.id, disturbance: rollout.workloads.disturbance }
         const activity = activityFor(spec, 'chooseNodes')
-        const outages = rollout.workloads.isOn ? { cursor: display.outages?.cursor } : undefined
+        // The workloads of an earlier failure count, whatever this spec says.
+        const outages = rollout.workloads.isOn || owesTrials(rollout) ? { cursor: display.outages?.cursor } : undefined
         const next = await step(
           activity,
           { summary, budgetSeconds },

@@ -53,6 +53,8 @@ export interface App {
   readonly volume?: 'ReadWriteOnce' | 'ReadWriteMany' | undefined
   /** From the start of its container until it is Ready. Default: 5. */
   readonly start?: number
+  /** Its startup probe covers that time. */
+  readonly hasStartupProbe?: true
   /** Default: 1. */
   readonly stop?: number
   /** A PDB with `maxUnavailable: 1`. */

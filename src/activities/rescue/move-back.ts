@@ -1,27 +1,24 @@
 import type { RescueJob } from '../../api/workloads.js'
-import { isOwn } from '../../core/change/events.js'
 import type { NotedPod } from '../../core/model/applications.js'
-import { type Change, type ChangeFailure, failureIdOf, union } from '../../core/model/change.js'
-import { nameOf } from '../../core/model/member.js'
+import { type ChangeFailure, failureIdOf, union } from '../../core/model/change.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
-import { failingOnChanged, isUndecided, mayEvict } from '../../core/rescue/failing-pods.js'
-import { notedIn, noteOf, withNotes } from '../../core/rescue/noted-pods.js'
+import { failingOnChanged, failingOnUnchanged, isUndecided, mayEvict } from '../../core/rescue/failing-pods.js'
+import { notedIn, noteOf } from '../../core/rescue/noted-pods.js'
 import { bounded, sayNames } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
-import { isCreatedSince, isLooping, isServing } from '../../core/workloads/pod-health.js'
+import { isCreatedSince, isServing } from '../../core/workloads/pod-health.js'
 import { isOnChanged, type Surroundings } from '../../core/workloads/surroundings.js'
 import { byWorkload, isFinished, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
-import { updateRecord } from '../run/update-record.js'
 import type { Seen } from '../run/wait.js'
 import { type ChangedFacts, readChanged, surveyChange } from '../workloads/changed-facts.js'
 import { readMovable } from '../workloads/read-movable.js'
-import type { Survey } from '../workloads/survey.js'
 import { waitForPods } from '../workloads/wait-for-pods.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import { PodMover } from './pod-mover.js'
+import { storeNotes } from './store-notes.js'
 
 /** Evicts each pod that fails on a changed node once, and waits until its successor runs (docs/adr/0051). */
 export const moveBack = defineStep<'moveBack', 'needsLease'>(
@@ -46,8 +43,10 @@ class Move {
   /** By UID. A new attempt begins with what the last one has stored. */
   readonly #noted: Map<string, NotedPod>
   readonly #evicted = new Set<string>()
-  /** Until then, the step waits for a pod that is refused, or that its controller has not created yet. */
-  #patientUntilMs = 0
+  /** The workloads that failed on unchanged nodes when a pod moved. They may be its clients. */
+  readonly #alongside = new Set<WorkloadId>()
+  /** When a pod was last on its way. */
+  #movedAtMs = Date.now()
 
   constructor(job: RescueJob, step: LeaseStep, facts: ChangedFacts, failure: ChangeFailure) {
     this.mover = new PodMover(step, job.spec.drain)
@@ -74,69 +73,69 @@ class Move {
     // A pod that is Ready between its crashes goes at the next one, so that no working pod is lost.
     const due = movable.filter((pod) => !isServing(pod))
 
-    const hasNews = await this.#note(failing, due)
+    const hasNews = await this.#note(judged, failing, due)
     if (due.length > 0) await this.mover.avoid([...around.changed.keys()])
     await inParallel(due, READS_AT_ONCE, async (pod) => (await this.mover.evict(pod)) && this.#evicted.add(pod.uid))
     await this.mover.removeStopped(judged)
-    if (hasNews || this.#patientUntilMs === 0) this.#patientUntilMs = Date.now() + around.proofSeconds * 1000
+    const moving = judged.filter((one) => this.#isMoving(one))
+    if (hasNews || moving.length > 0) this.#movedAtMs = Date.now()
 
     const hasTime = step.attempt.sinceScheduledMs() < around.timeoutSeconds * 1000
-    const awaited = isOn && hasTime ? await this.#awaited(judged, survey) : []
+    if (!isOn || !hasTime) return { done: null }
+    const following = [...movable.filter(isServing), ...(await readMovable(this.#mayStillFail(judged), survey))]
+    const recovering = [...moving, ...judged.filter((one) => this.#mayRecover(one))].map(({ id }) => id)
+    const awaited = union(recovering, [...byWorkload(following).keys()])
     if (awaited.length === 0) return { done: null }
     return { why: [`the rollout has failed, and ${sayNames(awaited)} must run on unchanged nodes again`] }
   }
 
-  /** A successor that has returned to a changed node stays there. */
+  /** A successor that has returned to a changed node stays there. So does a pod whose owner expects a long start. */
   #mayMove(pod: PodRecord, around: Surroundings): boolean {
     const isSuccessor = isCreatedSince(pod, Date.parse(this.#failure.at), around.nowMs)
-    return !isSuccessor && !this.#evicted.has(pod.uid) && mayEvict(pod, this.#job.spec.drain)
+    return !isSuccessor && !pod.isInStartup && !this.#evicted.has(pod.uid) && mayEvict(pod, this.#job.spec.drain)
   }
 
   #movedWorkloads(): WorkloadId[] {
     return union([...this.#noted.values()].flatMap((one) => (one.movedAfter === this.#failure.id ? one.workload : [])))
   }
 
-  async #awaited(judged: readonly Judged[], survey: Survey): Promise<WorkloadId[]> {
-    const [{ around }, moved] = [survey, this.#movedWorkloads()]
-    const mayStillFail = (pod: PodRecord): boolean =>
-      isOnChanged(pod, around) && this.#mayMove(pod, around) && isUndecided(pod, around)
-    const mayFollow = judged.flatMap(({ id, past, pods }) =>
-      past.hasFailed || moved.includes(id) ? pods.filter(mayStillFail) : [],
-    )
-    const isArriving = (pod: PodRecord): boolean =>
-      !(isOnChanged(pod, around) && isLooping(pod, around)) && isUndecided(pod, around)
+  #isMoving({ id, pods, around }: Judged): boolean {
+    const isArriving = (pod: PodRecord): boolean => isUndecided(pod, around)
+    // The watch may not show the eviction yet.
     const isLeaving = (pod: PodRecord): boolean => this.#evicted.has(pod.uid) && !pod.terminating && !isFinished(pod)
-    const moving = judged.filter(
-      ({ id, pods }) => moved.includes(id) && pods.some((pod) => isArriving(pod) || isLeaving(pod)),
+    return this.#movedWorkloads().includes(id) && pods.some((pod) => isArriving(pod) || isLeaving(pod))
+  }
+
+  #mayStillFail(judged: readonly Judged[]): PodRecord[] {
+    return judged.flatMap(({ past, pods, around }) =>
+      pods.filter(
+        (pod) => past.hasFailed && isOnChanged(pod, around) && this.#mayMove(pod, around) && isUndecided(pod, around),
+      ),
     )
-    if (moving.length > 0) this.#patientUntilMs = Date.now() + around.proofSeconds * 1000
-    // The clients of a moved server need a moment, too.
-    const isPatient = moved.length > 0 && Date.now() < this.#patientUntilMs
-    const lacking = judged.filter(
-      ({ id, verdict }) => verdict === 'harmed' || (moved.includes(id) && verdict !== 'whole'),
-    )
-    const ids = [...moving, ...(isPatient ? lacking : [])].map(({ id }) => id)
-    return union(ids, [...byWorkload(await readMovable(mayFollow, survey)).keys()])
+  }
+
+  /** A controller, a budget and the clients of a moved server need a moment. A crashed client needs its next restart. */
+  #mayRecover(judged: Judged): boolean {
+    const [{ id, verdict, around }, moved] = [judged, this.#movedWorkloads()]
+    const isLacking = verdict === 'harmed' || (moved.includes(id) && verdict !== 'whole')
+    const restSeconds = (Date.now() - this.#movedAtMs) / 1000
+    const awaitsRestart = (pod: PodRecord): boolean => !isServing(pod) && (pod.crash?.beganSeconds ?? 0) > restSeconds
+    const isCrashedClient = this.#alongside.has(id) && judged.pods.some(awaitsRestart)
+    return moved.length > 0 && (isCrashedClient || (isLacking && restSeconds < around.proofSeconds))
   }
 
   /** Stores the evidence before an eviction removes it. Returns true if there was any new. */
-  async #note(failing: readonly PodRecord[], due: readonly PodRecord[]): Promise<boolean> {
+  async #note(judged: readonly Judged[], failing: readonly PodRecord[], due: readonly PodRecord[]): Promise<boolean> {
     const { id } = this.#failure
     const notes = failing.flatMap((pod) => {
       const [known, isDue] = [this.#noted.get(pod.uid), due.some(({ uid }) => uid === pod.uid)]
       return known === undefined || (isDue && known.movedAfter !== id) ? noteOf(pod, isDue ? id : undefined) : []
     })
     notes.push(...this.#job.successors.filter(({ uid }) => !this.#noted.has(uid)))
-    if (notes.length === 0) return false
-    const pools = new Map(this.#facts.changed.map(({ member }) => [nameOf(member), member.pool]))
-    const withOwnNotes = (change: Change): Change => {
-      const own = notes.filter(({ node }) => pools.get(node) === change.pool)
-      if (own.length === 0 || !isOwn(change, this.#step.holder)) return change
-      const failure = { ...(change.failure ?? this.#failure), pods: withNotes(change.failure?.pods, own) }
-      return { ...change, failure }
-    }
-    await updateRecord(this.#step, (record) => ({ ...record, changes: (record.changes ?? []).map(withOwnNotes) }))
+    for (const one of due.length > 0 && notes.length > 0 ? judged : [])
+      if (one.verdict === 'harmed' && failingOnUnchanged(one).length > 0) this.#alongside.add(one.id)
+    await storeNotes(this.#step, this.#facts, notes, [...this.#alongside])
     for (const one of notes) this.#noted.set(one.uid, one)
-    return true
+    return notes.length > 0
   }
 }

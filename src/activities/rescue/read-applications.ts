@@ -16,13 +16,14 @@ import type { Step } from '../run/define-step.js'
 import { changedFactsOf, surveyChange } from '../workloads/changed-facts.js'
 import { readMovable } from '../workloads/read-movable.js'
 import { readOutages } from '../workloads/read-outages.js'
+import { storeNotes } from './store-notes.js'
 
 const LONGEST_SECONDS = 60
 const MOST_NODES = 10
 
 type Found = Pick<Concluded, 'outages' | 'aftermath'>
 
-/** The part of the final cleanup that looks at the applications. It only informs, so it never fails the cleanup. */
+/** The part of the final cleanup that looks at the applications. It never fails that cleanup. */
 export async function readApplications(step: Step, input: ReleaseInput, facts: ClusterFacts): Promise<Found> {
   const { applications, rollout, outcome } = input
   if (applications === undefined) return {}
@@ -56,6 +57,13 @@ async function readAftermath(
   const survey = await surveyChange(step, facts, { spec: { workloads }, open: [], inProgress: [], isEnd: true })
   const judged = await survey.withTroubled(moved.map(({ workload }) => workload))
   const failing = judged.flatMap((one) => failingOnChanged(one, drain))
+  // A person who follows the advice removes this evidence, too.
+  const unnoted = failing.filter((pod) => !notedIn(changes).some(({ uid }) => uid === pod.uid))
+  await storeNotes(
+    step,
+    facts,
+    unnoted.map((pod) => noteOf(pod)),
+  )
   const failedAtMs = Date.parse(changes.find(({ failure }) => failure?.id === failureId)?.failure?.at ?? '')
 
   const failedPods = bounded([
@@ -67,6 +75,7 @@ async function readAftermath(
     failing,
     movable: await readMovable(failing, survey),
     judged,
+    moved: moved.map(({ workload }) => workload),
     around: survey.around,
     open: changed.flatMap(({ member: { node } }) => (node && !node.unschedulable ? node.name : [])),
     canUndo: changes.some((change) => hasWayBack(change) && !change.isUndone),

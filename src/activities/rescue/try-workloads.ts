@@ -7,11 +7,13 @@ import { sharesVolumeWithStaying } from '../../core/rescue/failing-pods.js'
 import {
   hasPassedTrial,
   isTrialOwed,
+  makeRoomForTrial,
   owedTrials,
   type PodTrial,
   podsOnTrial,
   podsToTry,
   sayTrialNodes,
+  startLimitSeconds,
   startThereByHand,
   trialSeconds,
 } from '../../core/rescue/trials.js'
@@ -65,7 +67,8 @@ class Round {
   readonly #mover: PodMover
   readonly #volumes: VolumeReader
   /** The workloads as they were before their eviction, and the evicted pod of each. */
-  readonly #evicted = new Map<WorkloadId, Disturbed & { readonly uid: string }>()
+  readonly #evicted = new Map<WorkloadId, Disturbed & { readonly uid: string; readonly limitSeconds: number }>()
+  readonly #withoutRoom = new Set<WorkloadId>()
   #trials: readonly PodTrial[]
   #isChosen = false
 
@@ -132,9 +135,10 @@ class Round {
   #isOverdue({ trial, judged }: OpenTrial): boolean {
     const { around } = judged
     const isProving = podsOnTrial(trial, judged).some(isServing)
-    const evictedAtMs = this.#evicted.get(trial.id)?.atMs
-    const waitedMs = evictedAtMs === undefined ? this.#step.attempt.sinceScheduledMs() : around.nowMs - evictedAtMs
-    return waitedMs / 1000 >= around.timeoutSeconds + (isProving ? trialSeconds(trial, around) : 0)
+    const { atMs, limitSeconds = around.timeoutSeconds } = this.#evicted.get(trial.id) ?? {}
+    const waitedMs = atMs === undefined ? this.#step.attempt.sinceScheduledMs() : around.nowMs - atMs
+    if (this.#withoutRoom.has(trial.id)) return waitedMs / 1000 >= around.proofSeconds
+    return waitedMs / 1000 >= limitSeconds + (isProving ? trialSeconds(trial, around) : 0)
   }
 
   #hasLandedElsewhere({ trial, judged }: OpenTrial): boolean {
@@ -144,28 +148,33 @@ class Round {
   }
 
   async #send({ trial, judged }: OpenTrial, { pods }: Survey): Promise<void> {
+    this.#withoutRoom.delete(trial.id)
     if (this.#evicted.has(trial.id) || podsOnTrial(trial, judged).length > 0) return
     const nodes = await this.#step.connections.cluster.recentNodes(this.#step.attempt.signal)
     const isTarget = ({ name }: NodeRecord): boolean => trial.nodes.some((node) => node.name === name)
     const rooms = nodes.filter(isTarget).map((node) => roomNow(node, pods))
-    const pod = (await this.#volumes.addTo(podsToTry(judged, this.#job.spec.drain))).find(
-      (one) => rooms.some((room) => mayFit(one, room)) && !sharesVolumeWithStaying(one, [one], pods),
-    )
+    const candidates = await this.#volumes.addTo(podsToTry(judged, this.#job.spec.drain))
+    const fitting = candidates.filter((one) => rooms.some((room) => mayFit(one, room)))
+    if (candidates.length > 0 && fitting.length === 0) this.#withoutRoom.add(trial.id)
+    const pod = fitting.find((one) => !sharesVolumeWithStaying(one, [one], pods))
     if (pod === undefined) return
     const rivals = nodes.filter((node) => !isTarget(node) && mayFit(pod, roomOn(node, [])))
     await this.#mover.avoid(rivals.map(({ name }) => name))
     const hasBegun = (await startBeside(this.#step, pod, this.#job.spec.drain)) || (await this.#mover.evict(pod))
-    if (hasBegun) this.#evicted.set(trial.id, { ...beforeEviction(judged), uid: pod.uid })
+    const limitSeconds = startLimitSeconds(pod, judged.around)
+    if (hasBegun) this.#evicted.set(trial.id, { ...beforeEviction(judged), uid: pod.uid, limitSeconds })
   }
 
   #untried({ trial, judged }: OpenTrial): Tried {
+    const lacksRoom = this.#withoutRoom.has(trial.id)
     const causes = [
+      ...(lacksRoom ? ['none of its pods fits there'] : []),
       ...podsOnTrial(trial, judged).map(sayUnready),
       ...this.#mover.refusals.values(),
-      this.#evicted.has(trial.id) ? 'the scheduler has chosen another node' : 'no pod that may move fits there',
+      this.#evicted.has(trial.id) ? 'the scheduler has chosen another node' : 'noderoll may move none of its pods',
     ]
     const why = `nothing shows a repair, because ${trial.id} has not run on ${sayTrialNodes(trial)} since its failure: ${causes[0]}`
-    const remedies = [startThereByHand(trial), ...skipRemedies([judged])]
+    const remedies = [lacksRoom ? makeRoomForTrial(trial) : startThereByHand(trial), ...skipRemedies([judged])]
     return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], failing: [trial.id] }
   }
 }

@@ -9,8 +9,6 @@ import type { Judged } from '../../core/workloads/judgement.js'
 import { lacksRoom } from '../../core/workloads/new-pods.js'
 import { skipRemedies } from '../../core/workloads/skip-remedies.js'
 
-const FIND_CAUSE: Remedy = { kind: 'repair', text: 'find the cause with kubectl describe pod, and fix it' }
-
 export function stillFailed(nodes: readonly NodeRecord[]): Recovery {
   const why = `workloads have failed with this change, and nothing shows a repair, because its nodes are cordoned: ${sayNames(nodes.map(({ name }) => name))}`
   const remedies = uncordon(nodes).map((one) => ({ ...one, text: `fix the cause, and ${one.text}` }))
@@ -44,7 +42,7 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
   const remedies: Remedy[] = [
     ...(sealed.length > 0 ? [unseal(sealed)] : []),
     ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),
-    FIND_CAUSE,
+    { kind: 'repair', text: 'find the cause with kubectl describe pod or kubectl get events, and fix it' },
     ...(mayBeSlow ? [{ kind: 'wait' as const, text, spec: { workloads: { timeout } } }] : []),
     ...skipRemedies(harmed),
   ]

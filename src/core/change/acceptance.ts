@@ -60,6 +60,7 @@ export function withAcceptance(
   return {
     ...change,
     failure: null,
+    failedPods: undefined,
     hooks: change.hooks.filter(({ data }) => data.result === undefined),
     workloads: change.workloads.filter(({ id }) => !harmed.includes(id)),
     // A machine that has failed before its soak is no canary.

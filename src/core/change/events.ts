@@ -5,7 +5,6 @@ import type { VerifiedOffer } from '../model/offer.js'
 import type { Approval, PoolPosition } from '../model/steering-state.js'
 import type { Disturbed, WorkloadId, WorkloadState } from '../model/workload-state.js'
 import { withOffer, withoutMachine } from '../offer/verified-offers.js'
-import { withNotes } from '../rescue/noted-pods.js'
 import { bounded, MOST_NAMES } from '../text/lists.js'
 import { withEvictions, withExcuses } from '../workloads/evictions.js'
 
@@ -105,7 +104,7 @@ function withEvent(change: Change, event: ChangeEvent): Change {
         provenAt: null,
       }
     case 'settled':
-      return { ...change, failure: null }
+      return { ...change, failure: null, failedPods: undefined }
   }
 }
 
@@ -138,7 +137,7 @@ export function withEarlierDemands(failure: ChangeFailure, earlier: ChangeFailur
     nodes: bounded(union(failure.nodes, earlier?.nodes ?? [])),
     soakSeconds: failure.soakSeconds ?? earlier?.soakSeconds ?? null,
     ...(earlier?.underPods && { underPods: bounded(union(earlier.underPods, failure.underPods ?? [])) }),
-    ...(earlier?.pods && { pods: withNotes(earlier.pods, failure.pods) }),
+    ...(earlier?.alongside && { alongside: earlier.alongside }),
     gates: [...others, ...failure.gates],
   }
 }

@@ -1,6 +1,7 @@
 import { type Accepted, type Change, type ChangeFailure, FIRST_STAGE, union } from '../model/change.js'
 import type { MachineKey } from '../model/machine-key.js'
 import type { SharedOffer } from '../model/offer.js'
+import { withNotes } from '../rescue/noted-pods.js'
 import { withEvictions } from '../workloads/evictions.js'
 import { withEarlierDemands } from './events.js'
 import { lastWorkOf, withProgressAt } from './progress-age.js'
@@ -103,6 +104,10 @@ const LIFECYCLE: { readonly [Field in keyof Required<Change>]: Rules<Change[Fiel
     ...joined((own, other) => (other.failure ? withEarlierDemands(other.failure, own.failure) : own.failure)),
     newAim: failureUnderNewAim,
   },
+  failedPods: {
+    ...joined((own, other) => (other.failedPods ? withNotes(other.failedPods, own.failedPods) : own.failedPods)),
+    newAim: ({ isUndone, failedPods }) => (isUndone ? undefined : failedPods),
+  },
   accepted: {
     ...joined(acceptedByBoth),
     newAim: ({ accepted }) => ({ ...accepted, machines: [], gates: [], workloads: undefined }),
@@ -164,7 +169,7 @@ function withoutMachines(offers: readonly SharedOffer[], keys: ReadonlySet<Machi
 
 function failureUnderNewAim({ failure, isUndone }: Change, { isRedone }: NewAim): ChangeFailure | null {
   if (failure === null) return null
-  const waived = isUndone && { gates: [], pods: undefined }
+  const waived = isUndone && { gates: [], alongside: undefined }
   return { ...failure, soakSeconds: isRedone ? null : failure.soakSeconds, ...waived }
 }
 

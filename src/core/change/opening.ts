@@ -238,7 +238,7 @@ function takenOver(own: Change, changes: readonly Change[], members: readonly Me
     if (other.pool !== own.pool) return [other]
     if (other.provenAt === null) taker = changeAfter('takeover', taker, other)
     if (endsOthers) return []
-    return [{ ...other, hooks: [], failure: null }]
+    return [{ ...other, hooks: [], failure: null, failedPods: undefined }]
   })
   return [...kept, taker]
 }

@@ -80,6 +80,8 @@ export interface Change {
   /** Only version 0.4.0 sets it, and its workers need the field. `closed.ts` closes such a change. */
   readonly lacksOnlySkipped: boolean
   readonly failure: ChangeFailure | null
+  /** The pods that have failed on its nodes, also before a cancel. A retry must see their workloads run there. */
+  readonly failedPods?: readonly NotedPod[] | undefined
   readonly accepted: Accepted
 }
 
@@ -120,8 +122,8 @@ export interface ChangeFailure {
   readonly underPods?: readonly string[] | undefined
   /** The workloads that have failed. Missing if it may be any, as in the failures of older versions. */
   readonly workloads?: readonly string[] | undefined
-  /** The pods that have failed on changed nodes. A retry must see their workloads run there. */
-  readonly pods?: readonly NotedPod[] | undefined
+  /** The workloads that failed together with the pods which then moved back, such as their clients. */
+  readonly alongside?: readonly string[] | undefined
   readonly gates: readonly Gate[]
 }
 

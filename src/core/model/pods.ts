@@ -60,6 +60,8 @@ export interface PodRecord {
   readonly hasFailed?: true
   /** Set if its running containers were Ready, and no longer are. */
   readonly wasReady?: true
+  /** Set while a container that has never crashed runs within its startup probe. */
+  readonly isInStartup?: true
   /** Set while the scheduler preempts other pods for this one. */
   readonly isNominated?: true
   /** Set if the pod has a claim, and is Ready as soon as its containers run. */

@@ -5,6 +5,7 @@ import type { Applications } from '../model/applications.js'
 import { applicationLines } from '../outages/application-lines.js'
 import { counted, sayNames } from '../text/lists.js'
 
+export const PODS_STAY = 'evicted pods stay on their new nodes'
 const MOST_CAUSES = 10
 /** A mark and an open change store only the start of a long reason. */
 const COMPARED_LENGTH = 200
@@ -47,7 +48,11 @@ export function stopOf(ended: Ended): Stop {
   const state = change?.isUndo ? `rolled back before, and ${stay} so` : 'done before, and noderoll has not undone that'
   const kept = `${counted(done.count, 'node')} ${were} ${state}`
   const nodes = done.count > 0 && undone === undefined ? [kept] : []
-  return { causes: causesOf(failed, cluster), state: [...applicationLines(applications), ...nodes], remedies }
+  const hasMovedBack = applications?.failedPods?.some(({ movedTo }) => movedTo !== undefined)
+  const causes = causesOf(failed, cluster).map((one) =>
+    hasMovedBack && one.state ? { ...one, state: one.state.replace(`; ${PODS_STAY}`, '') } : one,
+  )
+  return { causes, state: [...applicationLines(applications), ...nodes], remedies }
 }
 
 /** Joins the failures that differ only in the name of their node. */

@@ -1,13 +1,17 @@
 // The steps with which a person brings back what noderoll has left broken.
 
+import { unseal } from '../drain/no-comeback.js'
 import { mayStopFirst } from '../drain/way-to-move.js'
 import type { Remedy } from '../findings/remedy.js'
 import { union } from '../model/change.js'
 import type { PodRecord } from '../model/pods.js'
+import { awaitsUnseal } from '../model/pods.js'
+import type { WorkloadId } from '../model/workload-state.js'
 import { UNDO } from '../remedies/for-changes.js'
 import { bounded, sayNames } from '../text/lists.js'
 import { onlyOthersRun } from '../workloads/blame.js'
 import type { Judged } from '../workloads/judgement.js'
+import { isServing } from '../workloads/pod-health.js'
 import type { Surroundings } from '../workloads/surroundings.js'
 import { byWorkload, withoutKind } from '../workloads/workload.js'
 import { failingOnUnchanged } from './failing-pods.js'
@@ -21,6 +25,7 @@ export interface LeftBroken {
   /** Those of them that an unchanged node could run. */
   readonly movable: readonly PodRecord[]
   readonly judged: readonly Judged[]
+  readonly moved: readonly WorkloadId[]
   readonly around: Surroundings
   /** The changed nodes that take new pods. */
   readonly open: readonly string[]
@@ -28,10 +33,15 @@ export interface LeftBroken {
 }
 
 export function rescueRemedies(left: LeftBroken): Remedy[] {
-  const { failing, movable } = left
-  if (failing.length === 0) return forClients(left)
+  const { failing, movable, judged, moved } = left
+  const sealed = judged.flatMap(({ id, pods }) => (moved.includes(id) ? pods.filter(awaitsUnseal) : []))
   const staying = failing.filter(({ uid }) => !movable.some((pod) => pod.uid === uid))
-  return [...byHand(movable.slice(0, MOST_PODS), left), ...withoutRefuge(staying, left)]
+  return [
+    ...(sealed.length > 0 ? [unseal(sealed)] : []),
+    ...byHand(movable.slice(0, MOST_PODS), left),
+    ...withoutRefuge(staying, left),
+    ...(failing.length + sealed.length === 0 ? forClients(left) : []),
+  ]
 }
 
 function byHand(pods: readonly PodRecord[], { open }: LeftBroken): Remedy[] {
@@ -60,10 +70,10 @@ function withoutRefuge(pods: readonly PodRecord[], { canUndo }: LeftBroken): Rem
 /** noderoll moves no working server on a guess. */
 function forClients({ judged, around, canUndo }: LeftBroken): Remedy[] {
   const mayLackServer = (one: Judged): PodRecord[] =>
-    failingOnUnchanged(one).filter((pod) => pod.hasStarted && !onlyOthersRun(one.available, pod))
+    failingOnUnchanged(one).filter((pod) => pod.hasStarted && !isServing(pod) && !onlyOthersRun(one.available, pod))
   const clients = judged.filter(({ verdict }) => verdict === 'harmed').flatMap(mayLackServer)
   if (clients.length === 0) return []
-  const when = `if ${sayWorkloads(clients)} cannot reach a server on a changed node`
+  const when = `if ${sayWorkloads(clients)} needs a server that runs on a changed node`
   if (canUndo) return [{ ...UNDO, text: `${UNDO.text}, ${when}` }]
   // The unchanged nodes may lack the room for more.
   const latest = bounded([...around.changed.keys()].reverse().slice(0, around.unchanged.size))

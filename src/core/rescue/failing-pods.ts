@@ -32,7 +32,8 @@ export function failingOnChanged(judged: Judged, drain: DrainPolicy): PodRecord[
   const startSeconds = Math.min(around.startSeconds, drain.timeoutSeconds / 2)
   const showsFault = (pod: PodRecord): boolean =>
     isLooping(pod, around) || (pod.hasFailed === true && hasLasted(pod, around))
-  const isOverdue = (pod: PodRecord): boolean => !pod.ready && failingSeconds(pod) >= startSeconds
+  const loopsSlowly = (pod: PodRecord): boolean => isLooping(pod, { ...around, startSeconds: around.timeoutSeconds })
+  const isOverdue = (pod: PodRecord): boolean => loopsSlowly(pod) || (!pod.ready && failingSeconds(pod) >= startSeconds)
   return pods
     .filter((pod) => isOnChanged(pod, around) && isAlive(pod) && !wouldAdvanceUpdate(pod, judged))
     .filter((pod) => (past.hasFailed ? showsFault(pod) || isOverdue(pod) : showsFault(pod) && blamed.includes(pod)))
@@ -45,12 +46,11 @@ export function failingOnUnchanged(judged: Judged): PodRecord[] {
   )
 }
 
-/** True while time will still show whether the pod works. On a changed node, a loop may yet show its next crash. */
+/** True while time will still show whether the pod works. */
 export function isUndecided(pod: PodRecord, around: Surroundings): boolean {
   if (pod.terminating) return isStarting(pod, around)
   const hasFailed = !isServing(pod) && !isStarting(pod, around) && hasLasted(pod, around)
-  const crashesAnywhere = isLooping(pod, around) && !isOnChanged(pod, around)
-  return isAlive(pod) && !hasFailed && !crashesAnywhere && !hasSurvivedStart(pod, around)
+  return isAlive(pod) && !hasFailed && !isLooping(pod, around) && !hasSurvivedStart(pod, around)
 }
 
 /** Returns the pods for which the other nodes have room together. The first pod of each workload comes first. */

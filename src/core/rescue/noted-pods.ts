@@ -45,7 +45,7 @@ export function withNotes(earlier: readonly NotedPod[] = [], later: readonly Not
 }
 
 export function notedIn(changes: readonly Change[]): NotedPod[] {
-  return changes.flatMap(({ failure }) => failure?.pods ?? [])
+  return changes.flatMap(({ failedPods = [] }) => failedPods)
 }
 
 /** A taint does nothing for a DaemonSet. */
@@ -54,6 +54,7 @@ export function nodesOfFailedPods(changes: readonly Change[]): string[] {
 }
 
 /** Returns the workloads that each further changed node would probably break. */
-export function brokenByChange({ failure }: Change): WorkloadId[] {
-  return union(failure?.pods?.map(({ workload }) => workload) ?? [], failure?.underPods ?? [])
+export function brokenByChange({ failure, failedPods = [] }: Change): WorkloadId[] {
+  const failed = failedPods.map(({ workload }) => workload)
+  return union(failed, failure?.underPods ?? [], failure?.alongside ?? [])
 }

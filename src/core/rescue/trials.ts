@@ -14,7 +14,7 @@ import { labelsOf, selectsNode } from '../offer/placement.js'
 import { sayNames } from '../text/lists.js'
 import type { ChangedNode } from '../workloads/changed-nodes.js'
 import type { Judged } from '../workloads/judgement.js'
-import { isAtLeast, warmUpOf, watchSecondsAfter } from '../workloads/pod-health.js'
+import { isAtLeast, LONGER_RUN, warmUpOf, watchSecondsAfter } from '../workloads/pod-health.js'
 import { isPrimary } from '../workloads/primaries.js'
 import type { Surroundings } from '../workloads/surroundings.js'
 import { isDaemonSet, isFinished, withoutKind } from '../workloads/workload.js'
@@ -29,10 +29,10 @@ export interface PodTrial {
   readonly ranSeconds: number
 }
 
-/** If those nodes are gone or cordoned, the other changed nodes of the pool stand in. */
+/** If those nodes are gone, down or cordoned, the other changed nodes of the pool stand in. */
 export function owedTrials(change: Change, changed: readonly ChangedNode[]): PodTrial[] {
   const open = changed.flatMap(({ member: { pool, node } }) =>
-    pool === change.pool && node !== null && !node.unschedulable ? node : [],
+    pool === change.pool && node?.ready === 'ready' && !node.unschedulable ? node : [],
   )
   return triedWorkloads(change).map((id) => {
     const noted = notedIn([change]).filter(({ workload }) => workload === id)
@@ -81,6 +81,21 @@ export function podsToTry(judged: Judged, drain: DrainPolicy): PodRecord[] {
 export function startThereByHand({ id, nodes }: PodTrial): Remedy {
   const how = 'cordon the other nodes, delete one such pod that is no primary, and uncordon them when it has moved'
   return { kind: 'repair', text: `start a pod of ${id} on ${sayTrialNodes({ nodes })} (${how})` }
+}
+
+export function makeRoomForTrial({ id, nodes }: PodTrial): Remedy {
+  const other = 'or cordon that node, so that another changed node stands in'
+  return { kind: 'repair', text: `make room for a pod of ${id} on ${sayTrialNodes({ nodes })} (${other})` }
+}
+
+/** A pod that has needed longer than `workloads.timeout` on its present node may do so again, up to twice that time. */
+export function startLimitSeconds(
+  { ageSeconds, readySeconds = 0 }: PodRecord,
+  { timeoutSeconds }: Surroundings,
+): number {
+  const neededSeconds = (ageSeconds ?? 0) - readySeconds
+  const isSlow = neededSeconds > timeoutSeconds / LONGER_RUN && neededSeconds < 2 * timeoutSeconds
+  return isSlow ? Math.min(LONGER_RUN * neededSeconds, 2 * timeoutSeconds) : timeoutSeconds
 }
 
 export function sayTrialNodes({ nodes }: Pick<PodTrial, 'nodes'>): string {

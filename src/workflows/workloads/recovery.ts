@@ -135,7 +135,7 @@ export function brokenStep(workloads: WorkloadTracker, node: string, broken: Bro
   return new StepFailed({ node, step: 'recovery', type, message, remedies, successors })
 }
 
-async function failRolloutOnError(rollout: Rollout, steps: () => Promise<unknown>): Promise<void> {
+export async function failRolloutOnError(rollout: Rollout, steps: () => Promise<unknown>): Promise<void> {
   try {
     await steps()
   } catch (error) {

@@ -3,18 +3,26 @@ import { asStepOf } from '../node/step-failed.js'
 import type { Rollout } from '../rollout.js'
 import { untilWindowOpens } from '../steering/hold.js'
 import { SLACK_SECONDS, step } from '../steps.js'
-import { brokenStep } from './recovery.js'
+import { brokenStep, failRolloutOnError } from './recovery.js'
 
 /** A wait for the workload, its start on the changed node, and the time for which it must run there. */
-const TIMEOUTS_PER_ROUND = 4
+const TIMEOUTS_PER_ROUND = 5
 
-/** Tries the next workloads of an earlier failure. Returns true if none is left. Throws `StepFailed` if one fails. */
-export async function tryFailedWorkloads(rollout: Rollout): Promise<boolean> {
+/** Tries the next workloads of an earlier failure. As with a node, only `cancel --now` leaves a trial unfinished. */
+export async function tryFailedWorkloads(rollout: Rollout): Promise<void> {
+  await failRolloutOnError(rollout, () => rollout.whileAdmitted('takeDown', () => tryNext(rollout)))
+}
+
+export function owesTrials({ change }: Rollout): boolean {
+  return Boolean(change.known.settling?.trials?.length)
+}
+
+async function tryNext(rollout: Rollout): Promise<void> {
   const { spec, id, cluster, change, display, workloads } = rollout
   const [owed] = change.known.settling?.trials ?? []
-  if (owed === undefined) return true
+  if (owed === undefined) return
   await untilWindowOpens(rollout, owed.pool)
-  if (!rollout.admits('begin')) return false
+  if (!rollout.admits('begin')) return
 
   const budgetSeconds = TIMEOUTS_PER_ROUND * workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS
   const options = { summary: `the workloads that have failed in pool ${owed.pool}`, budgetSeconds }
@@ -24,5 +32,4 @@ export async function tryFailedWorkloads(rollout: Rollout): Promise<boolean> {
   if (tried.kind === 'broken') throw brokenStep(workloads, cluster, tried)
   display.warn(tried.warnings)
   change.observe({ kind: 'tried', ids: tried.ids })
-  return change.known.settling?.trials?.length === 0
 }

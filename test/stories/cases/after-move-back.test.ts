@@ -66,6 +66,52 @@ describe('a retry', () => {
     expect(next?.type).toBe('done')
   })
 
+  it('changes no machine after a person has moved the pod that a cancel had left', async () => {
+    const life = [
+      { what: 'cancel now', after: 'w-2 is cordoned', at: 80 },
+      { what: 'cordon', on: 'w-1', after: 'run 1 ends', lasts: 60 },
+      { what: 'delete pods', on: 'w-1', after: 'run 1 ends', at: 5 },
+    ] as const
+    const [, retry] = await play({ bad, apps: [{ ...app, prefers: 'w-1' }, other], life, runs: [{}, {}] })
+
+    expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', stopped: [], ready: { app: 1 } })
+    expect(retry?.plan?.findings?.map(({ code }) => code)).toContain('workloadTried')
+  })
+
+  it('changes no machine while that person keeps the changed node cordoned', async () => {
+    const life = [{ what: 'cancel now', after: 'w-2 is cordoned', at: 80 }] as const
+    const [, retry] = await play({ ...CRASH, life, runs: [{}, { follows: 'repair' }] })
+
+    expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', stopped: [] })
+  })
+
+  it.each<[string, Partial<Story>]>([
+    ['a cancel', { life: [{ what: 'cancel', after: 'w-3 is tainted', at: 20 }] }],
+    ['a very late crash', { bad: { ...bad, symptom: 400 }, spec: { stages: [{ nodes: 1, soak: '30m' }] } }],
+  ])('moves the pod of its trial back after %s', async (_, more) => {
+    const [, retry] = await play({ ...CRASH, ...more, runs: [{}, {}] })
+
+    expect(retry?.result?.applications?.failedPods).toMatchObject([{ runsAgain: true }])
+  })
+
+  it('gives a slow pod the time that it has needed elsewhere', async () => {
+    const [, retry] = await play({ apps: [{ ...app, start: 700 }, other], runs: [{}, { pause: 800 }] })
+
+    expect(retry?.type).toBe('done')
+  })
+
+  it('asks for room soon if the node has filled up', async () => {
+    const apps = [
+      { ...app, prefers: 'w-1' },
+      { name: 'filler', replicas: 2, pinnedTo: 'w-1' },
+    ]
+    const life = [{ what: 'create', app: 'filler', after: 'run 1 ends' }] as const
+    const [, retry] = await play({ room: 2, apps, bad, life, runs: [{}, { first: 'repair' }] })
+
+    expect(retry?.remedies[0]?.text).toContain('make room for a pod of StatefulSet default/app on w-1')
+    expect(retry?.seconds).toBeLessThan(60)
+  })
+
   it('does not stop early at a pod that only awaits its restart after the repair', async () => {
     const runs = [{ spec: { workloads: { moveBack: false } } }, { first: 'repair', pause: 1 }] as const
 
@@ -101,6 +147,13 @@ describe('after accept', () => {
     expect(end).toMatchObject({ type: 'done', tainted: [], givenUp: [expect.stringContaining('default/app')] })
     expect(end?.plan?.findings).toContainEqual(expect.objectContaining({ code: 'outageAccepted' }))
     expect(end?.result?.applications?.outages.workloads).toMatchObject([{ isStillDown: true }])
+  })
+
+  it('the clients that have failed with their server stop nothing either', async () => {
+    const client = { name: 'client', on: ['w-3'], uses: { app: 'app', symptom: 'unready' } } as const
+    const [, end] = await play({ bad, apps: [app, client, other], runs })
+
+    expect(end).toMatchObject({ type: 'done', givenUp: ['StatefulSet default/app', 'Deployment default/client'] })
   })
 
   it('a program that cannot run twice moves, and runs', async () => {

@@ -77,6 +77,25 @@ describe('a pod that fails on a changed node', () => {
     expect(end?.ready.app).toBeGreaterThan(0)
   })
 
+  it('stays within its startup probe', async () => {
+    const [end] = await play({ apps: [{ ...app, start: 900, hasStartupProbe: true }, other] })
+
+    expect(end).toMatchObject({ ...STOPS, tainted: [] })
+  })
+
+  it('has its crashed clients back at the end', async () => {
+    const [end] = await play({ bad, apps: [app, { ...other, uses: { app: 'app', symptom: 'crash' } }] })
+
+    expect(end?.ready).toEqual({ app: 1, other: 4 })
+    expect(end?.result?.applications?.remedies).toBeUndefined()
+  })
+
+  it('needs a person first if it is sealed after its move', async () => {
+    const [end] = await play({ bad, apps: [{ ...app, sealedFor: 9_999 }, other] })
+
+    expect(end?.remedies[0]?.text).toBe('unseal pod default/app-0')
+  })
+
   it('is evicted only once if it returns to that node', async () => {
     const [end] = await play({ ...CRASH, apps: [{ ...app, prefers: 'w-1', ignoresTaints: true }, other] })
 

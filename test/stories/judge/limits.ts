@@ -35,6 +35,7 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1
   if (named.some(({ app }) => app.given.uses && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
   if (named.some(({ app }) => app.pods.some(({ isSealed }) => isSealed))) return 'sealed pod'
+  if (named.some(({ app }) => (app.given.start ?? 0) > 2 * PATIENCE_SECONDS)) return 'slow start'
   if (named.some(({ app }) => app.given.lock)) return 'cannot run twice'
   const avoidsCanary = ({ app }: Count): boolean => !app.pods.some(({ machine }) => machine.isChanged)
   if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'
@@ -52,6 +53,7 @@ export function causeOfBlockedDrain(named: readonly Count[], { apps, faults }: W
 }
 
 export function causeOfLongOutage(app: RunningApp, world: World): StatedLimit | undefined {
+  if ((app.given.start ?? 0) > 2 * PATIENCE_SECONDS) return 'slow start'
   const lacksRoomAfterReturn = world.story.room !== undefined && world.cordoned.length === 0 && app.pending.length > 0
   return lacksRoomAfterReturn ? 'room taken' : undefined
 }

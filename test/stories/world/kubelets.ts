@@ -228,6 +228,7 @@ export class RunningPod {
   #report(patch: unknown, aheadSeconds = this.machine.isChanged ? this.#world.story.clock : 0): void {
     if (patch === null) return
     const { status } = JSON.parse(inWholeSeconds(JSON.stringify(patch)))
+    if (this.app?.given.hasStartupProbe) for (const one of status.containerStatuses ?? []) one.started = one.ready
     if (aheadSeconds) Object.assign(status, byWrongClock(status, aheadSeconds, this.object.status))
     this.#world.store.put(PODS, { ...this.object, status: { ...this.object.status, ...status } })
   }

@@ -9,7 +9,12 @@ const ENDED = z.object({ reason: TEXT, exitCode: z.number().nullish(), startedAt
 const STATE = z
   .object({ waiting: CAUSE.nullish(), running: z.object({ startedAt: TEXT }).nullish(), terminated: ENDED })
   .nullish()
-const CONTAINER = z.object({ state: STATE, lastState: STATE, restartCount: z.number().nullish() })
+const CONTAINER = z.object({
+  state: STATE,
+  lastState: STATE,
+  restartCount: z.number().nullish(),
+  started: z.boolean().nullish(),
+})
 const CONTAINERS = z.array(CONTAINER).nullish()
 
 export const POD_STATUS = CAUSE.extend({
@@ -45,6 +50,7 @@ export function podStatus(
   | 'wasReady'
   | 'crash'
   | 'isEvicted'
+  | 'isInStartup'
 > {
   const condition = (name: string, is: string) =>
     status.conditions?.find((one) => one.type === name && one.status === is)
@@ -68,6 +74,8 @@ export function podStatus(
     ...(crash && { crash }),
     ...(hasFailed && { hasFailed }),
     ...(wasReady && { wasReady }),
+    ...(!crash &&
+      status.containerStatuses?.some((one) => one.state?.running && one.started === false) && { isInStartup: true }),
     ...(condition('DisruptionTarget', 'True') && { isEvicted: true }),
     phase: status.phase ?? 'Unknown',
     ready,

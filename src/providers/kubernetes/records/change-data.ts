@@ -116,7 +116,7 @@ const FAILURE = z.object({
   soakSeconds: z.number().nullable(),
   underPods: TEXTS.optional(),
   workloads: TEXTS.optional(),
-  pods: z.array(NOTED_POD).optional(),
+  alongside: TEXTS.optional(),
   gates: z.array(GATE),
 })
 const ACCEPTANCE = z.object({ id: z.string(), failure: z.string(), by: z.string(), reason: z.string(), at: z.string() })
@@ -165,6 +165,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   provenAt: z.string().nullable(),
   lacksOnlySkipped: z.boolean(),
   failure: FAILURE.nullable(),
+  failedPods: z.array(NOTED_POD).optional(),
   accepted: z.object({
     failures: z.array(ACCEPTANCE),
     machines: TEXTS,
