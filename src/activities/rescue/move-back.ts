@@ -9,7 +9,7 @@ import { bounded, sayNames } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { isCreatedSince, isServing } from '../../core/workloads/pod-health.js'
 import { isOnChanged, type Surroundings } from '../../core/workloads/surroundings.js'
-import { byWorkload, isFinished, workloadPolicy } from '../../core/workloads/workload.js'
+import { byWorkload, isFinished, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
@@ -91,7 +91,9 @@ class Move {
 
   /** A successor that has returned to a changed node stays there. So does a pod whose owner expects a long start. */
   #mayMove(pod: PodRecord, around: Surroundings): boolean {
-    const isSuccessor = isCreatedSince(pod, Date.parse(this.#failure.at), around.nowMs)
+    const isKnown = this.#noted.get(pod.uid)?.movedAfter === this.#failure.id
+    const followsMove = !isKnown && this.#movedWorkloads().includes(workloadOf(pod) ?? '')
+    const isSuccessor = followsMove && isCreatedSince(pod, Date.parse(this.#failure.at), around.nowMs)
     return !isSuccessor && !pod.isInStartup && !this.#evicted.has(pod.uid) && mayEvict(pod, this.#job.spec.drain)
   }
 

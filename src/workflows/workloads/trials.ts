@@ -1,5 +1,5 @@
 import { workloadPolicy } from '../../core/workloads/workload.js'
-import { asStepOf } from '../node/step-failed.js'
+import { asStepOf, StepFailed } from '../node/step-failed.js'
 import type { Rollout } from '../rollout.js'
 import { untilWindowOpens } from '../steering/hold.js'
 import { SLACK_SECONDS, step } from '../steps.js'
@@ -29,7 +29,12 @@ async function tryNext(rollout: Rollout): Promise<void> {
   const input = { spec, rollout: id, changes: change.known.ledger.changes, ...owed }
   const tried = await asStepOf(cluster, 'recovery', step('tryWorkloads', options, input))
   display.enter(display.phase)
-  if (tried.kind === 'broken') throw brokenStep(workloads, cluster, tried)
+  if (tried.kind === 'broken') {
+    // The trial then stands in for that soak, also for `onSoakFailure`.
+    const owesSoak = change.known.settling?.soaks.some(({ pool }) => pool === owed.pool)
+    const { failed } = brokenStep(workloads, cluster, tried)
+    throw new StepFailed(owesSoak ? { ...failed, step: 'soak', type: 'SoakFailed' } : failed)
+  }
   display.warn(tried.warnings)
   change.observe({ kind: 'tried', ids: tried.ids })
 }

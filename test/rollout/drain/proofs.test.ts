@@ -14,10 +14,11 @@ describeRollout('the proof of a new pod on a spare', {}, (bed) => {
     await bed.startWorker()
     makeChangeBad(bed, ({ name }) => name !== 'workers000000', { crashingApps: { web: 3_000 } })
 
+    const before = (await podsOf(bed.kube.api, 'web')).map(({ metadata }) => metadata.uid)
     const limits = { workloads: { timeout: '4m' }, drain: { timeout: '36s' } }
     const end = await azure.roll({ pools: { worker: { imageVersion: '13.2.0' } }, ...limits })
 
-    const kept = (await podsOf(bed.kube.api, 'web')).filter(({ spec }) => spec.nodeName === 'workers000000')
+    const kept = (await podsOf(bed.kube.api, 'web')).filter(({ metadata }) => before.includes(metadata.uid))
     expect([outcomeOf(end), kept.length], sayEnd(end)).toEqual(['WorkloadsUnhealthy', 2])
   })
 })

@@ -38,19 +38,22 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
     expect(await serving(bed.kube.api, 'web')).toHaveLength(1)
   })
 
-  it('keeps a spare that starts no pod cordoned in the next rollout, too', async () => {
+  it.each([
+    [true, failure(/no pod has started on workers000001.*it runs again/s)],
+    [false, failure(/still starts no pod: pod default\/web-/, 'VerifyFailed')],
+  ])('keeps a spare that starts no pod cordoned in the next rollout, too (moveBack: %s)', async (moveBack, end) => {
     await azure.startScaleSets({ workers: { capacity: 1 } })
     await runWorkload(bed.kube.api, 'Deployment', 'web', { on: {} })
     useNewImage(azure)
     await bed.startWorker()
     const spare = () => azure.nodeNames()[1] ?? ''
     beforeNth(bed, 'drainNode', 1, async () => bed.cluster.kubelets.script(spare(), { cannotStartPods: true }))
-    const spec = { pools: { worker: {} }, workloads: { timeout: '3s' } }
+    const spec = { pools: { worker: {} }, workloads: { timeout: '6s', moveBack } }
     await azure.roll(spec)
 
     const retry = await azure.roll({ ...spec, verify: { timeout: '2s', settle: 0 } })
 
-    expect(retry).toMatchObject(failure(/still starts no pod: pod default\/web-/, 'VerifyFailed'))
+    expect(retry).toMatchObject(end)
     expect([azure.deletions(), await cordoned()]).toEqual([[], [spare()]])
   })
 

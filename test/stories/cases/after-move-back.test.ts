@@ -25,7 +25,8 @@ describe('a retry', () => {
       runs: [{}, { plansFirst: true }, { first: 'repair' }],
     })
 
-    expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', stopped: [], ready: { app: 1, other: 4 } })
+    expect(retry).toMatchObject({ type: stop?.type, stopped: [], ready: { app: 1, other: 4 } })
+    expect(stop?.type).toMatch(/WorkloadsUnhealthy|SoakFailed/)
     expect(retry?.tainted).toEqual(stop?.tainted)
     expect(retry?.planBefore?.findings).toContainEqual(
       expect.objectContaining({ code: 'workloadTried', subject: expect.stringContaining('default/app') }),
