@@ -54,7 +54,8 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
     const ofBaseline = await openBaseline(step, spec, facts, { ...stored, rollout: holder })
     const own = (stored.changes ?? []).filter((change) => isOwn(change, holder))
     const others = (stored.changes ?? []).filter((change) => !own.includes(change))
-    if (own.length > 0) await avoidOnlyFor(step, others, facts.nodes)
+    // An undo must not send pods to such a node before it has reached it.
+    if (own.length > 0 && !job.undo) await avoidOnlyFor(step, others, facts.nodes)
     const steering = inheritedRules(own, spec)
     return {
       spec: { only: spec.only, ...(steering && { steering }) },

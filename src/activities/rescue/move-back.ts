@@ -3,12 +3,18 @@ import type { NotedPod } from '../../core/model/applications.js'
 import { type ChangeFailure, failureIdOf, union } from '../../core/model/change.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
-import { failingOnChanged, failingOnUnchanged, isUndecided, mayEvict } from '../../core/rescue/failing-pods.js'
+import {
+  failingOnChanged,
+  failingOnUnchanged,
+  isUndecided,
+  mayEvict,
+  mayStillFail,
+} from '../../core/rescue/failing-pods.js'
 import { notedIn, noteOf } from '../../core/rescue/noted-pods.js'
 import { bounded, sayNames } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { isCreatedSince, isServing } from '../../core/workloads/pod-health.js'
-import { isOnChanged, type Surroundings } from '../../core/workloads/surroundings.js'
+import type { Surroundings } from '../../core/workloads/surroundings.js'
 import { byWorkload, isFinished, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
@@ -82,7 +88,8 @@ class Move {
 
     const hasTime = step.attempt.sinceScheduledMs() < around.timeoutSeconds * 1000
     if (!isOn || !hasTime) return { done: null }
-    const following = [...movable.filter(isServing), ...(await readMovable(this.#mayStillFail(judged), survey))]
+    const undecided = judged.flatMap(mayStillFail).filter((pod) => this.#mayMove(pod, around))
+    const following = [...movable.filter(isServing), ...(await readMovable(undecided, survey))]
     const recovering = [...moving, ...judged.filter((one) => this.#mayRecover(one))].map(({ id }) => id)
     const awaited = union(recovering, [...byWorkload(following).keys()])
     if (awaited.length === 0) return { done: null }
@@ -108,14 +115,6 @@ class Move {
     return this.#movedWorkloads().includes(id) && pods.some((pod) => isArriving(pod) || isLeaving(pod))
   }
 
-  #mayStillFail(judged: readonly Judged[]): PodRecord[] {
-    return judged.flatMap(({ past, pods, around }) =>
-      pods.filter(
-        (pod) => past.hasFailed && isOnChanged(pod, around) && this.#mayMove(pod, around) && isUndecided(pod, around),
-      ),
-    )
-  }
-
   /** A controller, a budget and the clients of a moved server need a moment. A crashed client needs its next restart. */
   #mayRecover(judged: Judged): boolean {
     const [{ id, verdict, around }, moved] = [judged, this.#movedWorkloads()]
@@ -134,7 +133,9 @@ class Move {
       return known === undefined || (isDue && known.movedAfter !== id) ? noteOf(pod, isDue ? id : undefined) : []
     })
     notes.push(...this.#job.successors.filter(({ uid }) => !this.#noted.has(uid)))
-    for (const one of due.length > 0 && notes.length > 0 ? judged : [])
+    const leaving = byWorkload(due)
+    const others = due.length > 0 && notes.length > 0 ? judged.filter((one) => !leaving.has(one.id)) : []
+    for (const one of others)
       if (one.verdict === 'harmed' && failingOnUnchanged(one).length > 0) this.#alongside.add(one.id)
     await storeNotes(this.#step, this.#facts, notes, [...this.#alongside])
     for (const one of notes) this.#noted.set(one.uid, one)

@@ -1,5 +1,6 @@
 import type { TrialJob, Tried } from '../../api/workloads.js'
 import { isOwn } from '../../core/change/events.js'
+import { avoidedAmong } from '../../core/marks/avoid.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
 import { hasLoopedLong } from '../../core/rescue/crash-loops.js'
@@ -27,7 +28,7 @@ import { skipRemedies } from '../../core/workloads/skip-remedies.js'
 import { byWorkload, sayUnready } from '../../core/workloads/workload.js'
 import { type VolumeReader, volumeReader } from '../cluster/read-volumes.js'
 import { reattachAll } from '../drain/reattach-pods.js'
-import { avoidOnlyFor } from '../node/avoid-nodes.js'
+import { avoidOnlyFor, setAvoided } from '../node/avoid-nodes.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
 import { brokenWorkloads, crashingWorkloads } from '../workloads/broken-recovery.js'
@@ -159,6 +160,7 @@ class Round {
     const pod = fitting.find((one) => !sharesVolumeWithStaying(one, [one], pods))
     if (pod === undefined) return
     const rivals = nodes.filter((node) => !isTarget(node) && mayFit(pod, roomOn(node, [])))
+    await setAvoided(this.#step, avoidedAmong(nodes.filter(isTarget)), false)
     await this.#mover.avoid(rivals.map(({ name }) => name))
     const hasBegun = (await startBeside(this.#step, pod, this.#job.spec.drain)) || (await this.#mover.evict(pod))
     const limitSeconds = startLimitSeconds(pod, judged.around)
@@ -169,7 +171,7 @@ class Round {
     const lacksRoom = this.#withoutRoom.has(trial.id)
     const causes = [
       ...(lacksRoom ? ['none of its pods fits there'] : []),
-      ...podsOnTrial(trial, judged).map(sayUnready),
+      ...judged.pods.filter(({ nodeName }) => trial.nodes.some(({ name }) => name === nodeName)).map(sayUnready),
       ...this.#mover.refusals.values(),
       this.#evicted.has(trial.id) ? 'the scheduler has chosen another node' : 'noderoll may move none of its pods',
     ]

@@ -1,16 +1,7 @@
 import { sayAvoided } from '../../core/marks/avoid.js'
 import { sayDownTime, sayPodFault } from '../../core/outages/application-lines.js'
 import type { RolloutReport } from '../../core/report/report.js'
-import { counted } from '../../core/text/lists.js'
 import type { Table } from './tables.js'
-
-export function outageFacts({ applications }: RolloutReport): [name: string, value: string][] {
-  if (applications === undefined) return []
-  const { count, unplanned, isPartial } = applications.outages
-  if (count === 0) return [['New outages', isPartial ? 'none seen, but noderoll has not watched all the time' : 'none']]
-  const surprises = unplanned > 0 ? `, ${unplanned} not named in the plan` : ''
-  return [['New outages', `${isPartial ? 'at least ' : ''}${counted(count, 'workload')}${surprises}`]]
-}
 
 export function applicationTables({ applications }: RolloutReport): Table[] {
   if (applications === undefined) return []

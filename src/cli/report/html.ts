@@ -1,5 +1,6 @@
 import type { RolloutReport } from '../../core/report/report.js'
 import { KnownSpec } from '../output/known-spec.js'
+import { applicationTables } from './application-tables.js'
 import { html, type Markup, tableMarkup } from './markup.js'
 import { nodeTables, packageTables } from './node-tables.js'
 import { STYLE } from './style.js'
@@ -28,7 +29,7 @@ ${alertsOf(report, spec).map((alert) => html`<p class="alert">${alert}</p>`)}
 ${nextLines(report, spec).map((line) => html`<pre>${line}</pre>`)}
 <dl>${factsOf(report).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
 ${report.nodes.length + report.holds.length === 0 ? '' : overview(report)}
-${[...problemTables(report), ...nodeTables(report), ...packageTables(report)].map((table) => section(table, table.rows.length <= MOST_OPEN_ROWS))}
+${[...applicationTables(report), ...problemTables(report), ...nodeTables(report), ...packageTables(report)].map((table) => section(table, table.rows.length <= MOST_OPEN_ROWS))}
 ${detailTables(report).map((table) => section(table, false))}
 ${report.runIds.length === 0 ? '' : timeline(report)}
 <footer>${saySource(report)}</footer>

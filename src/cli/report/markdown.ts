@@ -2,6 +2,7 @@ import type { RolloutReport } from '../../core/report/report.js'
 import { inMarkdown } from '../../core/text/printable.js'
 import { KnownSpec } from '../output/known-spec.js'
 import { paragraphs } from '../output/layout.js'
+import { applicationTables } from './application-tables.js'
 import { nodeTables, packageTables } from './node-tables.js'
 import { alertsOf, changeOf, detailTables, factsOf, nextLines, problemTables, saySource, type Table } from './tables.js'
 
@@ -12,9 +13,13 @@ export function reportMarkdown(report: RolloutReport, spec: KnownSpec = new Know
     ...alertsOf(report, spec).map((alert) => [`**Note:** ${inMarkdown(alert)}`]),
     nextLines(report, spec).map((line) => `    ${line}`),
     factsOf(report).map(([name, value]) => `- ${name}: ${value}`),
-    ...[...problemTables(report), ...nodeTables(report), ...packageTables(report), ...detailTables(report)].map(
-      section,
-    ),
+    ...[
+      ...applicationTables(report),
+      ...problemTables(report),
+      ...nodeTables(report),
+      ...packageTables(report),
+      ...detailTables(report),
+    ].map(section),
     [inMarkdown(saySource(report))],
   )
   return `${lines.join('\n')}\n`

@@ -9,10 +9,10 @@ import {
   type RolloutReport,
   secondsOf,
 } from '../../core/report/report.js'
+import { counted } from '../../core/text/lists.js'
 import { printableLine } from '../../core/text/printable.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import type { KnownSpec } from '../output/known-spec.js'
-import { applicationTables, outageFacts } from './application-tables.js'
 
 /** The content that the Markdown and the HTML page share. Its texts are not escaped. */
 export interface Table {
@@ -57,6 +57,14 @@ export function factsOf(report: RolloutReport): [name: string, value: string][] 
   ]
 }
 
+function outageFacts({ applications }: RolloutReport): [name: string, value: string][] {
+  if (applications === undefined) return []
+  const { count, unplanned, isPartial } = applications.outages
+  if (count === 0) return [['New outages', isPartial ? 'none seen, but noderoll has not watched all the time' : 'none']]
+  const surprises = unplanned > 0 ? `, ${unplanned} not named in the plan` : ''
+  return [['New outages', `${isPartial ? 'at least ' : ''}${counted(count, 'workload')}${surprises}`]]
+}
+
 /** What a reader must see first. */
 export function alertsOf({ cluster, error, failed, isComplete, account }: RolloutReport, spec: KnownSpec): string[] {
   const incomplete =
@@ -93,7 +101,6 @@ export function problemTables(report: RolloutReport): Table[] {
   )
   const decisions = accepted.map(({ at, id, by, reason, failure }) => [sayTime(at), id, by, reason, failure])
   return [
-    ...applicationTables(report),
     { title: 'Accepted failures', head: ['time', 'id', 'by', 'reason', 'failure'], rows: decisions },
     { title: 'Failed steps', head: ['time', 'node', 'step', 'reason'], rows: failed },
     { title: 'Warnings', head: ['warning'], rows: warnings.map((warning) => [warning]) },

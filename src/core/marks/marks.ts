@@ -37,7 +37,7 @@ export function ownCordonMark(
 
 /** Removes noderoll's changes from a node. Uses `added` only if the annotation `noderoll.io/attempt` is missing. */
 export function clearMarksChange(
-  node: Pick<NodeRecord, 'marks' | 'labels' | 'annotations' | 'noticeMark' | 'claims'>,
+  node: Pick<NodeRecord, 'marks' | 'labels' | 'annotations' | 'noticeMark' | 'claims' | 'isAvoided'>,
   added: Added = NOTHING_ADDED,
 ): NodeChange {
   const { bootId, attempt } = node.marks
@@ -45,6 +45,8 @@ export function clearMarksChange(
   const gone = Object.fromEntries(Object.values(MARK_KEYS).map((key) => [key, null]))
   const handedOver = handOverToNotice(node, attempt?.added ?? added)
   if (handedOver !== null) return { annotations: { ...gone, ...handedOver } }
-  const change = { labels, annotations: { ...annotations, ...gone, ...withoutClaims(node) } }
+  // The failure of its pods was before this change of its machine.
+  const taint = node.isAvoided && node.marks.acting !== null && { isAvoided: false }
+  const change = { ...taint, labels, annotations: { ...annotations, ...gone, ...withoutClaims(node) } }
   return bootId === null ? change : { unschedulable: false, ...change }
 }

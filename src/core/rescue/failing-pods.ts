@@ -24,7 +24,7 @@ import { belongsToNode } from '../workloads/room.js'
 import { isOnChanged, isOnUnchanged, type Surroundings } from '../workloads/surroundings.js'
 import { byWorkload, isFinished, isReplacedAtOnce, templateOf } from '../workloads/workload.js'
 
-/** A pod that has shown no fault counts only if its workload has stopped the rollout. It may just be slow. */
+/** A pod that has shown no fault may just be slow. It gets its whole time, unless its workload has stopped the rollout. */
 export function failingOnChanged(judged: Judged, drain: DrainPolicy): PodRecord[] {
   const { pods, past, around } = judged
   if (past.before === 'asItIs' || failsAnywhere(judged)) return []
@@ -36,7 +36,11 @@ export function failingOnChanged(judged: Judged, drain: DrainPolicy): PodRecord[
   const isOverdue = (pod: PodRecord): boolean => loopsSlowly(pod) || (!pod.ready && failingSeconds(pod) >= startSeconds)
   return pods
     .filter((pod) => isOnChanged(pod, around) && isAlive(pod) && !wouldAdvanceUpdate(pod, judged))
-    .filter((pod) => (past.hasFailed ? showsFault(pod) || isOverdue(pod) : showsFault(pod) && blamed.includes(pod)))
+    .filter((pod) =>
+      past.hasFailed
+        ? showsFault(pod) || isOverdue(pod)
+        : (showsFault(pod) || hadWholeTime(pod, around)) && blamed.includes(pod),
+    )
 }
 
 /** Returns the pods that it has lost on unchanged nodes. They may lack a server that a changed node cuts off. */
@@ -44,6 +48,15 @@ export function failingOnUnchanged(judged: Judged): PodRecord[] {
   return gapsWith(judged, 'blamed', 'foreign').flatMap(({ pod }) =>
     pod && isAlive(pod) && isOnUnchanged(pod, judged.around) && hasLasted(pod, judged.around) ? pod : [],
   )
+}
+
+/** Returns the pods on changed nodes that may yet fail: of a workload that has stopped the rollout, or is down. */
+export function mayStillFail({ pods, past, ready, gaps, had, around }: Judged): PodRecord[] {
+  const isDown = ready === 0 && had !== null && gaps.length > 0
+  const hasTimeLeft = (pod: PodRecord): boolean => !pod.ready && !pod.hasFailed && !hadWholeTime(pod, around)
+  return pods
+    .filter((pod) => isOnChanged(pod, around) && isAlive(pod))
+    .filter((pod) => (past.hasFailed ? isUndecided(pod, around) : isDown && hasTimeLeft(pod)))
 }
 
 /** True while time will still show whether the pod works. */
@@ -98,6 +111,10 @@ function wouldAdvanceUpdate(pod: PodRecord, { id, pods, available }: Judged): bo
   const wasReadyBeforeCrash = pod.ready || failingSeconds(pod) <= (pod.crash.beganSeconds ?? 0) + ROUNDING_SECONDS
   const hasOtherVersion = pods.some((other) => isAlive(other) && !other.crash && templateOf(other) !== templateOf(pod))
   return wasReadyBeforeCrash && hasOtherVersion
+}
+
+function hadWholeTime(pod: PodRecord, { timeoutSeconds }: Surroundings): boolean {
+  return !pod.ready && failingSeconds(pod) >= timeoutSeconds
 }
 
 /** A sealed pod needs a person on any node. */

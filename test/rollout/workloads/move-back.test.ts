@@ -1,5 +1,7 @@
 import { ApplicationFailure } from '@temporalio/common'
 import { expect, it } from 'vitest'
+import { reportHtml } from '../../../src/cli/report/html.js'
+import { reportMarkdown } from '../../../src/cli/report/markdown.js'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { startWorkerWithEndpoints } from '../../support/open-change/endpoints.js'
@@ -66,7 +68,10 @@ describeRollout('a pod that crashes on a changed node', {}, (bed) => {
     await commands.run(['release', '--file', 'prod.yaml', '--local'])
 
     expect([run.code, run.stderr]).toEqual([1, expect.stringContaining(MOVED)])
-    expect((await reportIn(commands)).applications).toMatchObject({ failedPods: [{ movedTo: ['w-2'] }] })
+    const report = await reportIn(commands)
+    expect(report.applications).toMatchObject({ failedPods: [{ movedTo: ['w-2'] }] })
+    for (const text of [reportMarkdown(report), reportHtml(report)])
+      expect(text).toMatch(/Pods that failed on changed nodes.*db-0.*without a Ready pod.*default\/db/s)
     expect(status.stdout).toContain('New pods avoid w-1')
     expect(await taints()).toEqual([])
   })

@@ -126,6 +126,13 @@ it('removes the taint in an undo, which owes no trial', async () => {
   expect(undo).toMatchObject({ type: 'done', tainted: [], fewest: { app: 1 } })
 })
 
+it('begins an undo with the node on which a pod has failed, so that no pod moves there', async () => {
+  const apps = [{ ...app, on: ['w-3'], prefers: 'w-2' }, other]
+  const [, undo] = await play({ apps, bad: { ...bad, on: 'w-2' }, runs: [{}, { spec: { undo: true } }] })
+
+  expect(undo).toMatchObject({ type: 'done', stopped: ['w-2', 'w-1'], tainted: [] })
+})
+
 it('proves an undo once', async () => {
   const [, undo] = await play({ ...CRASH, apps: [app], runs: [{}, { spec: { undo: true } }] })
 

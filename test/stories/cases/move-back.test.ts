@@ -77,6 +77,16 @@ describe('a pod that fails on a changed node', () => {
     expect(end?.ready.app).toBeGreaterThan(0)
   })
 
+  it('moves back after its own whole time, if another app has stopped the rollout early', async () => {
+    const apps = [app, { name: 'hanging', on: ['w-2'], prefers: 'w-1' }, other]
+    const life = [{ what: 'broken place', app: 'hanging', on: 'w-1' }] as const
+    const [end] = await play({ apps, bad, life })
+
+    expect(end?.ready).toMatchObject({ app: 1, hanging: 1 })
+    expect(end?.downSeconds.hanging).toBeGreaterThan(600)
+    expect(end?.downSeconds.app).toBeLessThan(450)
+  })
+
   it('stays within its startup probe', async () => {
     const [end] = await play({ apps: [{ ...app, start: 900, hasStartupProbe: true }, other] })
 
