@@ -13,11 +13,16 @@ const MOST = {
   needless_outages: 0,
   blocked_needlessly: 1,
   false_done: 0,
-  needless_stops: 39,
+  retries_spread: 0,
+  outages_misreported: 1,
+  needless_stops: 38,
   limits_broken: 2,
   unnamed_outages: 6,
   apps_down: 10,
   apps_past_limit: 18,
+  apps_short_at_stop: 57,
+  apps_down_at_stop: 23,
+  apps_down_beside_room: 3,
 }
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
