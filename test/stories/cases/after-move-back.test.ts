@@ -96,9 +96,9 @@ describe('a retry', () => {
   })
 
   it('gives a slow pod the time that it has needed elsewhere', async () => {
-    const [, retry] = await play({ apps: [{ ...app, start: 700 }, other], runs: [{}, { pause: 800 }] })
+    const ends = await play({ apps: [{ ...app, start: 780 }], runs: [{}, { pause: 800 }] })
 
-    expect(retry?.type).toBe('done')
+    expect(ends.map(({ type }) => type)).toEqual(['WorkloadsUnhealthy', 'done'])
   })
 
   it('asks for room soon if the node has filled up', async () => {
