@@ -154,7 +154,7 @@ class Round {
     const nodes = await this.#step.connections.cluster.recentNodes(this.#step.attempt.signal)
     const isTarget = ({ name }: NodeRecord): boolean => trial.nodes.some((node) => node.name === name)
     const rooms = nodes.filter(isTarget).map((node) => roomNow(node, pods))
-    const candidates = await this.#volumes.addTo(podsToTry(judged, this.#job.spec.drain))
+    const candidates = await this.#volumes.addTo(podsToTry(judged, pods, this.#job.spec.drain))
     const fitting = candidates.filter((one) => rooms.some((room) => mayFit(one, room)))
     if (candidates.length > 0 && fitting.length === 0) this.#withoutRoom.add(trial.id)
     const pod = fitting.find((one) => !sharesVolumeWithStaying(one, [one], pods))
@@ -176,7 +176,7 @@ class Round {
       this.#evicted.has(trial.id) ? 'the scheduler has chosen another node' : 'noderoll may move none of its pods',
     ]
     const why = `nothing shows a repair, because ${trial.id} has not run on ${sayTrialNodes(trial)} since its failure: ${causes[0]}`
-    const remedies = [lacksRoom ? makeRoomForTrial(trial) : startThereByHand(trial), ...skipRemedies([judged])]
+    const remedies = [lacksRoom ? makeRoomForTrial(trial) : startThereByHand(trial, judged), ...skipRemedies([judged])]
     return { kind: 'broken', type: 'WorkloadsUnhealthy', why, remedies, unfit: [], failing: [trial.id] }
   }
 }

@@ -3,6 +3,7 @@ import type { Harm } from '../../core/model/steering-state.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { labelsOf, selectsNode } from '../../core/offer/placement.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
+import { sayMoveByHand } from '../../core/rescue/trials.js'
 import { isCarried } from '../../core/steering/donor.js'
 import { sayNames } from '../../core/text/lists.js'
 import { sinceByName } from '../../core/workloads/changed-nodes.js'
@@ -51,7 +52,7 @@ export async function owedPods(
   const what = workloads.length > 0 ? `pod of ${sayNames(workloads)}` : 'pod'
   const where = sayNames(nodes.map(({ name }) => name))
   const why = `the last soak failed under pods, so this one needs them too, but no ${what} runs on ${where}`
-  const how = 'cordon the other nodes, delete one such pod that is no primary, and uncordon them when it has moved'
+  const how = sayMoveByHand(workloads.flatMap((id) => all.of(id)))
   const move = { kind: 'repair', text: `start a ${what} on ${where} (${how})` } as const
   // With the id of the workload, a pod that arrives after the end of the soak's time must still become Ready.
   return { workloads, harm: { id: workloads[0] ?? 'owed pods', why, remedies: [...uncordon(nodes), move] } }

@@ -11,7 +11,7 @@ import { bounded } from '../text/lists.js'
 import { withoutKind } from '../workloads/workload.js'
 import type { DownSpan, SeenOutages } from './outage-log.js'
 
-/** This limit keeps each payload below 150 kB. */
+/** Temporal limits the size of a payload. */
 const MOST_WORKLOADS = 1_000
 const OUTAGES_IN_PLAN = ['workloadDown', 'workloadsMayBeDown', 'mayEndFirst', 'workloadTried', 'outageAccepted']
 

@@ -32,7 +32,10 @@ export function hasLoopedLong(pod: PodRecord, timing: Timing): boolean {
 export function costlyLoops(judged: Judged, all: PodLookup): PodRecord[] {
   const { id, ready, expected, guards, around } = judged
   const blamed = gapsWith(judged, 'blamed').flatMap(({ pod }) => (pod && isOnChanged(pod, around) ? pod : []))
-  const looping = blamed.filter((pod) => hasLoopedLong(pod, around))
+  // A pod that has stayed on its node also counts the restarts from before the change.
+  const hasHadTime = ({ nodeName }: PodRecord): boolean =>
+    (around.nowMs - (around.changed.get(nodeName ?? '') ?? 0)) / 1000 >= PATIENCE * around.timeoutSeconds
+  const looping = blamed.filter((pod) => hasLoopedLong(pod, around) && hasHadTime(pod))
   if (looping.length === 0 || failingOnUnchanged(judged).length > 0) return []
   const detached = all.where((pod) => isDetached(pod) && isServing(pod) && servedWorkload(pod) === id).length
   const isDown = ready + detached === 0

@@ -1,6 +1,7 @@
 // A move removes the evidence. So a retry first sees each workload run where it has failed.
 
 import { whyNoComeback } from '../drain/no-comeback.js'
+import { mayStopFirst } from '../drain/way-to-move.js'
 import { type Finding, impact } from '../findings/finding.js'
 import type { Remedy } from '../findings/remedy.js'
 import { withSummary } from '../findings/summaries.js'
@@ -15,9 +16,10 @@ import { sayNames } from '../text/lists.js'
 import type { ChangedNode } from '../workloads/changed-nodes.js'
 import type { Judged } from '../workloads/judgement.js'
 import { isAtLeast, LONGER_RUN, warmUpOf, watchSecondsAfter } from '../workloads/pod-health.js'
-import { isPrimary } from '../workloads/primaries.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
+import { primariesIn } from '../workloads/primaries.js'
 import type { Surroundings } from '../workloads/surroundings.js'
-import { isDaemonSet, isFinished, withoutKind } from '../workloads/workload.js'
+import { byWorkload, isDaemonSet, isFinished, withoutKind } from '../workloads/workload.js'
 import { mayEvict } from './failing-pods.js'
 import { notedIn } from './noted-pods.js'
 
@@ -67,24 +69,33 @@ export function hasPassedTrial(trial: PodTrial, judged: Judged): boolean {
 }
 
 /** Returns the pods of which one may go, the youngest first. None while the workload cannot spare one. */
-export function podsToTry(judged: Judged, drain: DrainPolicy): PodRecord[] {
+export function podsToTry(judged: Judged, all: PodLookup, drain: DrainPolicy): PodRecord[] {
   const { verdict, available, workload, around } = judged
   const isWarm = (pod: PodRecord): boolean =>
     isAtLeast('steady', pod, { ...around, warmUpSeconds: warmUpOf(pod, workload, around) })
   if (verdict !== 'whole' || !available.every(isWarm)) return []
-  const hasReplicas = !judged.pods.every(isPrimary)
+  const primaries = new Set(primariesIn(all).map(({ uid }) => uid))
   return available
-    .filter((pod) => mayEvict(pod, drain) && !(hasReplicas && isPrimary(pod)) && whyNoComeback(pod, judged) === null)
+    .filter((pod) => mayEvict(pod, drain) && !primaries.has(pod.uid) && whyNoComeback(pod, judged) === null)
     .sort((a, b) => (a.ageSeconds ?? 0) - (b.ageSeconds ?? 0))
 }
 
-export function startThereByHand({ id, nodes }: PodTrial): Remedy {
-  const how = 'cordon the other nodes, delete one such pod that is no primary, and uncordon them when it has moved'
-  return { kind: 'repair', text: `start a pod of ${id} on ${sayTrialNodes({ nodes })} (${how})` }
+/** A writer must end before its successor starts. */
+export function sayMoveByHand(pods: readonly PodRecord[]): string {
+  const running = byWorkload(pods.filter((pod) => !pod.terminating && !isFinished(pod)))
+  const hasOnlyWriter = [...running.values()].some((own) => own.length === 1 && own.some(mayStopFirst))
+  const move = hasOnlyWriter
+    ? 'scale the workload to 0, scale it up again when its pod is gone'
+    : 'delete one such pod that is no primary'
+  return `cordon the other nodes, ${move}, and uncordon them when it has moved`
+}
+
+export function startThereByHand({ id, nodes }: PodTrial, { pods }: Judged): Remedy {
+  return { kind: 'repair', text: `start a pod of ${id} on ${sayTrialNodes({ nodes })} (${sayMoveByHand(pods)})` }
 }
 
 export function makeRoomForTrial({ id, nodes }: PodTrial): Remedy {
-  const other = 'or cordon that node, so that another changed node stands in'
+  const other = 'or cordon that node, if another changed node has room'
   return { kind: 'repair', text: `make room for a pod of ${id} on ${sayTrialNodes({ nodes })} (${other})` }
 }
 

@@ -31,7 +31,6 @@ export function noteFailure(rollout: Rollout): void {
   const isOfGate = cause?.type === 'GateFailed'
   if (cause === undefined || (isOfGate && !hasChanged && soak === null && !change.isSettling)) return
   const workloads = [...rollout.workloads.failed, ...(soak?.harmed.map(({ id }) => id) ?? [])]
-
   const failure = {
     ...(workloads.length > 0 && { workloads }),
     id: failureIdOf(rollout.id),
