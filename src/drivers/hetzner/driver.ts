@@ -12,7 +12,7 @@ import type { Server } from './replies.js'
 
 /** noderoll describes a server right before each other verb. */
 const JUST_READ_MS = 1_000
-/** Before each node, noderoll lists the servers and assesses all that are left. A request for each would be too many. */
+/** A plan lists the servers, and then assesses all that must change. A request for each would be too many. */
 const JUST_LISTED_MS = 30_000
 /** Enough to bring a node back, and to attach its volumes. */
 const REQUESTS_FOR_A_STOP = 100

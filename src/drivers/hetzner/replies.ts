@@ -22,6 +22,7 @@ const server = z.object({
   id: z.number().transform(String),
   name: z.string(),
   status: z.string(),
+  labels: z.record(z.string(), z.string()).nullish(),
   locked: z.boolean(),
   rescue_enabled: z.boolean(),
   iso: z.object({}).nullable(),

@@ -7,6 +7,7 @@ type Arrange = (bed: OneServer) => unknown
 
 const LARGE = { offering: 'cx33' }
 const SOLD_OUT = { available: false }
+const PRICE = expect.stringMatching(/old price.*does not restore/)
 const retiredOn = (day: string) => ({
   deprecation: { announced: '2020-01-01T00:00:00Z', unavailable_after: `${day}T00:00:00Z` },
 })
@@ -33,14 +34,17 @@ it.each<[string, Arrange]>([
   const bed = await startOneServer()
   arrange(bed)
 
-  expect(await assess(bed, LARGE)).toMatchObject({ refusals: [], warnings: [], newSize: { cpu: 4, memoryMiB: 8192 } })
+  expect(await assess(bed, LARGE)).toMatchObject({
+    refusals: [],
+    warnings: [PRICE],
+    newSize: { cpu: 4, memoryMiB: 8192 },
+  })
   expect(bed.project.actions).toEqual([])
 })
 
 it.each<[string, ProgramChange, Arrange?]>([
   ['Hetzner offers no server type CX33; choose one of cx33, cx43', { offering: 'CX33' }],
   ['cax21 has the architecture arm, but cx23 has x86', { offering: 'cax21' }],
-  ['cx33 is currently unavailable in fsn1; choose one of cx43, or try again later', LARGE, setOffer('cx33', SOLD_OUT)],
   ['Hetzner does not offer cx33 in fsn1', LARGE, setOffer('cx33', { name: 'hel1' })],
   ['Hetzner has retired cx33 in fsn1', LARGE, setOffer('cx33', retiredOn('2021-01-01'))],
   [
@@ -58,7 +62,12 @@ it.each<[string, ProgramChange, Arrange?]>([
 })
 
 it.each<[string, Arrange]>([
-  ['cx23 is currently unavailable in fsn1, so noderoll cannot undo', setOffer('cx23', SOLD_OUT)],
+  ['cx33 seems to be sold out in fsn1', setOffer('cx33', SOLD_OUT)],
+  [
+    'the cluster autoscaler manages the servers with the label hcloud/node-group=batch',
+    setServer({ labels: { 'hcloud/node-group': 'batch' } }),
+  ],
+  ['cx23 seems to be sold out in fsn1, so an undo can fail', setOffer('cx23', SOLD_OUT)],
   ['Hetzner has retired cx23 in fsn1, so noderoll cannot undo', setOffer('cx23', retiredOn('2021-01-01'))],
   ['Hetzner has retired cx23, so noderoll cannot undo', ({ project }) => project.types.shift()],
   ['Hetzner retires cx23 in fsn1 on 2999-01-01', setOffer('cx23', retiredOn('2999-01-01'))],
@@ -67,7 +76,7 @@ it.each<[string, Arrange]>([
   const bed = await startOneServer()
   arrange(bed)
 
-  expect(await assess(bed, LARGE)).toMatchObject({ refusals: [], warnings: [expect.stringContaining(why)] })
+  expect(await assess(bed, LARGE)).toMatchObject({ refusals: [], warnings: [expect.stringContaining(why), PRICE] })
 })
 
 it('accepts the reboot of a retired type', async () => {
@@ -97,7 +106,7 @@ it('does not take an outage as the right to write, and recovers from it', async 
 it('sees a change of the server and of the offer in a later plan', async () => {
   const bed = await startOneServer()
   await assess(bed, LARGE)
-  setOffer('cx33', SOLD_OUT)(bed)
+  setOffer('cx33', retiredOn('2021-01-01'))(bed)
   bed.server.rescue_enabled = true
   vi.advanceTimersByTime(30_000)
 
