@@ -32,7 +32,7 @@ export class Rehearsal {
 
   /** Changes nothing. Returns the VM if the rehearsal can begin. */
   async inspect(wanted: Wanted, signal: Deadline): Promise<Machine> {
-    await this.#mustBeListed(signal)
+    await this.#mustKnowId(signal)
     const { machine } = await this.#read(signal)
     if (machine.power !== 'running' || machine.operation !== null)
       throw new Error(`${sayState(machine)}. The rehearsal needs a running VM that is not busy`)
@@ -125,12 +125,25 @@ export class Rehearsal {
     }
   }
 
-  async #mustBeListed(signal: Deadline): Promise<void> {
+  async #list(signal: Deadline): Promise<readonly DescribedMachine[]> {
     this.#say('describe')
-    const { machines } = await this.#call('describe', {}, signal)
-    if (machines?.some(({ id }) => id === this.#id)) return
-    const listed = machines?.map(({ id, name }) => `${id} (${name})`).join(', ') || 'nothing'
-    throw new Error(`describe must list the id ${this.#id}, also while that VM is stopped. It lists ${listed}`)
+    return (await this.#call('describe', {}, signal)).machines ?? []
+  }
+
+  async #mustKnowId(signal: Deadline): Promise<void> {
+    const machines = await this.#list(signal)
+    if (machines.some(({ id }) => id === this.#id)) return
+    const meant = machines.flatMap(({ id, name }) => (name === this.#id ? `--id ${id}` : []))
+    if (meant.length > 0) throw new Error(`${this.#id} is the name of a VM, not its id; use ${meant.join(' or ')}`)
+    throw new Error(`the driver lists no VM with the id ${this.#id}; correct --id. It lists ${sayListed(machines)}`)
+  }
+
+  async #mustBeListed(signal: Deadline): Promise<void> {
+    const machines = await this.#list(signal)
+    if (machines.some(({ id }) => id === this.#id)) return
+    throw new Error(
+      `describe must list the id ${this.#id}, also while that VM is stopped. It lists ${sayListed(machines)}`,
+    )
   }
 
   async #read(
@@ -157,6 +170,10 @@ export class Rehearsal {
       }
     }
   }
+}
+
+function sayListed(machines: readonly DescribedMachine[]): string {
+  return machines.map(({ id, name }) => `${id} (${name})`).join(', ') || 'nothing'
 }
 
 function toSize(offering: string): ProgramChange {
