@@ -66,8 +66,17 @@ export function httpSender(settings: HttpSettings): SendHttp {
 }
 
 function readCas({ caFiles = [], howToTrust }: HttpSettings): Tls {
+  if (caFiles.length === 0) return {}
+  const ca = caFiles.map((file) => readCa(file, howToTrust))
+  // Node.js ignores each other format without an error.
+  if (ca.some((content) => /-----BEGIN [\w ]*CERTIFICATE-----/.test(content.toString()))) return { ca }
+  const fix = 'unpack a zip file, save UTF-16 as UTF-8, or convert DER with: openssl x509 -inform der -in FILE'
+  throw new DriverError('failed', `there is no PEM certificate in ${caFiles.join(', ')}; ${fix}`)
+}
+
+function readCa(file: string, howToTrust: string): Buffer {
   try {
-    return caFiles.length === 0 ? {} : { ca: caFiles.map((file) => readFileSync(file)) }
+    return readFileSync(file)
   } catch (error) {
     throw new DriverError('failed', `could not read the CA (${(error as NodeJS.ErrnoException).code}); ${howToTrust}`)
   }

@@ -1,4 +1,6 @@
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
+import { writeFile } from 'node:fs/promises'
 import type { RequestListener } from 'node:http'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
@@ -44,6 +46,18 @@ it('sends nothing to a server that it cannot verify, even if Node.js is told to 
   )
   expect(paths).toEqual([])
   expect(await get(url, [caFile])).toMatchObject({ status: 200 })
+})
+
+it.each([
+  ['DER', () => new X509Certificate(certificate.cert).raw],
+  ['UTF-16', () => Buffer.from(certificate.cert, 'utf16le')],
+])('says that a CA file in %s has no PEM certificate, unless another file has one', async (_, content) => {
+  const { url, caFile } = await startApi()
+  const wrong = `${caFile}.crt`
+  await writeFile(wrong, content())
+
+  await expect(get(url, [wrong])).rejects.toMatchObject(failure('failed', /no PEM certificate in .*ca\.crt/))
+  expect(await get(url, [wrong, caFile])).toMatchObject({ status: 200 })
 })
 
 it.each<[string, RequestListener, object]>([
