@@ -27,6 +27,9 @@ const OTHER_NAMES: Readonly<Record<string, RegExp>> = {
   resource: /^(kind|plural)$/i,
 }
 
+const PART_OF_A_SIZE = /^pools\.[^.]+\.((num_?|v)?cpus?|cores|(mem(ory)?|ram)_?([MG]i?B)?)$/i
+const USE_OFFERING = "set CPUs and memory with offering, such as offering: 4cpu-8gib, or the name of your cloud's size"
+
 const OR = new Intl.ListFormat('en-GB', { type: 'disjunction' })
 
 /** Returns the suggested fix for a misspelt field name. */
@@ -72,7 +75,8 @@ export function read<T>(schema: z.ZodType<T>, value: unknown, at: readonly strin
       return issue.keys.map((key) => {
         const meant = unknown.get(pathOf([path, key]))?.meant ?? null
         const fix = meant === null ? 'remove this field, or correct its name' : didYouMean(meant)
-        return { where: pathOf([...at, path, key]), what: 'is not a known field', fix }
+        const where = pathOf([...at, path, key])
+        return { where, what: 'is not a known field', fix: PART_OF_A_SIZE.test(where) ? USE_OFFERING : fix }
       })
     }
     // If a field name is misspelt, zod also reports the correct name as missing. Report only the misspelt name.

@@ -75,6 +75,9 @@ it.each([
   [pool('offering: '), 'pools.worker.offering: must be the name'],
   [pool('rootDiskGiB: 0100'), 'can mean 100 or, as an octal number, 64'],
   [pool('rootDiskGiB: 256GB'), 'must be a whole number of GiB (a.yaml:5)'],
+  [pool('cpu: 4'), 'set CPUs and memory with offering, such as offering: 4cpu-8gib'],
+  ['pools: { worker: { offering: a, memoryMiB: 8192 } }', 'set CPUs and memory with offering'],
+  ['drain: { cpu: 4 }', 'remove this field'],
   [pool('vmSize: a'), 'did you mean offering?'],
   [pool('select: { matchLabels: { a: b } }'), 'did you mean labels?'],
 ])('refuses %j with its cause', (text, message) => {
