@@ -19,6 +19,7 @@ it.each([
   ['Karpenter on AKS', { ...AKS, 'karpenter.sh/nodepool': 'a' }, ['Karpenter']],
   ['an older Karpenter', { 'karpenter.sh/provisioner-name': 'a' }, ['Karpenter']],
   ['kOps', { 'kops.k8s.io/instancegroup': 'a' }, ['kOps']],
+  ['a worker of KubeOne', { 'machine-controller/owned-by': 'a' }, ['machine-controller']],
   ['EKS on own hardware', { 'eks.amazonaws.com/compute-type': 'hybrid' }, []],
   ['AKS on own hardware', { ...AKS, 'kubernetes.azure.com/managed': 'false' }, []],
   ['AKS Engine', { 'kubernetes.azure.com/cluster': 'prod', agentpool: 'a' }, []],

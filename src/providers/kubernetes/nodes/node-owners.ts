@@ -15,6 +15,8 @@ const SIGNS: readonly Sign[] = [
   { tool: 'Karpenter', kind: 'label', key: 'karpenter.sh/provisioner-name' },
   { tool: 'OpenShift', kind: 'annotation', key: 'machine.openshift.io/machine' },
   { tool: 'kOps', kind: 'label', key: 'kops.k8s.io/instancegroup' },
+  // KubeOne and Kubermatic create their workers with it.
+  { tool: 'machine-controller', kind: 'label', key: 'machine-controller/owned-by' },
   // Rancher registers the user's own hosts under such names, and never replaces them.
   { tool: 'Cluster API', kind: 'annotation', key: 'cluster.x-k8s.io/machine', value: /^(?!custom-[\da-f]{12}$)/ },
   { tool: 'EKS', kind: 'label', key: 'eks.amazonaws.com/nodegroup' },
