@@ -6,8 +6,8 @@ import { sayNames } from '../text/lists.js'
 import { isFinished, withoutKind, workloadOf } from '../workloads/workload.js'
 import type { ImpactFacts } from './impact-facts.js'
 
-/** Folders that rarely hold data. Istio and CloudNativePG add the last two. This only decides the order of the plan. */
-const SCRATCH = /\/\.?(tmp|temp|run|shm|cache|logs?|istio|controller)(\/|$)/
+/** Folders that rarely hold data. CSI drivers, Istio and CloudNativePG add the last three. This only orders the plan. */
+const SCRATCH = /\/\.?(tmp|temp|run|shm|cache|logs?|csi|istio|controller)(\/|$)/
 const MOST_PATHS = 2
 
 /** Names the workloads that lose an emptyDir. Those that may keep data there come first. */

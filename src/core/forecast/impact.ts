@@ -30,7 +30,8 @@ const DEFAULT_GRACE_SECONDS = 30
 /** Describes what the planned drains do to the pods, the most serious effects first. */
 export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
   const rooms = roomsOf(facts)
-  const down = downWorkloads(facts, rooms, trial)
+  const applications = { ...facts, pods: facts.pods.filter((pod) => !holdsDiskOfVm(pod)) }
+  const down = downWorkloads(applications, rooms, trial)
   const named = new Set(down.map(({ subject }) => subject))
   // A single pod is either down, or its budget blocks the drain.
   const singles = exposedWorkloads(facts).flatMap(({ id, serving, pod }) =>
@@ -38,11 +39,11 @@ export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
   )
   return [
     ...refusedPods(facts),
-    ...erasedEmptyDirs(facts),
+    ...erasedEmptyDirs(applications),
     ...tooLargePods(facts, rooms),
     ...displacedWorkloads(trial.displaced),
     ...down,
-    ...furtherOutages(facts, trial, named),
+    ...furtherOutages(applications, trial, named),
     ...possibleStandbys(facts, named),
     ...runningJobs(facts),
     ...awaitedJobs(facts),
@@ -51,6 +52,11 @@ export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
     ...protectedPods(facts),
     ...waitingWorkloads(trial, new Set([...named, ...singles])),
   ]
+}
+
+/** KubeVirt pins this pod to the node of its VM, and creates another on the node to which the VM migrates. */
+function holdsDiskOfVm({ controller, labels }: PodRecord): boolean {
+  return controller?.kind === 'Pod' && labels['kubevirt.io'] === 'hotplug-disk'
 }
 
 /** Returns the UIDs of the pods whose successors `drain.startFirst: auto` can start first. */

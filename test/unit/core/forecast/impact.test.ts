@@ -91,6 +91,16 @@ describe('the impact of a plan', () => {
     expect(impactOf(PAIR, {}, {}, more).some((line) => line.includes('will be down'))).toBe(isDown)
   })
 
+  it.each([
+    ['a hot-plugged disk of KubeVirt', { 'kubevirt.io': 'hotplug-disk' }, 0],
+    ['another purpose', {}, 2],
+  ])('outage and emptyDir of a pod that another pod owns, for %s', (_, labels, count) => {
+    const controller = { apiVersion: 'v1', kind: 'Pod', name: 'virt-launcher-guest' }
+    const pod = { controller, labels, emptyDir: true, emptyDirPaths: ['/path'] }
+
+    expect(impactOf([pod], { unschedulable: true })).toHaveLength(count)
+  })
+
   it('a budget keeps a single replica up, unless noderoll may force the drain', () => {
     const budgets = [budget(1, 1)]
 
@@ -233,6 +243,12 @@ describe('the impact of a plan', () => {
   it.each<[string, Partial<PodRecord>, Partial<PlannedDrain>, string | null]>([
     ['of a pod that starts first', WEB, {}, 'shop/web will lose the data in its emptyDir (/data)'],
     ['with scratch files', { ...WEB, emptyDirPaths: ['/tmp', '/var/cache/nginx'] }, {}, 'only scratch files'],
+    [
+      'with the socket of a CSI driver',
+      { ...WEB, emptyDirPaths: ['/csi', '/var/lib/csi/sockets/pluginproxy/'] },
+      {},
+      'only scratch files',
+    ],
     ['in a folder with a similar name', { ...WEB, emptyDirPaths: ['/var/tempo'] }, {}, '(/var/tempo)'],
     ['on a node that stays', SECOND, {}, null],
     ['of a finished pod', { phase: 'Succeeded', ready: false }, {}, null],
