@@ -1,6 +1,8 @@
 import { outOfDate, type RolloutFacts } from '../../core/choice/work.js'
 import { cannotLoseANode } from '../../core/cluster/quorum.js'
-import type { SettingsVerdict } from '../../core/goals/check-settings.js'
+import { checkSettings, isSkippedIfRefused, type SettingsVerdict } from '../../core/goals/check-settings.js'
+import { hasModelOrRelease } from '../../core/model/machine.js'
+import { isOutOfDate } from '../../core/model/member.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { leaderIn } from '../../core/safety/etcd-view.js'
 import { ownNodes } from '../../core/safety/self-hosting.js'
@@ -16,13 +18,33 @@ export async function rolloutFacts(
   facts: ClusterFacts,
   verdict?: SettingsVerdict,
 ): Promise<RolloutFacts> {
-  const [{ skippedPools }, goLast] = await Promise.all([
-    verdict ?? settingsVerdict(step, facts, { ...spec, rollout: true }),
+  const [refused, goLast] = await Promise.all([
+    verdict ? { skippedPools: verdict.skippedPools } : refusedNow(step, spec, facts),
     goingLast(step, facts),
   ])
   const { only, startStopped, zones, slowStart, tolerateUnready } = spec
   const { groups } = facts.record.value
-  return { ...facts, skippedPools, only, startStopped, zones, slowStart, tolerateUnready, goLast, groups }
+  return { ...facts, ...refused, only, startStopped, zones, slowStart, tolerateUnready, goLast, groups }
+}
+
+/**
+ * Asks the provider about all remaining machines only if the choice depends on that. Otherwise, the preflight asks about
+ * its own nodes. That is too late for a spare, and for the checks of a whole release.
+ */
+async function refusedNow(
+  step: Step,
+  { only }: RolloutSpec,
+  facts: ClusterFacts,
+): Promise<Pick<RolloutFacts, 'skippedPools' | 'refusals'>> {
+  const waitInChoice = facts.members.some(({ machine }) => hasModelOrRelease(machine))
+  const maySkip = facts.pools.some((pool) => {
+    const members = facts.members.filter((member) => member.pool === pool.name)
+    return members.some(isOutOfDate) && isSkippedIfRefused(pool, members)
+  })
+  if (!waitInChoice && !maySkip)
+    return { skippedPools: checkSettings({ ...facts, only, refusals: {} }, true).skippedPools }
+  const { skippedPools, refusals } = await settingsVerdict(step, facts, { only, rollout: true })
+  return { skippedPools, ...(waitInChoice && { refusals }) }
 }
 
 /** Returns the nodes that noderoll rolls last in their pools: the etcd leader, and nodes that run noderoll itself. */

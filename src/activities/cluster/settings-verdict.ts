@@ -1,6 +1,12 @@
 import { cannotLoseANode } from '../../core/cluster/quorum.js'
 import { attention, type Finding, refusalsFor } from '../../core/findings/finding.js'
-import { checkSettings, dedicatedGroups, type SettingsVerdict, settingsToAsk } from '../../core/goals/check-settings.js'
+import {
+  checkSettings,
+  dedicatedGroups,
+  type SettingsFacts,
+  type SettingsVerdict,
+  settingsToAsk,
+} from '../../core/goals/check-settings.js'
 import { modelChange } from '../../core/groups/group-model.js'
 import { emptyGroupWarnings, sharedModelProblems } from '../../core/groups/model-changes.js'
 import { isOutOfDate, type Member } from '../../core/model/member.js'
@@ -25,7 +31,7 @@ export async function settingsVerdict(
   { connections: { machines }, attempt: { signal } }: Step,
   facts: ClusterFacts,
   { rollout, only }: Pick<RolloutSpec, 'rollout' | 'only'>,
-): Promise<SettingsVerdict & { readonly findings: readonly Finding[] }> {
+): Promise<SettingsVerdict & Pick<SettingsFacts, 'refusals'> & { readonly findings: readonly Finding[] }> {
   const { pools, members, outsiders } = facts
   const groups = facts.machineGroups
   const refusals: Record<string, readonly string[]> = {}
@@ -76,7 +82,7 @@ export async function settingsVerdict(
     ...warnings.map((why) => attention('providerWarning', 'machines', why)),
     ...emptyGroupWarnings(groups, facts),
   ]
-  return { ...verdict, findings }
+  return { ...verdict, refusals, findings }
 }
 
 function changeAt(place: number, { member, pool }: Changing): MachineChange {

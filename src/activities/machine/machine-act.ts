@@ -45,7 +45,7 @@ export interface MachineAct {
   /** Called after each read of the machine, before noderoll decides whether to send a request. */
   readonly seen?: ((machine: Machine, attempt: Attempt) => Promise<void>) | undefined
   /** Called right before each request. Returns reasons to delay it, or throws if noderoll must not send it. */
-  before?(attempt: Attempt): Promise<readonly string[]>
+  before?(attempt: Attempt, machine: Machine): Promise<readonly string[]>
   /** True if it is certain that the provider accepted no request for this change, not even from an earlier attempt. */
   isUntouched?(): boolean
   /** True if the machine stays off without this change. It must then outlast a short fault of the provider. */
@@ -166,7 +166,7 @@ export async function ensureMachine(
       return { why: [`${state}, so noderoll will repeat ${request}`] }
     if (refused !== '' && act.isUntouched !== undefined && performance.now() > lastRetryAt) return notAccepted()
     if (!isMyTurn()) return waitsForTurn()
-    const notYet = (await act.before?.(within)) ?? []
+    const notYet = (await act.before?.(within, machine)) ?? []
     if (notYet.length > 0) return { why: notYet }
     within.mayStillAct()
     // Assume that the provider accepts the request, until its response shows the opposite.

@@ -4,11 +4,13 @@ import type { Stopped } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
 import { removeActing, writeActing } from '../../core/marks/acting.js'
 import { batchNodeName, sayTooLate } from '../../core/model/batch.js'
+import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { isNotAccepted, portErrorKind } from '../../ports/errors.js'
 import type { Operation } from '../../ports/machines.js'
 import { changeNode, unlessRefused, writerOf } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
+import { whyProviderRefuses } from '../preflight/provider-refusals.js'
 import type { Attempt } from '../run/attempt.js'
 import type { LeaseStep, Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
@@ -52,6 +54,18 @@ export class TakeDown {
     return this.#askAdmission(attempt)
   }
 
+  /**
+   * Throws if the provider now refuses the change, because pods may be waiting for the drained node. If it may have
+   * accepted a request, returns the reason to wait instead: a guest that shuts down can itself cause a refusal.
+   */
+  async askProvider(step: LeaseStep, machine: Machine): Promise<readonly string[]> {
+    const why = await whyProviderRefuses(step, this.#input.node, machine)
+    if (why === null) return []
+    const isUntouched = this.#isUntouched || (await myNode(step, this.#input))?.marks.acting === null
+    if (isUntouched) throw failure('PreflightFailed', why)
+    return [why]
+  }
+
   /** Writes the annotation `noderoll.io/acting`. Throws if too little time is left, unless the change has begun. */
   async mark(step: LeaseStep, node: NodeRecord | null, { isBegun = false } = {}): Promise<void> {
     if (!isBegun) mustHaveTime(this.#input, step.attempt)
@@ -87,7 +101,7 @@ export class TakeDown {
     try {
       await ensureMachine(step, node, {
         ...act,
-        before: (attempt) => this.#beforeRequest({ ...step, attempt }),
+        before: (attempt, machine) => this.#beforeRequest({ ...step, attempt }, machine),
         send: (signal) => this.send(() => act.send(signal)),
         withinSeconds: spec.limits.machineSeconds,
       })
@@ -98,7 +112,10 @@ export class TakeDown {
     return { kind: 'stopped' }
   }
 
-  async #beforeRequest(step: LeaseStep): Promise<readonly string[]> {
+  async #beforeRequest(step: LeaseStep, machine: Machine): Promise<readonly string[]> {
+    // This read can wait for the provider's rate limit, so the other checks must come after it.
+    const refusals = await this.askProvider(step, machine)
+    if (refusals.length > 0) return refusals
     const seen = await this.check(step)
     if ('why' in seen) return seen.why
     if (this.#isMarked) mustHaveTime(this.#input, step.attempt)

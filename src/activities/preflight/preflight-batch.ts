@@ -17,6 +17,7 @@ import { runningChanges } from '../workloads/changed-facts.js'
 import { whyStaticPodsHold } from './crashing-static-pods.js'
 import { lockOutByBatch } from './lock-out.js'
 import { ownMachineInBatch } from './own-machine.js'
+import { providerAccepts } from './provider-refusals.js'
 import { whyPodsWouldStrand } from './stranded-pods.js'
 
 /** Waits until the batch's nodes may stop: all other nodes are Ready, and the etcd quorum is safe (CKS-12, CKS-13). */
@@ -51,7 +52,9 @@ export const preflightBatch = defineStep<'preflightBatch'>(
           why.length === 0 &&
           ((await ownMachineInBatch(step, spec, facts, batch)) ?? (await lockOutByBatch(step, spec, facts, batch)))
         if (lockOut) return { why: [lockOut.reason], remedies: lockOut.remedies ?? [] }
-        return why.length === 0 ? { done: true } : { why, remedies: preflightRemedies(batch, facts.members) }
+        if (why.length > 0) return { why, remedies: preflightRemedies(batch, facts.members) }
+        // This check comes last, so that other waits cost no further requests to the provider.
+        return providerAccepts(step, batch, facts.members)
       },
     })
   },

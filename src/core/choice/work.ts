@@ -25,6 +25,8 @@ export interface RolloutFacts extends ClusterNodes, Pick<RolloutSpec, 'startStop
   readonly pools: readonly EffectivePool[]
   /** Pools whose stored settings noderoll cannot apply (CKS-04), with reasons. Their stopped nodes still start. */
   readonly skippedPools: Readonly<Record<string, string>>
+  /** Why the provider refuses to change a machine now, by its id. Such a node waits. */
+  readonly refusals?: Readonly<Record<string, readonly string[]>>
   readonly groups?: ClusterRecord['groups']
   /** Id of this rollout, to find the nodes that it put in quarantine. Missing if noderoll only makes a plan. */
   readonly holder?: string
@@ -91,7 +93,8 @@ export function openWork(facts: RolloutFacts, position: Position) {
       else again.push({ member, how, why: 'in quarantine, second attempt' })
     } else if (toRecover.kind === 'none') {
       const works = member.isBroken ? recovery : outOfDate
-      works.push({ member, how, why: sayDifferences(found), ...(delay && { delay }) })
+      const whyLater = delay || sayRefusal(nameOf(member), facts.refusals?.[member.machine.id] ?? [])
+      works.push({ member, how, why: sayDifferences(found), ...(whyLater && { delay: whyLater }) })
     } else if (how !== 'start' && position.recovered?.includes(member.machine.id)) {
       // Recover a node only once. Otherwise, the rollout would never end if another client kept restoring noderoll's
       // annotations.
@@ -106,6 +109,11 @@ export function openWork(facts: RolloutFacts, position: Position) {
   const withNode = (work: Work): Work => ({ ...work, member: withSharedNode(work.member, nodes) })
   const due = outOfDate.map(withNode)
   return { ...inRoleOrder(withoutEarlyReturns(recovery.map(withNode), due), due), again, blocked, skipped, waiting }
+}
+
+/** Returns null if the provider has no reason against the change. */
+export function sayRefusal(name: string, reasons: readonly string[]): string | null {
+  return reasons.length === 0 ? null : `the provider refuses to change ${name}: ${[...new Set(reasons)].join('; ')}`
 }
 
 /** Returns the nodes that can begin. Only a worker of the same pool may pass a delayed node (CKS-08). */

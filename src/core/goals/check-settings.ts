@@ -4,10 +4,10 @@ import { type Finding, refusal } from '../findings/finding.js'
 import { hasModelOrRelease, type Machine } from '../model/machine.js'
 import type { ClusterNodes, Member } from '../model/member.js'
 import { nameOf } from '../model/member.js'
-import type { PoolSettings } from '../model/pool.js'
+import { NO_SETTINGS, type PoolSettings } from '../model/pool.js'
 import type { Problem } from '../model/problem.js'
 import { isIncluded, isRolled, type RolloutSpec } from '../model/spec.js'
-import { differences } from '../pools/differences.js'
+import { differences, settingDifferences } from '../pools/differences.js'
 import { asksAnything, type EffectivePool } from '../pools/settings.js'
 import { ACCEPT_DOWNTIME, wouldConsentHelp } from '../safety/api-downtime.js'
 import { rulesOfPool } from '../strategies/rules.js'
@@ -26,6 +26,9 @@ export interface SettingsVerdict {
   /** Pools with *stored* settings that cannot be applied, and the reasons. The rollout skips these pools (CKS-04). */
   readonly skippedPools: Readonly<Record<string, string>>
 }
+
+const CHOOSE_OTHERS = 'choose settings that the provider accepts'
+const LEAVE_OUT = 'then continue the open change of this pool, or choose other pools with --pool (only)'
 
 /** Checks whether the settings can be stored and rolled out (CKS-04, CKS-05, CKS-14). */
 export function checkSettings(facts: SettingsFacts, rollout: boolean): SettingsVerdict {
@@ -48,16 +51,25 @@ export function checkSettings(facts: SettingsFacts, rollout: boolean): SettingsV
     else if (disk !== null) skippedPools[name] = `pool ${name}: the stored ${disk.what}`
     const isAsked = asksAnything(pool)
     // The cause is often in the scale set itself, so do not advise the operator to change the spec.
-    const isSetElsewhere =
-      rolled && members.some(({ machine, need }) => hasModelOrRelease(machine) || need.behind.length > 0)
-    const fix = isSetElsewhere ? 'then start the rollout again' : 'choose settings that the provider accepts'
-    if (isAsked || isSetElsewhere) problems.push(...refusals.map((what) => ({ where: `pools.${name}`, what, fix })))
+    const fix = rolled && isSetElsewhere(members) ? 'then start the rollout again' : isAsked ? CHOOSE_OTHERS : LEAVE_OUT
+    const isRefused = rolled ? !isSkippedIfRefused(pool, members) : isAsked
+    if (isRefused) problems.push(...refusals.map((what) => ({ where: `pools.${name}`, what, fix })))
+    else if (rolled && refusals.length > 0) skippedPools[name] ??= `pool ${name}: ${refusals[0]}`
     if (isAsked && rolled) problems.push(...losesTheOnlyOne(pool, included, facts))
-    // Also add the pool to `skippedPools`, because noderoll does not use `problems` during the rollout.
-    if (rolled && refusals.length > 0 && (isSetElsewhere || !isAsked))
-      skippedPools[name] ??= `pool ${name}: ${refusals[0]}`
   }
   return { problems, skippedPools }
+}
+
+/** True if only stored settings, whose change has not begun, concern these members of a pool (CKS-04). */
+export function isSkippedIfRefused(pool: EffectivePool, members: readonly Member[]): boolean {
+  if (asksAnything(pool) || isSetElsewhere(members)) return false
+  const reached = members.filter(({ reach }) => reach !== undefined)
+  // A skipped pool still gets its stopped machines back, but a refused rollout would leave them off.
+  return reached.length === 0 || reached.some(({ machine }) => machine.power === 'stopped')
+}
+
+function isSetElsewhere(members: readonly Member[]): boolean {
+  return members.some(({ machine, need }) => hasModelOrRelease(machine) || need.behind.length > 0)
 }
 
 function unknownPools({ only = [], pools }: SettingsFacts): Problem[] {
@@ -132,6 +144,12 @@ export function settingsToAsk(
     rootDiskGiB: rootDiskGiB === null || cannotTake(machine, rootDiskGiB) ? null : rootDiskGiB,
     affinityGroups: affinityGroups?.filter((name) => !dedicated.has(name)) ?? null,
   }
+}
+
+/** Leaves out the settings that the machine already has, because a refusal of them must not block its change. */
+export function dueSettings(machine: Machine, wants: PoolSettings): PoolSettings {
+  const due = settingDifferences(machine, wants).map(({ kind }) => [kind, wants[kind]])
+  return { ...NO_SETTINGS, ...Object.fromEntries(due) }
 }
 
 /** Returns each reason once, with the nodes whose machines the provider refuses to change for this reason. */

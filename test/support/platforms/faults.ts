@@ -68,13 +68,14 @@ export function describeFaults(title: string, startPlatform: StartPlatform): voi
   })
 }
 
-/** Starts the node `w-1`, and gives the next workers the login and access. Returns the fields of two specs. */
+/** Starts the nodes from `w-1` on, and gives the next workers the login and access. Returns the fields of two specs. */
 export async function prepareRollouts(
   platform: TestPlatform,
   bed: RolloutBed,
+  workers = 1,
 ): Promise<Record<'resize' | 'reboot', Partial<RolloutRequest>>> {
   const { program, target, env, large } = platform
-  await startNodesOn(platform, bed, { workers: 1 })
+  await startNodesOn(platform, bed, { workers })
   bed.access = { ...TEST_ACCESS, programs: [program], programTargets: [target] }
   for (const [name, value] of Object.entries({ ...env, ACCESS: JSON.stringify(bed.access) })) vi.stubEnv(name, value)
   onTestFinished(() => void vi.unstubAllEnvs())

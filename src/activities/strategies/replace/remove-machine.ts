@@ -63,6 +63,8 @@ export const removeMachine = defineStep<'removeMachine', 'needsLease'>(
           )
         const notYet = await whyNotRecorded(input, step)
         if (notYet !== null) return { why: [notYet] }
+        const refusals = await takeDown.askProvider(step, machine)
+        if (refusals.length > 0) return { why: refusals }
         const why = input.spare === undefined ? [] : await checkSpare(step, input.spare)
         why.push(...(await takeDown.ask(step)))
         if (why.length > 0) return { why }

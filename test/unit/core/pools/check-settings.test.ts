@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { sayFinding } from '../../../../src/core/findings/finding.js'
-import { cannotProve, checkSettings, type SettingsFacts } from '../../../../src/core/goals/check-settings.js'
+import {
+  cannotProve,
+  checkSettings,
+  dueSettings,
+  type SettingsFacts,
+} from '../../../../src/core/goals/check-settings.js'
 import type { Machine } from '../../../../src/core/model/machine.js'
 import type { Member } from '../../../../src/core/model/member.js'
 import type { PoolSettings } from '../../../../src/core/model/pool.js'
@@ -154,6 +159,18 @@ describe('settings that the provider refuses', () => {
     expect(checkSettings(found, false)).toEqual({ problems: [], skippedPools: {} })
   })
 
+  it.each<[string, Machine['power'], string[]]>([
+    ['refuse the rollout', 'running', []],
+    ['do not keep a stopped machine from starting', 'stopped', ['worker']],
+  ])('CKS-04 %s if their change has begun', (_, power, skipped) => {
+    const members = [aWorker('w-1'), { ...aWorker('w-3', { machine: { power } }), reach: 'touched' as const }]
+
+    const verdict = checkSettings(facts([storing('worker', { offerings: ['huge'] })], members, { refusals }), true)
+
+    expect(Object.keys(verdict.skippedPools)).toEqual(skipped)
+    expect(verdict.problems).toHaveLength(1 - skipped.length)
+  })
+
   it('CKS-04 are reported with at most five node names for each reason', () => {
     const members = several(7, aWorker, 'w')
     const all = Object.fromEntries(members.map((member) => [member.machine.id, ['no quota']]))
@@ -161,6 +178,16 @@ describe('settings that the provider refuses', () => {
 
     expect(said(found, true)).toEqual(['pools.worker: no quota (w-1, w-2, w-3, w-4, w-5 and 2 more)'])
   })
+})
+
+it.each<[string, Partial<PoolSettings>, Partial<PoolSettings>]>([
+  ['a new offering', { offerings: ['large'], rootDiskGiB: 20 }, { offerings: ['large'] }],
+  ['a larger disk', { offerings: ['large', 'small'], rootDiskGiB: 80 }, { rootDiskGiB: 80 }],
+  ['nothing in a reboot', { anyModel: true, oldBoot: 'a' }, {}],
+])('the last question to the provider names only what changes: %s', (_, wants, due) => {
+  const { machine } = aWorker('w-1', { machine: { offering: 'small', rootDiskGiB: 40 } })
+
+  expect(dueSettings(machine, someSettings(wants))).toEqual(someSettings(due))
 })
 
 describe('new settings for a node type that cannot lose a node', () => {
