@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { gzipSync } from 'node:zlib'
 import { PODS } from '../kinds/pod.js'
 import { ApiError, methodNotAllowed, noSuchResource, notFound, type Status } from '../objects/api-error.js'
 import type { ApiObject } from '../objects/api-object.js'
@@ -219,14 +220,20 @@ function sendStatus(response: ServerResponse, { code, status }: ApiError): void 
   sendJson(response, code, status)
 }
 
+/** Source: `defaultGzipThresholdBytes` in k8s.io/apiserver, pkg/endpoints/handlers/responsewriters/writers.go. */
+const GZIP_ABOVE_BYTES = 128 * 1024
+
 function sendJson(response: ServerResponse, code: number, body: object): void {
-  const text = `${JSON.stringify(body)}\n`
+  const plain = Buffer.from(`${JSON.stringify(body)}\n`)
+  const packs = plain.length > GZIP_ABOVE_BYTES && response.req.headers['accept-encoding']?.includes('gzip')
+  const bytes = packs ? gzipSync(plain, { level: 1 }) : plain
   response.writeHead(code, {
     'content-type': 'application/json',
     'cache-control': 'no-cache, private',
-    'content-length': Buffer.byteLength(text),
+    'content-length': bytes.length,
+    ...(packs && { 'content-encoding': 'gzip' }),
   })
-  response.end(text)
+  response.end(bytes)
 }
 
 async function bodyOf(incoming: IncomingMessage): Promise<string> {

@@ -4,6 +4,7 @@ import { keyOf } from '../../core/model/machine-key.js'
 import type { Replicas } from '../../core/model/workload-state.js'
 import { partsOf, type Workload } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
+import { withSlowReads } from '../../ports/slow-reads.js'
 import type { ListedWorkload, Workloads } from '../../ports/workloads.js'
 import type { KubernetesApi } from './client/api.js'
 import { objectPath } from './client/call.js'
@@ -129,5 +130,5 @@ async function listKind(api: KubernetesApi, kind: string, signal: AbortSignal): 
     const { metadata, ...counts } = understood(item, WORKLOAD, call.doing)
     return { id: `${kind} ${metadata.namespace}/${metadata.name}`, ...replicasOf(counts), ...refusalOf(counts) }
   }
-  return (await list(api, call, read, signal)).items
+  return (await withSlowReads(signal, (patient) => list(api, call, read, patient))).items
 }

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { KubeObject } from '../../../simulation/kube-api.js'
 import type { PodRecord } from '../../../src/core/model/pods.js'
 import type { KubernetesCluster } from '../../../src/providers/kubernetes/cluster.js'
@@ -36,6 +37,20 @@ async function stored(name: string): Promise<KubeObject> {
 }
 
 describe('reading pods', () => {
+  it('gets a large list packed with gzip', async () => {
+    const annotations = { 'noderoll.io/test': 'ä'.repeat(100_000) }
+    await addPod(bed.admin, 'web', 'w-1')
+    await bed.admin.ok('PATCH', `${PODS}/web`, { metadata: { annotations } })
+    const headers: string[] = []
+    const see = (message: unknown) =>
+      headers.push(String((message as { response: { headers: Buffer[] } }).response.headers))
+    subscribe('undici:request:headers', see)
+    onTestFinished(() => void unsubscribe('undici:request:headers', see))
+
+    expect(await thePod('web')).toMatchObject({ annotations })
+    expect(headers.join()).toMatch(/content-encoding,gzip/i)
+  })
+
   it('returns only the pods on the given node', async () => {
     // The node controller can remember an earlier w-1 as not Ready, and then marks new pods on it as not ready.
     bed.controlPlane.controllerManager.pause()

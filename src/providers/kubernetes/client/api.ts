@@ -4,9 +4,12 @@ import { type Dispatcher, request } from 'undici'
 import type { KubernetesAccess } from '../../../core/model/spec.js'
 import { DeadlineError, unlessAborted, withDeadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
+import { allowsSlowReads } from '../../../ports/slow-reads.js'
 import { Credentials, type Session } from '../kubeconfig/credentials.js'
-import { type Answer, type Call, PATIENCE_MS, REQUEST_MS, statusIn } from './call.js'
+import { type Answer, type Call, PATIENCE_MS, REQUEST_MS } from './call.js'
 import { answerError, type Failure, failureOf, isForbiddenByRules, noAnswerError, sayWhy } from './errors.js'
+import { readAnswer } from './read-answer.js'
+import { type TimeLimit, withTimeLimit } from './time-limit.js'
 
 type Response = Dispatcher.ResponseData
 type Take<T> = (response: Response, server: string) => Promise<T>
@@ -38,7 +41,9 @@ export class KubernetesApi {
 
   /** Sends a request. Throws a `PortError` if no API server responds, or if no server has a trusted certificate. */
   async call(call: Call, signal: AbortSignal): Promise<Answer> {
-    return await withDeadline(REQUEST_MS, signal, async (within) => {
+    // A takeover of the Lease relies on the time limit of writes.
+    const isPatient = call.method === undefined && allowsSlowReads(signal)
+    return await withTimeLimit(isPatient, signal, async (within) => {
       const answer = await this.#once(call, within)
       // After a 401 or an RBAC refusal, the API server has changed nothing, so noderoll can repeat even a write.
       if (answer.code === 401) return await this.#withOtherCredentials(call, within)
@@ -51,7 +56,7 @@ export class KubernetesApi {
     return await withDeadline(PATIENCE_MS, signal, async (within) => {
       const { servers, hasOwnCa } = await this.#session(call, within)
       if (servers.includes(server) || (hasOwnCa && server.startsWith('https:')))
-        return await this.#once(call, within, server)
+        return await this.#once(call, { signal: within, isPatient: false, heard: () => undefined }, server)
       const fix = 'use HTTPS and set certificate-authority in the kubeconfig, or list it in kubernetes.endpoints'
       throw new PortError('refused', `${server} needs credentials, but may not belong to the cluster; ${fix}`)
     })
@@ -74,14 +79,15 @@ export class KubernetesApi {
     await this.#credentials.close()
   }
 
-  async #once(call: Call, within: AbortSignal, only?: string): Promise<Answer> {
-    const answer = await this.#inTurn(call, within, readAnswer, only)
+  async #once(call: Call, within: TimeLimit, only?: string): Promise<Answer> {
+    const take: Take<Answer> = (response, server) => readAnswer(response, server, within)
+    const answer = await this.#inTurn(call, within.signal, take, only)
     if (answer.code < 300) this.#wasAccepted = true
     return answer
   }
 
   /** Repeats the request with newly read credentials, because a token may have expired or been replaced. */
-  async #withOtherCredentials(call: Call, within: AbortSignal): Promise<Answer> {
+  async #withOtherCredentials(call: Call, within: TimeLimit): Promise<Answer> {
     this.#credentials.forget()
     const answer = await this.#once(call, within)
     // The API server has accepted this client before, so the 401 may be temporary. The kind `unreachable` makes the
@@ -95,13 +101,13 @@ export class KubernetesApi {
    * Repeats a forbidden request: a starting API server forbids every request until it has loaded the RBAC rules. Throws
    * a `PortError` of kind `throttled` if the API server that refused the request is still starting.
    */
-  async #doubted(call: Call, forbidden: Answer, within: AbortSignal): Promise<Answer> {
+  async #doubted(call: Call, forbidden: Answer, within: TimeLimit): Promise<Answer> {
     const message = forbidden.status?.message ?? ''
     const rule = message.slice(message.indexOf(' cannot '))
     let answer = forbidden
     if ((this.#believedUntilMs.get(rule) ?? 0) > performance.now()) return answer
     for (const pauseMs of DOUBT_MS) {
-      await wait(pauseMs, undefined, { signal: within }).catch(() => undefined)
+      await wait(pauseMs, undefined, { signal: within.signal }).catch(() => undefined)
       const { server } = answer
       const { code } = await this.#once({ doing: call.doing, path: '/readyz', alone: true }, within, server)
       if (code !== 200) {
@@ -165,6 +171,8 @@ async function send(session: Session, server: string, call: Call, signal: AbortS
       ...session.headers,
       'user-agent': 'noderoll',
       accept: 'application/json, */*',
+      // The API server then packs each answer above 128 KiB. Nothing unpacks the stream of a watch.
+      ...(call.query?.watch === undefined && { 'accept-encoding': 'gzip' }),
       // With this content type, the API server merges the patch into the object.
       'content-type': call.method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
     },
@@ -174,19 +182,4 @@ async function send(session: Session, server: string, call: Call, signal: AbortS
   })
   // The HTTP client undici reacts to an abort only after it has connected. `unlessAborted` rejects immediately.
   return await unlessAborted(asked, signal)
-}
-
-/** Reads the complete response. Does not throw if the response has an error status. */
-async function readAnswer(response: Response, server: string): Promise<Answer> {
-  const date = Date.parse(String(response.headers.date ?? ''))
-  const retryAfter = Number.parseInt(String(response.headers['retry-after'] ?? ''), 10)
-  const text = await response.body.text()
-  return {
-    code: response.statusCode,
-    text,
-    status: response.statusCode < 400 ? null : statusIn(text),
-    server,
-    dateMs: Number.isNaN(date) ? null : date,
-    retryAfterSeconds: Number.isNaN(retryAfter) ? null : retryAfter,
-  }
 }

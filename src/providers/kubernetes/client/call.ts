@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-/** Time limit for one API call, including attempts on other API servers. */
+/** Time limit for one API call, including attempts on other API servers. `withSlowReads` extends it. */
 export const REQUEST_MS = 10_000
 
 /**

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeChange, NodeRecord } from '../../../core/model/node.js'
 import { RECENT_SECONDS } from '../../../ports/cluster.js'
 import { unlessAborted } from '../../../ports/deadline.js'
+import { allowsSlowReads } from '../../../ports/slow-reads.js'
 import type { Watching } from '../../../ports/watching.js'
 import type { KubernetesApi } from '../client/api.js'
 import { find, list } from '../client/objects.js'
@@ -43,7 +44,16 @@ export class NodeCache {
     signal.throwIfAborted()
     this.#keepWatching()
     if (this.#isFresh()) return this.#content.records()
-    return await unlessAborted(this.#refresh(), signal)
+    return await unlessAborted(this.#refresh(), signal).catch((error: unknown) => {
+      // The shared list keeps its time limit, because the check before a cordon uses it.
+      if (!allowsSlowReads(signal)) throw error
+      return this.now(signal)
+    })
+  }
+
+  /** Returns the nodes as they were last read, without starting a watch. */
+  async known(signal: AbortSignal): Promise<NodeRecord[]> {
+    return this.#content.isEmpty ? await this.now(signal) : this.#content.records()
   }
 
   /** Waits until the watch has reached this version. Lists the nodes if that takes too long. */

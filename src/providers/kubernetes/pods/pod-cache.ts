@@ -1,6 +1,7 @@
 import type { WorkloadId } from '../../../core/model/workload-state.js'
 import { OutageLog } from '../../../core/outages/outage-log.js'
 import { unlessAborted } from '../../../ports/deadline.js'
+import { withSlowReads } from '../../../ports/slow-reads.js'
 import type { Watching } from '../../../ports/watching.js'
 import type { ClusterPods } from '../../../ports/workloads.js'
 import type { KubernetesApi } from '../client/api.js'
@@ -84,7 +85,7 @@ export class PodCache {
     if (Date.now() - heardAtMs > SILENT_MS) this.#loseWatch()
     else this.#stopWatching()
     const call = { doing: `list ${WATCHED.what}`, path: WATCHED.path }
-    const listing = list(this.#api, call, (item) => this.#index.read(item), signal)
+    const listing = withSlowReads(signal, (patient) => list(this.#api, call, (item) => this.#index.read(item), patient))
     listing.catch(() => this.#loseWatch(heardAtMs))
     const { items, resourceVersion, dateMs } = await listing
     signal.throwIfAborted()
