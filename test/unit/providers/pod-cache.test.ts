@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { KubernetesApi } from '../../../src/providers/kubernetes/client/api.js'
 import { PodCache } from '../../../src/providers/kubernetes/pods/pod-cache.js'
+import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
 import { json, standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.js'
 import { waitUntil } from '../../support/wait.js'
 
@@ -63,4 +64,14 @@ it.each<[string, (watch: ServerResponse) => unknown, number]>([
 
   await waitUntil(async () => (await read()).of(DB).length === 0, { for: 'the loss' })
   expect([(await read()).tallies().filter(({ serving }) => serving > 0), listed()]).toEqual([[], lists])
+})
+
+it('the cache of the pods keeps equal parts of listed pods only once', () => {
+  const index = new PodIndex()
+  const read = (role: string) => index.read({ metadata: { ...POD.metadata, uid: role, labels: { role } } }).record
+
+  const [first, second] = [read('primary'), read('replica')]
+
+  expect(second.controller).toBe(first.controller)
+  expect([first.labels, second.labels]).toEqual([{ role: 'primary' }, { role: 'replica' }])
 })

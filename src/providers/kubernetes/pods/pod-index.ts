@@ -13,6 +13,7 @@ import { METADATA, understood } from '../client/objects.js'
 import { type IndexedPod, indexedPod, recordAt } from './indexed-pod.js'
 import { aheadMsOf, type NodeClock, type Sighting, stampsOf } from './node-clock.js'
 import { podRecord, type WirePod } from './pod-record.js'
+import { shareEqualParts } from './shared-parts.js'
 
 const VERSIONED = z.object({ metadata: METADATA.pick({ uid: true, resourceVersion: true }) })
 
@@ -38,6 +39,7 @@ export class PodIndex {
   /** By UID, for the few pods whose node has a wrong clock. */
   readonly #aheadMs = new Map<string, number>()
   readonly #outages: OutageLog
+  #lastRead: PodRecord | undefined
 
   constructor(outages = new OutageLog()) {
     this.#outages = outages
@@ -47,7 +49,11 @@ export class PodIndex {
   read(item: unknown): IndexedPod {
     const { uid, resourceVersion } = understood(item, VERSIONED, 'read the pods').metadata
     const known = this.#pods.get(uid ?? '')
-    return known !== undefined && known.version === resourceVersion ? known : indexedPod(item)
+    if (known !== undefined && known.version === resourceVersion) return known
+    const pod = indexedPod(item)
+    if (this.#lastRead) shareEqualParts(pod.record, this.#lastRead)
+    this.#lastRead = pod.record
+    return pod
   }
 
   /** For a pod from another request. `nowMs` is the time of the API server. */
