@@ -20,7 +20,7 @@ import { tolerantClient } from './tolerant-client.js'
 import { waitForWorkflow } from './wait-for-workflow.js'
 
 const DEADLINE_MS = 10_000
-/** A short workflow stops after this time if its step still fails. The workflow itself would retry for five minutes. */
+/** A short workflow stops after this time if its step still fails. The workflow itself would retry for minutes. */
 const READ_MS = 60_000
 
 /** The words for each short workflow in messages. */

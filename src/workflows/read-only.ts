@@ -5,13 +5,14 @@ import { planSteering, withSteering } from './steering/plan.js'
 import { step } from './steps.js'
 import { activityFor, withCheckTime } from './task-steps.js'
 
+/** A large cluster or a slow link needs minutes. By default, the plan inside a rollout has the same time. */
+const PLAN_SECONDS = 720
+
 /** Returns the changes that `clusterRollout` would make with this spec. Takes no Lease and writes nothing. */
 export const planRollout = withActivityErrors(async (request: unknown, fields?: unknown): Promise<PlanReport> => {
   const { spec } = await step('checkSpec', { summary: 'check the spec' }, { spec: withFields(request, fields) })
-  const plan = await step(activityFor(spec, 'readPlan'), withCheckTime(spec, spec.target.cluster), {
-    spec,
-    beforeStart: true,
-  })
+  const options = { budgetSeconds: PLAN_SECONDS, ...withCheckTime(spec, spec.target.cluster) }
+  const plan = await step(activityFor(spec, 'readPlan'), options, { spec, beforeStart: true })
   return spec.steering || plan.inheritsRules ? withSteering(plan, (await planSteering(spec)).plan) : plan
 })
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withPauses } from '../../src/activities/run/with-pauses.js'
+import { asSlice, withPauses } from '../../src/activities/run/with-pauses.js'
 import type { Pausable } from '../../src/core/time/pausable.js'
 import type { Deadline } from '../../src/ports/deadline.js'
 
@@ -19,4 +19,13 @@ it('lets timers fire during a calculation, and returns its result', async () => 
 it('ends a calculation with its attempt', async () => {
   const signal = AbortSignal.timeout(1) as Deadline
   await expect(withPauses({ signal }, calculateUntil(NEVER))).rejects.toMatchObject({ name: 'TimeoutError' })
+})
+
+it('lets timers fire after a long calculation without slices', async () => {
+  let timer: AbortSignal | undefined
+  await asSlice({ signal: NEVER }, () => {
+    timer = AbortSignal.timeout(1)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30)
+  })
+  expect(timer?.aborted).toBe(true)
 })

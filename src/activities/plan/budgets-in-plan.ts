@@ -7,10 +7,10 @@ import { blockingBudgets } from '../../core/forecast/blocking-budgets.js'
 import { slowBudgets } from '../../core/forecast/slow-budgets.js'
 import type { BudgetRecord } from '../../core/model/pods.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
-import { podsOf } from '../batch/budgets.js'
+import { asSlice } from '../run/with-pauses.js'
 import type { PlanInput } from './check-input.js'
 
-/** Maximum number of nodes whose pods noderoll reads for a plan. */
+/** Maximum number of nodes whose shared budgets a plan names. */
 const MOST_NODES = 50
 
 /** Finds the disruption budgets that are in the way of the planned drains. */
@@ -19,18 +19,17 @@ export async function budgetsInPlan({
   spec,
   facts,
   plan: { groups },
-  workloads: { moved, disturbed, unready, trial, pods: all },
+  workloads: { moved, unready, trial, pods: all },
   readBudgets,
 }: PlanInput): Promise<Finding[]> {
   const names = drainedNodes(groups)
   const budgets = names.length === 0 ? [] : await readBudgets()
   if (budgets.length === 0) return []
-  const pods = await podsOf(step, names.slice(0, MOST_NODES))
-  const unread = new Set<string | null>(names.slice(MOST_NODES))
-  const later = disturbed.flatMap((pod) => (unread.has(pod.nodeName) ? { node: pod.nodeName ?? '', pods: [pod] } : []))
+  const pods = names.map((node) => ({ node, pods: all.on(node) }))
   const together = groups.filter(({ atOnce }) => atOnce > 1).map((group) => new Set(drainedNodes([group])))
   const drained = names.flatMap((name) => all.on(name))
-  return [
+  const effective = await asInRepair(budgets, { step, spec, facts })
+  return await asSlice(step.attempt, () => [
     ...slowBudgets(
       drained,
       { budgets, workloads: workloadPolicy(spec) },
@@ -38,25 +37,24 @@ export async function budgetsInPlan({
     ),
     ...blockingBudgets(
       {
-        pods: [...pods, ...later],
-        isComplete: unread.size === 0,
+        pods,
         moved,
         unready,
         all,
         guessed: trial.guessed,
         tied: new Set(trial.tied.map(({ uid }) => uid)),
       },
-      await asInRepair(budgets, { step, spec, facts }),
+      effective,
       spec.drain,
       spec.steering?.gates,
     ),
     ...together.flatMap((nodes) =>
       sharedBudgets(
-        pods.filter(({ node }) => nodes.has(node)),
+        pods.slice(0, MOST_NODES).filter(({ node }) => nodes.has(node)),
         budgets,
       ),
     ),
-  ]
+  ])
 }
 
 /** After a failure and in an undo, the drain deletes a broken pod whose budget needs none, if it may. */

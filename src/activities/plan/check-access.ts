@@ -12,7 +12,6 @@ import type { PodRecord } from '../../core/model/pods.js'
 import type { Step } from '../run/define-step.js'
 import type { PreviewInput } from './check-input.js'
 
-const MOST_PODS = 20_000
 const UNCHECKED = warning(
   'permissionsUnchecked',
   'cluster',
@@ -62,7 +61,8 @@ async function mayEvictFrom({ connections: { cluster }, attempt }: Step, nodes: 
   const see = (pod: PodRecord): void => {
     if (nodes.has(pod.nodeName ?? '') && !pod.mirror && daemonSetOf(pod) === null) namespaces.add(pod.namespace)
   }
-  await cluster.searchPods({ namespace: null, selector: null, mostPods: MOST_PODS }, see, attempt.signal)
+  // The cache lacks the finished pods of Jobs, which a drain also evicts.
+  await cluster.searchPods({ namespace: null, selector: null, mostPods: Infinity }, see, attempt.signal)
   for (const namespace of namespaces)
     if ((await cluster.isAllowed({ ...EVICT, namespace }, attempt.signal)) === false) return false
   return namespaces.size > 0

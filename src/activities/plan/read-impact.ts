@@ -6,6 +6,7 @@ import type { RolloutFacts, Work } from '../../core/choice/work.js'
 import { daemonSetOf } from '../../core/drain/filters.js'
 import { asReturned, asWorking } from '../../core/drain/ties.js'
 import type { Finding } from '../../core/findings/finding.js'
+import { firstOfEachReason } from '../../core/findings/summaries.js'
 import { exposedWorkloads, wouldMove } from '../../core/forecast/down-workloads.js'
 import { movedPods, planImpact } from '../../core/forecast/impact.js'
 import type { PlannedDrain } from '../../core/forecast/impact-facts.js'
@@ -33,7 +34,7 @@ import { readResizes } from '../capacity/read-resizes.js'
 import { moveObstacles } from '../drain/move-obstacles.js'
 import { readExternalServices } from '../drain/route-reader.js'
 import type { Step } from '../run/define-step.js'
-import { withPauses } from '../run/with-pauses.js'
+import { asSlice, withPauses } from '../run/with-pauses.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import type { PlanPods } from './plan-pods.js'
 import { writersInPlan } from './writers-in-plan.js'
@@ -77,7 +78,7 @@ export async function readImpact(
   spec: RolloutSpec,
   facts: Pick<RolloutFacts, 'pools' | 'members'> & { readonly nodes: readonly NodeRecord[] },
   works: readonly Work[],
-  { pods, lookup, notes, unchecked }: PlanPods,
+  { pods, lookup, unchecked }: PlanPods,
   readBudgets: ReadBudgets,
 ): Promise<Impact> {
   const members = works.filter(takesDown).map(({ member }) => member)
@@ -115,23 +116,20 @@ export async function readImpact(
   const room = { nodes: afterwards, pods: placed, policy: policies.workloads }
   const findShortages = spec.job?.undo ? undoShortageWarnings : shortageFindings
   const shortages = await withPauses(step.attempt, findShortages(room, resizes))
+  // Each pod can have a finding, and so many are too many for the arguments of a call.
+  const effects = await asSlice(step.attempt, () =>
+    firstOfEachReason(planImpact({ ...read, obstacles, mayEndFirst, stopped: writers.stopped }, trial)),
+  )
   return {
     ...(resizes.length > 0 && { capacity: poolCapacities(facts.members, pods, resizes) }),
     ...(writers.stopped.size > 0 && { stopsWriters: true }),
-    findings: [
-      ...shortages,
-      ...writers.warnings,
-      ...planImpact({ ...read, obstacles, mayEndFirst, stopped: writers.stopped }, trial),
-      ...settleAdvice(services ?? []),
-      ...notes,
-      ...warnings,
-    ],
+    findings: [...shortages, ...writers.warnings, ...effects, ...settleAdvice(services ?? []), ...warnings],
     unchecked: [...(services === null ? [BALANCERS_UNCHECKED] : []), ...unchecked],
     disturbed,
     unready: pods.filter((pod) => !pod.ready && !pod.terminating && !isFinished(pod) && !mayHeal(pod)),
     pods: lookup,
     trial,
-    moved: movedPods({ ...read, obstacles }, trial),
+    moved: await asSlice(step.attempt, () => movedPods({ ...read, obstacles }, trial)),
   }
 }
 

@@ -1,4 +1,4 @@
-import type { PlannedGroup, PlanReport } from '../../api/activities.js'
+import type { PlannedGroup, PlanReport, RolloutActivities } from '../../api/activities.js'
 import { accountOf } from '../../core/account/account-of.js'
 import { plannedChanges } from '../../core/change/planned.js'
 import { inheritedRules } from '../../core/change/rules.js'
@@ -15,6 +15,7 @@ import { nameOf } from '../../core/model/member.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
 import { bounded, MOST_NAMES } from '../../core/text/lists.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
+import { withSlowReads } from '../../ports/slow-reads.js'
 import { budgetReader } from '../batch/budgets.js'
 import { withPodOrder } from '../batch/pod-order.js'
 import { withinOwnPools } from '../change/own-pools.js'
@@ -31,66 +32,72 @@ import { readImpact } from './read-impact.js'
 /** Plans the whole rollout, assuming that every node succeeds. Changes nothing and needs no Lease. */
 export const readPlan = defineStep<'readPlan'>(
   { does: 'plan the rollout of', refusedAs: 'SettingsRefused' },
-  async ({ spec: asked, beforeStart }, step) => {
-    const {
-      spec,
-      facts,
-      warnings: reservedPools,
-    } = await withinOwnPools(
-      step,
-      asked,
-      await readFacts(step, asked.pools, 'recent', 'now', beforeStart ? 'all' : 'changed'),
-    )
-    const input = { step, spec, facts }
-    const preview = beforeStart
-      ? { ...input, lease: await step.connections.records.lease(step.attempt.signal) }
-      : undefined
-    const verdict = await settingsVerdict(step, facts, spec)
-    const read = await rolloutFacts(step, spec, facts, spec.rollout ? verdict : undefined)
-    const pods = await readPlanPods(step, read)
-    const rollout =
-      workloadPolicy(spec).recovery === 'wait' ? await withPodOrder(step, spec, read, pods.lookup, facts) : read
-    const plan = planRollout(rollout, START_POSITION)
-    const works = plan.groups.flatMap((group) => group.works)
-    const readBudgets = budgetReader(step)
-    const workloads = await readImpact(step, spec, facts, works, pods, readBudgets)
-    const findings = await runChecks({
-      preview,
-      start: { ...input, verdict },
-      plan: { ...input, rollout, plan, works, workloads, reservedPools, readBudgets },
-    })
-    const missingRecords = preview ? missingRecordsOf(preview) : []
-    const { nodeSeconds } = facts.record.value
-    const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
-    const order = named(plan.groups)
-    return {
-      cluster: spec.target.cluster,
-      change: describeChange(rollout, plan.groups, spec.job),
-      account: accountOf(facts, { ...spec, skipped: plan.skipped }),
-      ...(workloads.capacity && { room: workloads.capacity }),
-      ...(workloads.stopsWriters && { stopsWriters: true as const }),
-      order: bounded(order),
-      ...inBatches(order),
-      nodeCount: works.length,
-      ...(spec.rollout ? {} : { onlyStores: true as const }),
-      expectedSeconds: works.length === 0 ? null : Math.round(expectedSeconds(plan.groups, nodeSeconds)),
-      notMeasured: pools.filter((pool) => nodeSeconds[pool] === undefined),
-      startsStopped: bounded(
-        works.filter(({ how }) => how === 'start').map(({ member, why }) => `${nameOf(member)} (${why})`),
-      ),
-      skipped: bounded(plan.skipped),
-      ...listsOf(spec.rollout ? findings : withoutPredictions(findings)),
-      ...(beforeStart && facts.changes.length > 0 && (await openChangesOf(step))),
-      ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
-        hasUnverified: true as const,
-      }),
-      ...(beforeStart && inheritedRules(plannedChanges(spec, facts), spec) && { inheritsRules: true as const }),
-      ...(missingRecords.length > 0 && { missingRecords }),
-      scope: poolScope(facts, goalOf(spec).askedPools(spec.pools, facts.record.value)),
-      pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
-    }
-  },
+  (input, step) =>
+    withSlowReads(step.attempt.signal, (signal) => planOf(input, { ...step, attempt: { ...step.attempt, signal } })),
 )
+
+async function planOf(
+  { spec: asked, beforeStart }: Parameters<RolloutActivities['readPlan']>[0],
+  step: Step,
+): Promise<PlanReport> {
+  const {
+    spec,
+    facts,
+    warnings: reservedPools,
+  } = await withinOwnPools(
+    step,
+    asked,
+    await readFacts(step, asked.pools, 'recent', 'now', beforeStart ? 'all' : 'changed'),
+  )
+  const input = { step, spec, facts }
+  const preview = beforeStart
+    ? { ...input, lease: await step.connections.records.lease(step.attempt.signal) }
+    : undefined
+  const verdict = await settingsVerdict(step, facts, spec)
+  const read = await rolloutFacts(step, spec, facts, spec.rollout ? verdict : undefined)
+  const pods = await readPlanPods(step, read)
+  const rollout =
+    workloadPolicy(spec).recovery === 'wait' ? await withPodOrder(step, spec, read, pods.lookup, facts) : read
+  const plan = planRollout(rollout, START_POSITION)
+  const works = plan.groups.flatMap((group) => group.works)
+  const readBudgets = budgetReader(step)
+  const workloads = await readImpact(step, spec, facts, works, pods, readBudgets)
+  const findings = await runChecks({
+    preview,
+    start: { ...input, verdict },
+    plan: { ...input, rollout, plan, works, workloads, reservedPools, readBudgets },
+  })
+  const missingRecords = preview ? missingRecordsOf(preview) : []
+  const { nodeSeconds } = facts.record.value
+  const pools = [...new Set(plan.groups.map(({ pool }) => pool))]
+  const order = named(plan.groups)
+  return {
+    cluster: spec.target.cluster,
+    change: describeChange(rollout, plan.groups, spec.job),
+    account: accountOf(facts, { ...spec, skipped: plan.skipped }),
+    ...(workloads.capacity && { room: workloads.capacity }),
+    ...(workloads.stopsWriters && { stopsWriters: true as const }),
+    order: bounded(order),
+    ...inBatches(order),
+    nodeCount: works.length,
+    ...(spec.rollout ? {} : { onlyStores: true as const }),
+    expectedSeconds: works.length === 0 ? null : Math.round(expectedSeconds(plan.groups, nodeSeconds)),
+    notMeasured: pools.filter((pool) => nodeSeconds[pool] === undefined),
+    startsStopped: bounded(
+      works.filter(({ how }) => how === 'start').map(({ member, why }) => `${nameOf(member)} (${why})`),
+    ),
+    skipped: bounded(plan.skipped),
+    ...listsOf(spec.rollout ? findings : withoutPredictions(findings)),
+    ...(beforeStart && facts.changes.length > 0 && (await openChangesOf(step))),
+    ...(facts.changes.some((change) => reachedBy(change, facts.members, 'added').length > 0) && {
+      hasUnverified: true as const,
+    }),
+    ...(beforeStart && inheritedRules(plannedChanges(spec, facts), spec) && { inheritsRules: true as const }),
+    ...(missingRecords.length > 0 && { missingRecords }),
+    scope: poolScope(facts, goalOf(spec).askedPools(spec.pools, facts.record.value)),
+    pools: countPools(rollout).map((pool) => ({ ...pool, why: whyInPlan(pool, rollout, plan.groups) })),
+  }
+}
 
 /** An open change lacks what its stored settings need, whatever this spec asks for. */
 async function openChangesOf(step: Step): Promise<Pick<PlanReport, 'openChanges'>> {

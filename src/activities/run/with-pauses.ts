@@ -18,3 +18,12 @@ export async function withPauses<Result>({ signal }: Pick<Attempt, 'signal'>, wo
     if (next.done) return next.value
   }
 }
+
+/** Runs a calculation that has no slices, and pauses if it was long. So several of them do not add up to a stall. */
+export function asSlice<Result>(attempt: Pick<Attempt, 'signal'>, work: () => Result): Promise<Result> {
+  function* slice(): Pausable<Result> {
+    yield
+    return work()
+  }
+  return withPauses(attempt, slice())
+}

@@ -71,7 +71,7 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
   return { code: 'budgetUnhealthy', why: `allows no eviction while its pods are not Ready ${counts}`, remedies }
 }
 
-export function neverAllows(budget: BudgetRecord, tied: number, pods: readonly PodRecord[] = []): BudgetObstacle {
+function neverAllows(budget: BudgetRecord, tied: number, pods: readonly PodRecord[] = []): BudgetObstacle {
   const { expectedPods, currentHealthy, desiredHealthy, minAvailable } = budget
   const wouldShareVolume = !pods.every((pod) => mayGetReplica(pod, expectedPods))
   // With a percentage or with maxUnavailable, the budget would need the new pod too.

@@ -32,7 +32,8 @@ export function joinedSummary(alike: readonly Finding[]): Summary {
 /** Keeps the first findings of each reason, and one that stands for its others. */
 export function firstOfEachReason(findings: readonly Finding[]): Finding[] {
   return bySummary(findings).flatMap((alike): Finding[] => {
-    if (alike.length <= MOST_OF_A_REASON) return alike
+    const isCut = alike.length === MOST_OF_A_REASON + 1 && alike.at(-1)?.summary?.names.length === 0
+    if (alike.length <= MOST_OF_A_REASON || isCut) return alike
     const rest = joinedSummary(alike.slice(MOST_OF_A_REASON))
     const reason = `${rest.reason} (${rest.count} more): ${sayNames(rest.names, MOST_NAMES, rest.count)}`
     return [

@@ -1,6 +1,5 @@
-import { type BudgetObstacle, budgetObstacle, neverAllows } from '../drain/budget-obstacle.js'
+import { type BudgetObstacle, budgetObstacle } from '../drain/budget-obstacle.js'
 import {
-  isHopeless,
   selectsPod as isUnderBudget,
   type NodePods,
   type Protection,
@@ -21,8 +20,6 @@ import { byWorkload } from '../workloads/workload.js'
 
 export interface PodsToDrain {
   readonly pods: readonly NodePods[]
-  /** False if noderoll may not have read all pods of the drained nodes. */
-  readonly isComplete: boolean
   /** The UIDs of the pods that `drain.startFirst: auto` will move. */
   readonly moved: ReadonlySet<string>
   /** The UIDs of the pods that no other node can run. */
@@ -37,7 +34,7 @@ export interface PodsToDrain {
 
 /** Finds the disruption budgets that would block the planned drains, however long these wait. */
 export function blockingBudgets(
-  { pods, isComplete, moved, tied, guessed, all, unready = [] }: PodsToDrain,
+  { pods, moved, tied, guessed, all, unready = [] }: PodsToDrain,
   budgets: readonly BudgetRecord[],
   policy: DrainPolicy,
   gates?: readonly Gate[],
@@ -49,11 +46,7 @@ export function blockingBudgets(
   const protects = protectionsOf(budgets, evicted)
   const broken = unready.filter((pod) => staysUnready(pod, policy))
   const findingsOf = ({ budget, users }: Protection): Finding[] => {
-    // Pods that the plan has not read may belong to an operator, so their budget gets no remedy.
-    if (users.length === 0)
-      return isComplete || !isHopeless(budget)
-        ? []
-        : [blocking(budget, 'cannot drain some nodes', { ...neverAllows(budget, 0), remedies: [] })]
+    if (users.length === 0) return []
     const own = missedBy(budget, broken)
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
       const staying = pods.filter(({ ready, uid }) => ready && tied?.has(uid))

@@ -3,6 +3,8 @@ import { expect, it } from 'vitest'
 import { blockingShortage } from '../../../src/core/capacity/shortage.js'
 import { comebacksOf, freeWithout } from '../../../src/core/drain/comeback.js'
 import { protectionsOf, selectsPod, sharedBudgets } from '../../../src/core/drain/disruption-budgets.js'
+import { impact } from '../../../src/core/findings/finding.js'
+import { firstOfEachReason, withSummary } from '../../../src/core/findings/summaries.js'
 import { blockingBudgets } from '../../../src/core/forecast/blocking-budgets.js'
 import { slowBudgets } from '../../../src/core/forecast/slow-budgets.js'
 import { tryDrains } from '../../../src/core/forecast/trial.js'
@@ -59,7 +61,7 @@ it.each<[string, (budgets: BudgetRecord[]) => unknown]>([
   ['the search for slow budgets', (budgets) => slowBudgets(PODS, { ...GUARDS, budgets }, 60)],
   [
     'the search for blocking budgets',
-    (budgets) => blockingBudgets({ pods: BY_NODE, isComplete: true, moved: new Set() }, budgets, DRAIN_POLICY),
+    (budgets) => blockingBudgets({ pods: BY_NODE, moved: new Set() }, budgets, DRAIN_POLICY),
   ],
 ])('%s does not compare each pod with each budget of its namespace', (_, work) => {
   const budgets = many((n) => budgetOf(`app${n}`, 1, 1))
@@ -141,4 +143,11 @@ it.each([
   ['a shrink can pause after each pod', shrinkFirst],
 ])('%s', (_, work) => {
   expect([...work()].length).toBeGreaterThanOrEqual(MANY)
+})
+
+it('a second cut of many findings keeps the names of the first cut', () => {
+  const all = Array.from({ length: 30 }, (_, at) => withSummary(impact('jobEnds', `job-${at}`, 'ends'), 'jobs end'))
+  const cut = firstOfEachReason(all)
+
+  expect(firstOfEachReason(cut)).toEqual(cut)
 })

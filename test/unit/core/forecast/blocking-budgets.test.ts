@@ -52,7 +52,6 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
   ['needs all its pods, for whose end the drain waits', [HOPELESS], { waitCompleted: [WEB] }, 0, []],
   ['needs all its pods, whose successors start first', [HOPELESS], { moved: new Set([POD.uid]) }, 0, []],
   ['needs pods on other nodes', [HOPELESS], { pods: [] }, 0, []],
-  ['needs pods that the plan may not have read', [HOPELESS], { pods: [], isComplete: false }, 1, []],
   ['shares a pod with another one', [FINE, { ...FINE, name: 'all' }], {}, 0, [expect.stringContaining('(web, all)')]],
   ['needs all pods of an operator', [HOPELESS], MANAGED, 1, []],
   ['can lose a pod of an operator', [FINE], MANAGED, 0, []],
@@ -67,16 +66,10 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
   ],
   ['has a twin in another namespace', [FINE, { ...FINE, namespace: 'test' }], {}, 0, []],
 ])('CKS-16 the plan for a disruption budget that %s', (_, budgets, changes, warnings, failures) => {
-  const drained = { pods: [{ node: 'w-1', pods: [POD] }], isComplete: true, moved: new Set<string>(), ...changes }
+  const drained = { pods: [{ node: 'w-1', pods: [POD] }], moved: new Set<string>(), ...changes }
 
   const found = listsOf(blockingBudgets(drained, budgets, { ...DRAIN_POLICY, ...changes }))
 
   expect(found.warnings).toHaveLength(warnings)
   expect(found.predictedFailures.map(({ why }) => why)).toEqual(failures)
-})
-
-it('the plan has no remedy for a budget whose pods it has not read', () => {
-  const found = blockingBudgets({ pods: [], isComplete: false, moved: new Set() }, [HOPELESS], DRAIN_POLICY)
-
-  expect(found).toMatchObject([{ remedy: null }])
 })

@@ -167,7 +167,7 @@ it.each([
   const { tied, guessed } = planOf([...pods, podOf('b', 'w-2', 2), ...more], GROWS, { budgets }).trial
   const drained = { pods: [{ node: 'w-1', pods }], tied: new Set(tied.map(({ uid }) => uid)), guessed }
 
-  const found = blockingBudgets({ ...drained, isComplete: true, moved: new Set() }, budgets, DRAIN_POLICY)
+  const found = blockingBudgets({ ...drained, moved: new Set() }, budgets, DRAIN_POLICY)
 
   expect(found.map((one) => [one.code, one.fails])).toEqual([['budgetNeedsNode', fails]])
 })

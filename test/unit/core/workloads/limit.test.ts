@@ -125,7 +125,7 @@ it.each<[string, Pod[], string, number]>([
   const pods = podsOf(some)
   const drained = { pods: [{ node: 'old-2', pods: pods.slice(0, 1) }], all: new ListedPods(pods) }
 
-  const plan = listsOf(blockingBudgets({ ...drained, isComplete: true, moved: new Set() }, FOR_PRIMARY, DRAIN_POLICY))
+  const plan = listsOf(blockingBudgets({ ...drained, moved: new Set() }, FOR_PRIMARY, DRAIN_POLICY))
 
   expect([plan.findings.map((one) => one.code), plan.predictedFailures.length]).toEqual([[code], failures])
 })

@@ -1,0 +1,16 @@
+import { MockActivityEnvironment } from '@temporalio/testing'
+import { expect, it } from 'vitest'
+import { readPlan } from '../../src/activities/plan/read-plan.js'
+import type { RolloutSpec } from '../../src/core/model/spec.js'
+import type { World } from '../../src/ports/connections.js'
+import { allowsSlowReads } from '../../src/ports/slow-reads.js'
+
+it('the plan waits for answers that arrive slowly', async () => {
+  const read = (signal: AbortSignal): never => {
+    throw new Error(`slow reads: ${allowsSlowReads(signal)}`)
+  }
+  const world = { executions: {}, connect: async () => ({ records: { read } }) } as unknown as World
+  const spec = { target: { cluster: 'prod' }, pools: [] } as unknown as RolloutSpec
+
+  await expect(new MockActivityEnvironment().run(readPlan(world), { spec })).rejects.toThrow('slow reads: true')
+})
