@@ -7,6 +7,8 @@ import { makeBundle } from '../test/support/temporal/make-bundle.js'
 /** Linux counts CPU time in ticks. This is the number of ticks per second. */
 const CLOCK_TICKS = 100
 
+/** Node.js takes half of a container's memory for its heap, and the chart's limit is 1Gi. */
+export const HEAP_OF_CHART = '--max-old-space-size=512 --max-semi-space-size=16'
 export const LOG_BLOCKS = `--import=${new URL('log-blocks.mjs', import.meta.url)}`
 
 /** A compiled `noderoll worker` in a separate process. The measurements work only on Linux. */

@@ -7,7 +7,7 @@ import { changedDefaults } from './changed-defaults.js'
 import { CountingRelay } from './counting-relay.js'
 import { figure } from './figure.js'
 import { INDEPENDENT_NODES, LargeCluster, NODES_PER_STEP } from './large-cluster.js'
-import { LOG_BLOCKS, type MeasuredWorker, startMeasuredWorker } from './measured-worker.js'
+import { HEAP_OF_CHART, LOG_BLOCKS, type MeasuredWorker, startMeasuredWorker } from './measured-worker.js'
 import { SERVER_DEFAULTS } from './server-defaults.js'
 import { sized } from './size.js'
 
@@ -19,8 +19,6 @@ const PODS_PER_NODE = sized({ full: 30, tiny: 5 })
 const BATCHES = sized({ full: 4, tiny: 1 })
 const SHORT_WAITS = changedDefaults('noderoll', { verify: { settle: 0 }, workloads: { timeout: '1m' } })
 const TASK_QUEUE = 'bench'
-/** Node.js takes half of a container's memory for its heap, and the chart's limit is 1Gi. */
-const HEAP_OF_CHART = '--max-old-space-size=512 --max-semi-space-size=16'
 process.env.NODE_OPTIONS = `${HEAP_OF_CHART} ${LOG_BLOCKS} ${process.env.NODE_OPTIONS ?? ''}`
 
 if (!SIZES.every((size, index) => size % NODES_PER_STEP === 0 && size > (SIZES[index - 1] ?? 0))) {

@@ -64,7 +64,7 @@ startFirst: false
 # Namespace of noderoll's ConfigMap and Lease. It must equal `kubernetes.namespace` in the specs.
 recordsNamespace: kube-system
 
-# A worker has needed 620 MB for 30,000 pods, and 805 MB for 150,000 (docs/limits.md#memory).
+# docs/limits.md#memory shows how much memory a worker needs.
 resources:
   requests: { cpu: 100m, memory: 512Mi }
   limits: { memory: 1Gi }
