@@ -14,6 +14,8 @@ interface InitOptions extends GlobalOptions, SurveyOptions {
   readonly force?: true
 }
 
+const OTHER_PLATFORMS = ['ssh', 'libvirt', 'proxmox', 'program']
+
 export function addInit(program: Command): void {
   program
     .command('init')
@@ -33,6 +35,8 @@ export function addInit(program: Command): void {
         'program',
       ]),
     )
+    .addOption(new Option('--vsphere [url]', 'Find the VMs on vSphere (default: GOVC_URL)').conflicts(OTHER_PLATFORMS))
+    .addOption(new Option('--hetzner', 'Find the servers on Hetzner Cloud').conflicts([...OTHER_PLATFORMS, 'vsphere']))
     .addOption(new Option('--program <driver>', `Use ${BUILT_IN_NAMES}, or a path`).conflicts(['ssh', 'libvirt']))
     .option('--target <target...>', 'Pass these targets to the driver')
     .action((_, command: Command) => init(command.optsWithGlobals<InitOptions>()))

@@ -96,8 +96,11 @@ export interface Cluster extends Workloads, PodMoves {
   volumes(signal: Deadline): Promise<VolumeRecord[]>
   volumeOfClaim(namespace: string, name: string, signal: Deadline): Promise<string | null>
 
-  /** Returns the static pods in `kube-system` on control-plane and etcd nodes. Returns [] if there are none. */
-  controlPlanePods(signal: Deadline): Promise<ControlPlanePod[]>
+  /**
+   * Returns the static pods in `kube-system` on control-plane and etcd nodes. Returns [] if there are none.
+   * `recent` allows an answer that is `RECENT_SECONDS` old.
+   */
+  controlPlanePods(signal: Deadline, age?: 'recent'): Promise<ControlPlanePod[]>
   /** Checks `/readyz/etcd` on one API server (CKS-13). This does not show whether every etcd member is healthy. */
   etcdReady(signal: Deadline): Promise<Health>
   /** Reads `/readyz?verbose` of one API server, with the credentials of the kubeconfig. */

@@ -1,8 +1,11 @@
-import type { EtcdView, Health } from '../core/model/etcd.js'
+import type { AddressFields, EtcdView, Health } from '../core/model/etcd.js'
 import type { Deadline } from './deadline.js'
 
 /** Checks etcd members and API servers. If one is unreachable, its health is `unknown`, which counts as down. */
 export interface ControlPlane {
+  /** The names in `etcd.members`. */
+  readonly listedMembers?: readonly string[] | undefined
+  readonly addressFields?: AddressFields
   /** Returns all etcd members with their health and lag, and the leader. Returns `unknown` if etcd cannot be read. */
   members(signal: Deadline): Promise<EtcdView>
   /** Checks `/readyz` of the API server on this node. `node` is the name of the Node object. */

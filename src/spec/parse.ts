@@ -128,9 +128,6 @@ function poolProblems(name: string, pool: CheckedPool, hasPoolWorker: boolean): 
   if (type === 'worker' && name !== 'worker' && pool.select === undefined) {
     add('select', 'is missing', rename + SELECT_BY_LABELS)
   }
-  if (type !== 'etcd' && pool.select?.kind === 'machines') {
-    add('select.machines', 'is only for etcd pools', 'write select.labels instead')
-  }
   const limits = unavailabilityFields(pool)
   for (const field of type === 'worker' ? [] : limits) {
     add(field, 'is only for worker pools', `remove this field: noderoll changes ${type} nodes one at a time`)

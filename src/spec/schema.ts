@@ -20,7 +20,9 @@ const select = z
     machines: names
       .min(1)
       .optional()
-      .describe('names of the machines, as the provider lists them. Only for etcd pools'),
+      .describe(
+        'names of machines or of whole scale sets, as the provider lists them. A new machine needs its own entry, unless its scale set has one',
+      ),
     all: z.literal(true).optional().describe('remove the stored selector: select all nodes of the type of the pool'),
   })
   .refine(

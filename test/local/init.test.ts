@@ -15,6 +15,7 @@ import { ScaleSetBed } from '../support/azure/scale-set-bed.js'
 import { CloudStackBed } from '../support/cloudstack/cloudstack-bed.js'
 import { describeApiServer } from '../support/kubernetes/kubeadm-pods.js'
 import { CommandBed } from '../support/rollout/command.js'
+import { planOf } from '../support/rollout/jobs.js'
 import { installDriver } from '../support/rollout/own-driver.js'
 import { RolloutBed } from '../support/rollout/rollout-bed.js'
 import { freePort } from '../support/run/ports.js'
@@ -94,7 +95,41 @@ describe('noderoll init', () => {
     const spec = await unchangedSpec()
 
     expect(spec.machines).toMatchObject({ provider: 'azure-vmss', scaleSets: ['big', 'web'] })
-    expect(spec.pools.worker.offering.toSorted()).toEqual([D2, D4])
+    expect(Object.values(spec.pools)).toMatchObject([
+      { select: { machines: ['web'] }, offering: D2 },
+      { select: { machines: ['big'] }, offering: D4 },
+    ])
+    spec.pools['worker-pool-2'].offering = D2
+    const { findings }: PlanReport = await (await bed.startType('planRollout', spec)).result()
+    expect(findings).toContainEqual(expect.objectContaining({ code: 'smallerNodes' }))
+    const end = await bed.endOf(await bed.start({ ...spec, cluster: 'prod', verify: { settle: 0 } }))
+    expect(end).toMatchObject({ result: { outcome: 'done', account: { total: 2, changed: 1 } } })
+  })
+
+  it('writes the section etcd if a worker node runs a member', async () => {
+    await bed.startCluster({ control: 2, workers: 1 })
+    const servers = bed.cluster.machines.map(({ ip }) => `https://${ip}:2379`)
+    await describeApiServer(bed.kube.api, 'c-1', bed.kube.url, `--etcd-servers=${servers}`)
+
+    const found = await surveyCluster({
+      kubeconfig: bed.target().kubernetes.kubeconfig,
+      program: await installDriver(bed),
+    })
+
+    expect(parse(specText(found)).etcd).toEqual({ provider: 'ssh' })
+    expect(found.warnings).toEqual([expect.stringContaining('etcd also runs on w-1')])
+  })
+
+  it.each([
+    [['w-1', 'w1'], 'warning', 'unknownMachine'],
+    [['w1'], 'refusal', 'emptyPool'],
+  ])('leaves a list of machines that the plan checks after an edit: %j', async (machines, level, code) => {
+    await bed.startCluster({ workers: 2 })
+    await bed.startWorker()
+
+    const { findings } = await planOf(bed, bed.spec({ pools: { worker: { select: { machines }, offering: 'large' } } }))
+
+    expect(findings).toContainEqual(expect.objectContaining({ level, code, reason: expect.stringMatching(/ w1$/) }))
   })
 
   it('says so if its spec would change machines without an edit', async () => {
@@ -213,3 +248,13 @@ it.each(['pve1', 'http://pve1:8006', 'https://root:secret@pve1:8006', 'https://p
   'init refuses --proxmox %s, and does not repeat it',
   (url) => expect(() => chosenDriver({ proxmox: [url] })).toThrow(/^--proxmox must be a URL(?!.*secret)/),
 )
+
+it.each([
+  [{ vsphere: true }, 'vsphere'],
+  [{ vsphere: 'https://vcenter.example.com/sdk' }, 'vsphere'],
+  [{ hetzner: true }, 'hetzner'],
+] as const)('init takes %j for --program %s', (options, program) => {
+  const env = { GOVC_URL: 'vcenter.example.com' }
+
+  expect(chosenDriver(options, env)).toEqual(chosenDriver({ program }, env))
+})

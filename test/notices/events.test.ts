@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { listRollouts } from '../../src/client/list-rollouts.js'
 import { startReceiver } from '../support/endpoints/receiver.js'
 import { NoticeBed, VM } from '../support/notices/notice-bed.js'
-import { expectAsFound, found, untilEvent } from '../support/rollout/batch-nodes.js'
+import { expectAsFound, found, patchNode, untilEvent } from '../support/rollout/batch-nodes.js'
 import { addBudget, BUDGETS } from '../support/rollout/batch-pods.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { beforeNth } from '../support/rollout/workloads.js'
@@ -53,6 +53,27 @@ describeRollout('the events that Azure announces', {}, (bed) => {
     await azure.untilStarted(far)
     expect(await azure.end(far)).toMatchObject({ result: { drain: 'drained', node: 'inService' } })
     expect([...azure.events.approved]).toEqual([far.id])
+  })
+
+  it('CKS-13 approves no event of a worker node with an etcd member, without a check of the quorum', async () => {
+    await azure.start({}, { etcd: undefined })
+    const [nodeName, component] = ['workers000000', 'kube-apiserver']
+    await patchNode(bed, nodeName, { metadata: { labels: { 'node-role.kubernetes.io/control-plane': '' } } })
+    const command = [component, `--etcd-servers=https://${azure.nodeName}:2379`]
+    await bed.kube.api.ok('POST', '/api/v1/namespaces/kube-system/pods', {
+      metadata: {
+        name: component,
+        labels: { component, tier: 'control-plane' },
+        annotations: { 'kubernetes.io/config.mirror': 'x' },
+      },
+      spec: { nodeName, containers: [{ name: component, image: component, command }] },
+    })
+
+    const event = azure.events.raise('Reboot', [VM])
+    await azure.untilStep(event, 'awaitNoticeEnd')
+
+    expect(await azure.end(event)).toMatchObject({ result: { whyNotApproved: expect.stringContaining('quorum') } })
+    expect(azure.events.approved.size).toBe(0)
   })
 
   it('never approves a shared event, and keeps the cordon after failed and empty reads', async () => {

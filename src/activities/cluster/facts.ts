@@ -16,6 +16,7 @@ import type { HostScope } from '../../core/hosts/kept-reads.js'
 import { type Change, isInSight } from '../../core/model/change.js'
 import type { EtcdView } from '../../core/model/etcd.js'
 import type { Machine } from '../../core/model/machine.js'
+import { type Member, roleOf } from '../../core/model/member.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { PoolSpec } from '../../core/model/pool.js'
 import type { ClusterRecord } from '../../core/model/record.js'
@@ -27,6 +28,7 @@ import type { Freshness, MachineGroup } from '../../ports/machines.js'
 import type { Versioned } from '../../ports/records.js'
 import type { Step } from '../run/define-step.js'
 import { readTaskFacts } from '../tasks/task-facts.js'
+import { readEtcdMembers } from './etcd-members.js'
 import { keptReadsOf } from './host-reads.js'
 import { listMachines } from './list-machines.js'
 import { readRebootSignals } from './reboot-signals.js'
@@ -74,7 +76,10 @@ export async function readFacts(
   ])
   const listed = performance.now() - first.at > STALE_NODES_MS ? await nodesNow() : first.nodes
   const leaving = leavingNodes(listed, machines, machineGroups)
-  const nodes = listed.filter((node) => !leaving.includes(node))
+  const nodes = await readEtcdMembers(
+    step,
+    listed.filter((node) => !leaving.includes(node)),
+  )
   const { spec = {} } = step
   const signals = await readRebootSignals(step, machines)
   const stored = withoutRemovedPools(record.value, spec.job ?? {})
@@ -126,7 +131,9 @@ export function reportPools(facts: ClusterFacts): PoolReport[] {
 /** Returns the reasons why the cluster is not healthy (CKS-21). */
 export async function whyNotHealthy({ connections, attempt }: Step, facts: ClusterFacts): Promise<string[]> {
   const { members, problems } = facts
-  const holdsEtcd = members.some((member) => member.type !== 'worker') && !hasNoEtcd(facts)
+  // A spec with only worker pools needs no section `etcd`. Its plan names the members that stay unchecked.
+  const isChecked = (member: Member): boolean => (connections.controlPlane ? member.type : roleOf(member)) !== 'worker'
+  const holdsEtcd = members.some(isChecked) && !hasNoEtcd(facts)
   const etcd = holdsEtcd ? ((await connections.controlPlane?.members(attempt.signal)) ?? NO_ETCD_SECTION) : null
   return [...whyUnhealthy(facts, etcd), ...problems.map((problem) => `${problem.where} ${problem.what}`)]
 }

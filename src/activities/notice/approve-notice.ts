@@ -4,6 +4,7 @@ import { LEAD_SECONDS } from '../../core/model/notice.js'
 import { approvalChange, markedNotice } from '../../core/notices/notice-mark.js'
 import { batchOfNotice, isOfControlPlane, whyControlPlaneNeeds } from '../../core/notices/notice-quorum.js'
 import { currentNotice } from '../../core/notices/notice-state.js'
+import { readEtcdMembers } from '../cluster/etcd-members.js'
 import { podSorter } from '../drain/pods-left.js'
 import { withQuorum } from '../preflight/preflight-batch.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -35,7 +36,7 @@ export const approveNotice = defineStep<'approveNotice'>(
       if (job.notice.isShared || notice?.isShared) return withheld('the event also affects other machines')
       if (node === null || notice?.phase !== 'due' || Date.now() > job.endsAtMs)
         return withheld(why.join('; ') || 'the event no longer waits for an approval')
-      const needsQuorum = isOfControlPlane(node)
+      const needsQuorum = (await readEtcdMembers(step, [node])).some(isOfControlPlane)
       if (needsQuorum && controlPlane === null)
         return withheld('noderoll cannot check the quorum; add a section "etcd" to the settings of notices')
       why = needsQuorum ? await whyNeeded(step, node) : []
@@ -51,6 +52,6 @@ export const approveNotice = defineStep<'approveNotice'>(
 )
 
 async function whyNeeded(step: Step, node: NodeRecord): Promise<string[]> {
-  const outsiders = await step.connections.cluster.nodes(step.attempt.signal)
+  const outsiders = await readEtcdMembers(step, await step.connections.cluster.nodes(step.attempt.signal))
   return whyControlPlaneNeeds(node, await withQuorum(step, batchOfNotice(node, outsiders), { members: [], outsiders }))
 }

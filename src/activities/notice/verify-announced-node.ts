@@ -4,6 +4,7 @@ import type { NodeRecord } from '../../core/model/node.js'
 import { isOfControlPlane } from '../../core/notices/notice-quorum.js'
 import { needsVerification, whyNotFitAgain } from '../../core/notices/notice-return.js'
 import { whyControlPlaneNotBack } from '../../core/safety/verify.js'
+import { readEtcdMembers } from '../cluster/etcd-members.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import { timeLimit, waitFor } from '../run/wait.js'
 import { announcedNode } from './announced-node.js'
@@ -34,14 +35,14 @@ export const verifyAnnouncedNode = defineStep<'verifyAnnouncedNode'>(
   },
 )
 
-async function check({ connections, attempt }: Step, { limits }: NoticeJob, node: NodeRecord): Promise<string[]> {
-  const { cluster, controlPlane } = connections
-  const { signal } = attempt
+async function check(step: Step, { limits }: NoticeJob, node: NodeRecord): Promise<string[]> {
+  const { cluster, controlPlane } = step.connections
+  const { signal } = step.attempt
   const why = whyNotFitAgain(node, limits.startupTaints)
   if (why.length > 0) return why
   if (limits.waitsForCriticalPods)
     why.push(...whyNotFitAgain(node, limits.startupTaints, await cluster.podsOn(node.name, signal)))
-  if (controlPlane === null || !isOfControlPlane(node)) return why
+  if (controlPlane === null || !(await readEtcdMembers(step, [node])).some(isOfControlPlane)) return why
   const view = await controlPlane.members(signal)
   const runsEtcd =
     node.etcdRole ||

@@ -1,4 +1,5 @@
 import { smallNodeWarnings } from '../../core/account/small-nodes.js'
+import { smallerNodes } from '../../core/capacity/smaller-nodes.js'
 import { plannedChanges } from '../../core/change/planned.js'
 import { alreadyUnavailable } from '../../core/choice/already-unavailable.js'
 import { cordonWarnings } from '../../core/choice/foreign-cordon.js'
@@ -19,11 +20,13 @@ import { managedNodeWarnings } from '../../core/safety/managed-nodes.js'
 import { microK8sWarnings } from '../../core/safety/microk8s.js'
 import { versionRefusals } from '../../core/safety/oldest-kubernetes.js'
 import { datastoreNotes } from '../../core/safety/sql-datastore.js'
+import { uncheckedMemberWarnings } from '../../core/safety/unchecked-members.js'
 import { canaryNotes, windowRefusals } from '../../core/steering/plan-notes.js'
 import { scheduleNotes } from '../../core/steering/schedule.js'
 import { openTaskRefusals } from '../../core/tasks/refusals.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
+import { readResizes } from '../capacity/read-resizes.js'
 import { joiningInPlan } from '../cluster/joining-machines.js'
 import { notThisCluster, providerIsBusy, withoutEtcd } from '../cluster/this-cluster.js'
 import { budgetsInPlan } from './budgets-in-plan.js'
@@ -84,6 +87,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ spec }) => (spec.rollout ? [] : [ONLY_STORED])),
   at('plan', ({ reservedPools }) => reservedPools),
   at('plan', ({ plan }) => plan.notes),
+  at('plan', smallerInPlan),
   at('plan', joiningInPlan),
   at('plan', firstWaits),
   at('plan', ({ facts }) => unclaimedWarnings(facts.unclaimed)),
@@ -94,6 +98,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ workloads }) => kuredWarnings(workloads.disturbed)),
   at('plan', ({ works }) => managedNodeWarnings(works.map(({ member }) => member))),
   at('plan', ({ works }) => microK8sWarnings(works)),
+  at('plan', ({ works, step }) => (step.connections.controlPlane ? [] : uncheckedMemberWarnings(works))),
   at('plan', preflightInPlan),
   at('plan', ({ facts, works }) => datastoreNotes(facts, works)),
   at('plan', ({ works, rollout }) => lastWorkingInPlan(works, rollout)),
@@ -137,6 +142,11 @@ function at<When extends keyof Inputs>(when: When, check: Check<NonNullable<Inpu
 async function operationRefusals({ step }: StartInput): Promise<Finding[]> {
   const operation = await step.connections.machines.clusterOperation(step.attempt.signal, 'seconds')
   return operation === null ? [] : [providerIsBusy(operation)]
+}
+
+async function smallerInPlan({ step, works }: PlanInput): Promise<Finding[]> {
+  const changing = works.flatMap(({ how, member }) => (how === 'return' ? [] : member))
+  return smallerNodes(await readResizes(step, changing))
 }
 
 function firstWaits({ plan }: PlanInput): Finding[] {

@@ -93,5 +93,6 @@ export async function withQuorum(
     cluster.etcdReady(signal),
     Promise.all(others.map(healthOf)),
   ])
-  return { members, outsiders, etcd, etcdReady, apiServers: Object.fromEntries(health) }
+  const access = { cannotAskEtcd: controlPlane === null, addressFields: controlPlane?.addressFields }
+  return { members, outsiders, etcd, etcdReady, apiServers: Object.fromEntries(health), ...access }
 }

@@ -1,6 +1,6 @@
 import { type Batch, takesDown } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
-import { type Member, nameOf } from '../model/member.js'
+import { type Member, nameOf, takesApplications } from '../model/member.js'
 import { faultsOf } from '../offer/faults.js'
 import { type Fleet, isUnavailable } from '../pools/budget.js'
 import { sayNames } from '../text/lists.js'
@@ -18,7 +18,7 @@ export function lastWorking(
   { members, running = [] }: Pick<Fleet, 'members' | 'running'>,
 ): Member | undefined {
   const last = leaving.findLast(isWorking)
-  if (last?.type !== 'worker') return undefined
+  if (last === undefined || !takesApplications(last)) return undefined
   const pool = members.filter((member) => member.pool === last.pool)
   // A node with a spare leaves only after the spare works.
   const away = new Set([

@@ -17,7 +17,7 @@ export function givenUpMachines(
   return machines.flatMap(({ id, name }) => (skipNodes?.includes(name) || deadMachines?.includes(keyOf(id)) ? id : []))
 }
 
-/** A skipped Node that is not Ready needs no machine, nor does one in an unknown group. They are then in no pool. */
+/** A skipped Node needs no machine, nor does one in an unknown group. They are then in no pool. */
 export function withoutGivenUpNodes(
   found: Membership,
   nodes: readonly NodeRecord[],
@@ -27,9 +27,11 @@ export function withoutGivenUpNodes(
   const refused = new Set(found.problems.flatMap(({ of }) => (of?.kind === 'node' ? of.name : [])))
   const unmatched = nodes.filter((node) => refused.has(node.name) && !found.members.some((one) => one.node === node))
   const unknown = inUnknownGroups(inventory, unmatched)
+  // A working Node can belong to a listed host with another name, which would restart without a drain.
+  const hasOnlyVms = found.members.length > 0 && found.members.every(({ machine }) => machine.host === undefined)
+  const isSkipped = ({ name, isExcluded }: NodeRecord): boolean => isExcluded || job.skipNodes?.includes(name) === true
   const givenUp = unmatched.filter(
-    (node) =>
-      unknown.includes(node) || (node.ready !== 'ready' && (node.isExcluded || job.skipNodes?.includes(node.name))),
+    (node) => unknown.includes(node) || (isSkipped(node) && (node.ready !== 'ready' || hasOnlyVms)),
   )
   return {
     ...found,

@@ -70,9 +70,9 @@ export function membership(
   const mayLackNode = ({ id, group, operation, host }: Machine) =>
     added.has(id) || (group !== undefined && operation !== null) || (host !== undefined && host.role !== 'worker')
   for (const machine of machines.filter(({ id }) => !nodesOn.has(id)).sort(byName)) {
-    const named =
-      pools.find(({ name }) => name === machine.host?.role) ??
-      pools.find(({ select }) => select.kind === 'machines' && select.names.includes(machine.name))
+    const listing = pools.filter(({ select }) => lists(select, machine))
+    // Only an etcd machine needs no Node. Another one may have left the cluster, or only share its name with a node.
+    const named = pools.find(({ name }) => name === machine.host?.role) ?? listing.find(({ type }) => type === 'etcd')
     if (named === undefined && machine.externalEtcd?.includes(machine.name)) {
       if (machine.power === 'stopped') unclaimed.push(machine)
       continue
@@ -88,7 +88,8 @@ export function membership(
     const ofGroup = sibling?.pool ?? poolsOfGroups.get(machine.group?.id ?? '')
     const ofChange = pools.find(({ name }) => name === touched.get(machine.id))
     const pool =
-      named ?? (machine.group === undefined ? (ofChange ?? rest) : pools.find(({ name }) => name === ofGroup))
+      named ??
+      (machine.group === undefined ? (ofChange ?? listing[0] ?? rest) : pools.find(({ name }) => name === ofGroup))
     // An etcd machine needs no Node, and Kubernetes can delete the Node of a stopped machine.
     if (named?.type !== 'etcd' && machine.power !== 'stopped' && !mayLackNode(machine)) {
       problems.push({
@@ -155,13 +156,14 @@ function faultsOf(
     return [
       { what: 'has no host in the spec or the inventory', fix: `add its host, with the name of the Node${ifDead}` },
     ]
-  const faults = machine?.host === undefined ? wrongRole(node, owner) : []
+  const faults = machine?.host === undefined ? [...wrongRole(node, owner), ...losesItsPool(machine, owner)] : []
   const providerId = `(providerID ${node.providerId ?? 'missing'})`
   const hasCopy = node.systemUuid !== null && matchGuests(machines)(node).length > 1
   if (hasCopy) return [...faults, copiedMachine(machines)]
   if (machine === undefined || machines.length > 1) {
+    const ifElsewhere = `. If it runs on another platform, leave it out of pools.${owner.name}.select, or use --skip-node (skipNodes)`
     const count = machine === undefined ? 'no machine' : `${machines.length} machines`
-    const fix = `check the provider options of the spec, the project and rights of its login, and the providerID of the node${machine ? '' : ifDead}`
+    const fix = `check the provider options of the spec, the project and rights of its login, and the providerID of the node${machine ? '' : ifDead || ifElsewhere}`
     const common = `has ${count} at the provider`
     return [...faults, { what: `${common} ${providerId}`, common, fix }]
   }
@@ -170,6 +172,15 @@ function faultsOf(
   if (twins.length === 0) return faults
   const what = `has the same machine as ${twins.join(', ')} ${providerId}`
   return [...faults, { what, fix: 'delete the outdated Node' }]
+}
+
+/** A replacement has another name, so nothing would verify it. */
+function losesItsPool(machine: Machine | undefined, { name, type, select }: PoolSelection): Fault[] {
+  const group = machine?.group
+  if (type !== 'worker' || select.kind !== 'machines' || group === undefined) return []
+  if (select.names.some((one) => one.toLowerCase() === group.id)) return []
+  const what = `belongs to the scale set ${group.id}, whose new machines pool ${name} would not select`
+  return [{ what, fix: `write ${group.id} in pools.${name}.select.machines` }]
 }
 
 /** A restored backup can keep the UUID of its VM. While both are off, nothing tells them apart. */
@@ -202,7 +213,7 @@ function missingEtcd(pools: readonly PoolSelection[], machines: readonly Machine
   return pools.flatMap(({ name: pool, type, select }) => {
     if (type !== 'etcd' || select.kind !== 'machines') return []
     return select.names
-      .filter((name) => !machines.some((machine) => machine.name === name))
+      .filter((name) => !machines.some((machine) => hasName(machine, name)))
       .map((name) => ({
         where: `pools.${pool}.select.machines`,
         what: `contains ${name}, but the provider does not list this machine`,
@@ -222,7 +233,16 @@ function poolsOf(node: NodeRecord, machines: readonly Machine[], pools: readonly
 function selects(select: Selector, node: NodeRecord, machines: readonly Machine[]): boolean {
   if (select.kind === 'controlPlaneRole') return node.controlPlane
   if (select.kind === 'labels') return Object.entries(select.labels).every(([key, value]) => node.labels[key] === value)
-  return select.kind === 'machines' && machines.some(({ name }) => select.names.includes(name))
+  return machines.some((machine) => lists(select, machine))
+}
+
+function lists(select: Selector, machine: Machine): boolean {
+  return select.kind === 'machines' && select.names.some((name) => hasName(machine, name))
+}
+
+/** In `select.machines`, the name of a group stands for all its machines. */
+export function hasName({ name, group }: Machine, listed: string): boolean {
+  return listed === name || listed.toLowerCase() === group?.id
 }
 
 /** Finds the machines of each node by providerID, or by name if a providerID is missing (CKS-00, B22). */

@@ -4,6 +4,7 @@ import { type Machine, type MachineType, sayPower } from '../model/machine.js'
 import type { ClusterNodes, Member } from '../model/member.js'
 import { nameOf } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
+import { hasEtcdMember } from './etcd-members.js'
 import { byName } from './order.js'
 
 export function quorumOf(voters: number): number {
@@ -98,7 +99,7 @@ function hasEtcdMachines({ members, outsiders }: ClusterNodes): boolean {
   return (
     members.some(
       ({ type, machine }) => type === 'etcd' || machine.host?.role === 'etcd' || machine.externalEtcd !== undefined,
-    ) || outsiders.some(isDedicatedEtcd)
+    ) || outsiders.some((node) => hasEtcdMember(node) && !node.controlPlane)
   )
 }
 
@@ -111,7 +112,7 @@ export function expectedVoters(nodes: ClusterNodes): string[] {
     ...external.filter((name) => !nodes.members.some(({ machine }) => machine.name === name)),
     ...new Set(voting.map(serverNameOf)),
     ...nodes.outsiders
-      .filter((node) => isDedicatedEtcd(node) || (node.controlPlane && (!isDedicated || node.etcdRole)))
+      .filter((node) => hasEtcdMember(node) || (node.controlPlane && !isDedicated))
       .map((node) => node.name),
   ]
 }
@@ -141,12 +142,17 @@ export function cannotLoseANode(type: MachineType, nodes: ClusterNodes): string 
   if (type === 'worker') return null
   const isAccepted = acceptsApiDowntime(nodes)
   if (type === 'control' && controlNodes(nodes).length < 2 && !isAccepted) return 'the only control-plane node'
-  const voters = expectedVoters(nodes)
-  if (isAccepted && voters.length === 1) return null
+  const voters = Math.max(expectedVoters(nodes).length, type === 'etcd' ? listedEtcdSize(nodes) : 0)
+  if (isAccepted && voters === 1) return null
   const isDedicated = hasDedicatedEtcd(nodes)
   const holdsEtcd = nodes.members.some((member) => member.type === type && runsEtcd(member, isDedicated))
-  if (!holdsEtcd || voters.length - 1 >= quorumOf(voters.length)) return null
-  return voters.length === 1 ? 'the only etcd member' : `an etcd member, because the cluster has only ${voters.length}`
+  if (!holdsEtcd || voters - 1 >= quorumOf(voters)) return null
+  return voters === 1 ? 'the only etcd member' : `an etcd member, because the cluster has only ${voters}`
+}
+
+/** Also counts the members that have no Node. Returns 0 if no list names a node in a pool. */
+export function listedEtcdSize({ members }: ClusterNodes): number {
+  return members.reduce((most, { node }) => Math.max(most, node?.etcdSize ?? 0), 0)
 }
 
 /** Returns why noderoll must wait for this machine. Null if it is running or stopped, with no operation in progress. */

@@ -163,9 +163,12 @@ function refusalsOf(members: readonly Member[], { refusals }: SettingsFacts): st
 
 /** Refuses settings that need a restart of a node that must not stop, such as the only control-plane node (CKS-14). */
 function losesTheOnlyOne(pool: EffectivePool, members: readonly Member[], nodes: ClusterNodes): Problem[] {
-  const { name, type, previous } = pool
+  const { name, previous } = pool
+  // A pool of worker nodes can contain etcd members.
+  const servers = members.filter(({ type }) => type !== 'worker')
+  const type = servers[0]?.type ?? pool.type
   const why = cannotLoseANode(type, nodes)
-  const lost = members.filter(
+  const lost = servers.filter(
     ({ machine, need }) =>
       machine.power !== 'stopped' &&
       need.differences.length > 0 &&

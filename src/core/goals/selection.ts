@@ -6,6 +6,7 @@ import { type Finding, refusal, warning, withRemedies } from '../findings/findin
 import { nodesOfHosts } from '../hosts/whole-hosts.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, isOutOfDate, type Member, nameOf, type PooledMachine } from '../model/member.js'
+import type { NodeRecord } from '../model/node.js'
 import { isIncluded, isRolled, type Job, type JobSpec } from '../model/spec.js'
 import type { PooledNodes } from '../pools/settings.js'
 import { rulesOf } from '../strategies/rules.js'
@@ -68,8 +69,11 @@ export function begunJob({ limit, ...asked }: Job, { members }: ClusterNodes, on
 }
 
 /** Refuses names in `nodes` and `skipNodes` that are unknown, or that contradict each other. */
-export function* selectionRefusals(facts: ClusterNodes, { job = {}, only }: JobSpec): Iterable<Finding> {
-  const { members, outsiders } = facts
+export function* selectionRefusals(
+  facts: ClusterNodes & { readonly nodes?: readonly NodeRecord[] },
+  { job = {}, only }: JobSpec,
+): Iterable<Finding> {
+  const { members, nodes = facts.outsiders } = facts
   const missing = unknownNames(job.nodes ?? [], facts)
   if (missing.length > 0)
     yield refusal(
@@ -79,7 +83,7 @@ export function* selectionRefusals(facts: ClusterNodes, { job = {}, only }: JobS
       'correct the name, or the selector of its pool',
     )
   // After a typo, noderoll would change the very node that the operator wants to protect.
-  const unknown = unknownNames(job.skipNodes ?? [], facts).filter((name) => !outsiders.some((one) => one.name === name))
+  const unknown = unknownNames(job.skipNodes ?? [], facts).filter((name) => !nodes.some((one) => one.name === name))
   if (unknown.length > 0)
     yield refusal(
       'unknownNode',

@@ -15,6 +15,9 @@ interface HostsFacts extends ClusterNodes {
   readonly inventory?: Inventory | undefined
 }
 
+const NO_HOST_ANSWERS =
+  'no host answers, so check their addresses (machines.masters and machines.nodes, or the inventory) and machines.jump. Otherwise, '
+
 /** Finds the hosts that are not their Node. While one exists, noderoll chooses no node. */
 export function wrongHosts(facts: HostsFacts): Problem[] {
   return [...guessesWithoutNode(facts), ...withIdentity('other', facts, oneRoleOfEach(facts.members))]
@@ -29,7 +32,8 @@ export function unknownHosts(facts: HostsFacts, needsAll: boolean, { job, only }
   const touched = facts.members.filter(({ machine, node }) => node?.marks.acting || reaches.some((of) => of(machine)))
   const names = new Set(touched.map(({ machine }) => machine.name))
   const hosts = oneRoleOfEach(facts.members).filter(({ machine }) => !names.has(machine.name))
-  const fix = `fix the host or its login, or ${needsAll ? 'remove it from the inventory' : 'skip it with --skip-node (skipNodes)'}`
+  const reachesNone = hosts.every(({ machine }) => machine.host?.isUnreachable)
+  const fix = `${reachesNone ? NO_HOST_ANSWERS : ''}fix the host or its login, or ${needsAll ? 'remove it from the inventory' : 'skip it with --skip-node (skipNodes)'}`
   // A limit chooses among the hosts that are due, so it needs the answers of all.
   const isUnrelated = (member: Member): boolean =>
     isSilentWorker(member) && (!isRolled(only, member.pool) || (!!job?.nodes && !isNamedIn(job.nodes, member)))

@@ -5,24 +5,28 @@ import { serversOn } from './servers.js'
 import { nodesOfHosts } from './whole-hosts.js'
 
 /**
- * Gives each role of a host the rules of the servers that its change can stop, whatever its group in the inventory is
- * (ADR 34). The role keeps its pool.
+ * Gives each VM, and each role of a host, the rules of the servers that its change can stop, whatever its pool or its
+ * group in the inventory is (ADR 34). It keeps its pool.
  */
 export function withHostRules(cluster: ClusterNodes): readonly Member[] {
   const nodes = nodesOfHosts(cluster)
   const roles = new Set(cluster.members.map((member) => `${roleOf(member)} ${member.machine.name}`))
   const ruled = cluster.members.map((member) => {
     const { machine, need } = member
-    const has = (role: MachineType): boolean => roles.has(`${role} ${machine.name}`)
-    const isWhole = stopsWholeHost(need)
+    const has = (role: MachineType): boolean => machine.host !== undefined && roles.has(`${role} ${machine.name}`)
+    const isWhole = machine.host === undefined || stopsWholeHost(need)
     const reachesServers = isWhole
       ? roleOf(member) === 'control' || !has('control')
       : machine.host?.role === 'worker' || machine.host?.updatesNode
-    if (machine.host === undefined || !reachesServers) return { member, strict: member, isIndependent: false }
-    const servers = serversOn({ machine, node: nodes.get(machine.name) ?? null })
+    if (!reachesServers) return { member, strict: member, isIndependent: false }
+    const servers = serversOn({ machine, node: nodes.get(machine.name) ?? member.node })
     const stopsEtcd = servers.etcd !== undefined || (isWhole && has('etcd'))
     const type = servers.apiServer ? 'control' : stopsEtcd && member.type === 'worker' ? 'etcd' : member.type
-    const strict: Member = { ...member, type, ...(stopsEtcd && { stopsEtcd }) }
+    const strict: Member = {
+      ...member,
+      ...(type !== member.type && { type, poolType: member.type }),
+      ...(stopsEtcd && { stopsEtcd }),
+    }
     return { member, strict, isIndependent: !isWhole && !Object.values(servers).includes('withNode') }
   })
   const all = { ...cluster, members: ruled.map(({ strict }) => strict) }

@@ -1,12 +1,12 @@
 import type { Servers } from '../model/machine.js'
 import type { PooledMachine } from '../model/member.js'
 
-/** Returns the servers on a host. The labels of its Node show those that the host does not, as with k3s. */
+/** Returns the servers on a machine. Its Node shows those that no host reports, as on a VM or with k3s. */
 export function serversOn({ machine: { host }, node }: Pick<PooledMachine, 'machine' | 'node'>): Servers {
-  if (host === undefined) return {}
   return {
+    ...(node?.etcdSize !== undefined && { etcd: 'service' }),
     ...(node?.etcdRole && { etcd: 'withNode' }),
     ...(node?.controlPlane && { apiServer: 'withNode' }),
-    ...host.servers,
+    ...host?.servers,
   }
 }

@@ -27,3 +27,9 @@ export type EtcdView =
   | { readonly kind: 'unknown'; readonly why: string }
 
 export type Health = { readonly kind: 'ok' } | { readonly kind: 'notOk' | 'unknown'; readonly why: string }
+
+/** The fields of a spec that say where noderoll asks the etcd members and the API servers. */
+export interface AddressFields {
+  readonly members: string
+  readonly apiServers: string
+}

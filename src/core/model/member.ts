@@ -9,8 +9,9 @@ export type Reach = 'touched' | 'added'
 /** A machine in its pool, with its Node. */
 export interface PooledMachine {
   readonly pool: string
-  /** The type of the pool. For a host, `withHostRules` can make it stricter. */
+  /** The type of the pool. `withHostRules` can make it stricter, and then sets `poolType`. */
   readonly type: MachineType
+  readonly poolType?: MachineType
   readonly machine: Machine
   readonly node: NodeRecord | null
   /** Why the operator keeps this rollout away from the node. */
@@ -48,7 +49,7 @@ export interface Need {
 
 export interface Member extends PooledMachine {
   readonly need: Need
-  /** True if the change can stop an etcd member on this host, whatever its role is. */
+  /** True if the change can stop an etcd member on this machine, whatever its role is. */
   readonly stopsEtcd?: true
 }
 
@@ -63,8 +64,8 @@ export function isOutOfDate({ need }: Member): boolean {
 }
 
 /** Returns the place of a machine in the order of a rollout. For a host, this is its group in the inventory. */
-export function roleOf({ machine, type }: PooledMachine): MachineType {
-  return machine.host?.role ?? type
+export function roleOf({ machine, type, poolType }: PooledMachine): MachineType {
+  return machine.host?.role ?? poolType ?? type
 }
 
 export function bootIdOf({ machine, node }: Pick<PooledMachine, 'machine' | 'node'>): string | null {
@@ -78,4 +79,9 @@ export function nameOf(member: PooledMachine): string {
 
 export function isNamedIn(names: readonly string[] | undefined, member: PooledMachine): boolean {
   return names !== undefined && (names.includes(nameOf(member)) || names.includes(member.machine.name))
+}
+
+/** A worker node keeps the rules for its applications, even if it also has those of an etcd member. */
+export function takesApplications({ type, poolType }: PooledMachine): boolean {
+  return type === 'worker' || (type === 'etcd' && poolType === 'worker')
 }

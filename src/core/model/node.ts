@@ -23,6 +23,8 @@ export interface NodeRecord extends Size {
   readonly kernel?: string
   /** The IP addresses and host names that the kubelet reports. */
   readonly addresses?: readonly string[]
+  /** Those of `addresses` that have only the type `ExternalIP`. */
+  readonly externalAddresses?: readonly string[]
   readonly ready: Readiness
   /** Time when `ready` became `unknown`, by the clock of the Kubernetes control plane. */
   readonly unknownSince?: string
@@ -36,6 +38,8 @@ export interface NodeRecord extends Size {
   readonly controlPlane: boolean
   /** True if the node has the etcd role label. Without a control-plane label, the node runs only etcd. */
   readonly etcdRole: boolean
+  /** Set by `withEtcdMembers` if the node runs an etcd member: the number of members that the same list names. */
+  readonly etcdSize?: number
   readonly ephemeralStorageKiB: number | null
   /** The part of the capacity that pods can request. */
   readonly allocatable?: Size

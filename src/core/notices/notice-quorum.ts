@@ -1,3 +1,4 @@
+import { hasEtcdMember } from '../cluster/etcd-members.js'
 import { expectedVoters } from '../cluster/quorum.js'
 import type { Batch } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
@@ -6,8 +7,8 @@ import { NO_SETTINGS } from '../model/pool.js'
 import { sayReadiness } from '../offer/faults.js'
 import { type PreflightFacts, quorumHoldups } from '../safety/preflight.js'
 
-export function isOfControlPlane({ controlPlane, etcdRole }: NodeRecord): boolean {
-  return controlPlane || etcdRole
+export function isOfControlPlane(node: NodeRecord): boolean {
+  return node.controlPlane || hasEtcdMember(node)
 }
 
 /** Describes an announced control-plane or etcd node as a batch, for the checks that a rollout makes before a stop. */

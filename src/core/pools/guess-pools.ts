@@ -1,40 +1,108 @@
 import { matchMachines, type PoolSelection } from '../cluster/membership.js'
-import type { Machine } from '../model/machine.js'
+import { compareNames } from '../cluster/order.js'
+import type { Machine, MachineType } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
+import type { Selector } from '../model/pool.js'
 
 /** Examples: `agentpool`, `example.com/node-pool`, `kops.k8s.io/instancegroup`. */
 const POOL_LABEL = /(pool|(node|instance)-?group)(-?name)?$/i
 /** Kubernetes sets these labels from the machine. A node would leave its pool when its machine changes. */
-const MACHINE_LABEL = /^((beta|node|topology|failure-domain\.beta)\.)?kubernetes\.io\/|^topology\./
+const MACHINE_LABEL = /^((beta|node|topology|failure-domain\.beta)\.)?kubernetes\.io\/|^topology\.|^csi\./
+const ARCHITECTURE = 'kubernetes.io/arch'
 
 export function isWorkerNode({ controlPlane, etcdRole }: NodeRecord): boolean {
   return !controlPlane && !etcdRole
 }
 
-/** Divides workers into pools by a label that names pools, or that separates the kinds of machines exactly. */
-export function guessWorkerPools(workers: readonly NodeRecord[], machines: readonly Machine[]): PoolSelection[] {
-  const matches = matchMachines(workers, machines)
-  const kindOf = ({ name }: NodeRecord): string => {
-    const [machine] = matches.get(name) ?? []
-    return machine?.group?.id ?? machine?.offering ?? ''
+/** A node with its machine. The machine is missing if the provider has listed none at all. */
+interface Placed {
+  readonly node: NodeRecord
+  readonly machine: Machine | undefined
+  /** The nodes of one kind can share a size. */
+  readonly kind: string
+}
+
+/** Returns the nodes that the provider does not know, if it knows others. */
+export function nodesElsewhere(nodes: readonly NodeRecord[], machines: readonly Machine[]): NodeRecord[] {
+  const matches = matchMachines(nodes, machines)
+  const unknown = nodes.filter(({ name }) => matches.get(name)?.length === 0)
+  return unknown.length === nodes.length ? [] : unknown
+}
+
+export function guessWorkerPools(nodes: readonly NodeRecord[], machines: readonly Machine[]): PoolSelection[] {
+  return guessPools('worker', nodes, machines)
+}
+
+/**
+ * Gives each size and architecture its own pool, so that an edit of one size changes no other. A pool lists its
+ * machines only if no role or label selects exactly its nodes, because such a list misses later nodes.
+ */
+export function guessPools(
+  type: MachineType,
+  nodes: readonly NodeRecord[],
+  machines: readonly Machine[],
+): PoolSelection[] {
+  const ofType = nodes.filter((node) => typeOf(node) === type)
+  const elsewhere = new Set(nodesElsewhere(nodes, machines))
+  const placed = withMachines(
+    ofType.filter((node) => !elsewhere.has(node)),
+    machines,
+  )
+  const key = type === 'worker' ? poolLabelOf(placed) : undefined
+  const valueOn = ({ labels }: NodeRecord): string => (key === undefined ? '' : (labels[key] ?? ''))
+  const selectorOf = (part: readonly Placed[], value: string): Selector => {
+    const isAll = part.length === ofType.length
+    if (isAll && type !== 'etcd') return { kind: type === 'control' ? 'controlPlaneRole' : 'rest' }
+    const names = distinct(part, ({ machine }) => machine?.group?.id ?? machine?.name ?? '')
+    const isExact = nodes.filter((node) => valueOn(node) === value).length === part.length
+    const isByLabel = key !== undefined && (isExact || names.includes(''))
+    return isByLabel ? { kind: 'labels', labels: { [key]: value } } : { kind: 'machines', names }
   }
-  const distinct = (read: (node: NodeRecord) => string): string[] => [...new Set(workers.map(read))].sort()
-  const valuesOf = (key: string): string[] => distinct(({ labels }) => labels[key] ?? '')
+  return distinct(placed, ({ node }) => valueOn(node)).flatMap((value) => {
+    const labelled = placed.filter(({ node }) => valueOn(node) === value)
+    const kinds = distinct(labelled, ({ kind }) => kind)
+    const name = key === undefined ? type : poolName(value)
+    return kinds.map((kind, at) => {
+      const part = labelled.filter((one) => one.kind === kind)
+      return { name: kinds.length === 1 ? name : `${name}-pool-${at + 1}`, type, select: selectorOf(part, value) }
+    })
+  })
+}
+
+function typeOf(node: NodeRecord): MachineType {
+  if (node.controlPlane) return 'control'
+  return isWorkerNode(node) ? 'worker' : 'etcd'
+}
+
+function withMachines(nodes: readonly NodeRecord[], machines: readonly Machine[]): Placed[] {
+  const matches = matchMachines(nodes, machines)
+  // A group has one model, so it stays together even in the middle of a change.
+  const ofGroups = new Map<string | undefined, string>()
+  return nodes.map((node) => {
+    const [machine] = matches.get(node.name) ?? []
+    const own = machine ? `${node.labels[ARCHITECTURE] ?? 'amd64'} ${machine.offering}` : ''
+    const kind = ofGroups.get(machine?.group?.id) ?? own
+    if (machine?.group) ofGroups.set(machine.group.id, kind)
+    return { node, machine, kind }
+  })
+}
+
+/** Finds a label that names pools, or that separates the groups or kinds of machines exactly. */
+function poolLabelOf(placed: readonly Placed[]): string | undefined {
+  const sortOf = ({ machine, kind }: Placed): string => machine?.group?.id ?? kind
+  const valuesOf = (key: string): string[] => distinct(placed, ({ node }) => node.labels[key] ?? '')
   const separatesKinds = (key: string): boolean => {
-    const pairs = distinct((node) => `${node.labels[key]} ${kindOf(node)}`).length
-    return pairs === valuesOf(key).length && pairs === distinct(kindOf).length
+    const pairs = distinct(placed, (one) => `${one.node.labels[key]} ${sortOf(one)}`).length
+    return pairs === valuesOf(key).length && pairs === distinct(placed, sortOf).length
   }
-  const keys = Object.keys(workers[0]?.labels ?? {})
+  const keys = Object.keys(placed[0]?.node.labels ?? {})
     .filter((one) => valuesOf(one).length > 1 && !valuesOf(one).includes(''))
     .sort()
-  const key =
-    keys.find((one) => POOL_LABEL.test(one)) ?? keys.find((one) => !MACHINE_LABEL.test(one) && separatesKinds(one))
-  if (key === undefined) return [{ name: 'worker', type: 'worker', select: { kind: 'rest' } }]
-  return valuesOf(key).map((value) => ({
-    name: poolName(value),
-    type: 'worker',
-    select: { kind: 'labels', labels: { [key]: value } },
-  }))
+  return keys.find((one) => POOL_LABEL.test(one)) ?? keys.find((one) => !MACHINE_LABEL.test(one) && separatesKinds(one))
+}
+
+function distinct(placed: readonly Placed[], read: (one: Placed) => string): string[] {
+  return [...new Set(placed.map(read))].sort(compareNames)
 }
 
 /** Avoids the names that have a meaning in a spec, and numbers, which would change the order of the pools. */

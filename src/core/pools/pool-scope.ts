@@ -1,3 +1,4 @@
+import { hasName } from '../cluster/membership.js'
 import { type Finding, refusal, warning } from '../findings/finding.js'
 import type { PoolSpec, Selector } from '../model/pool.js'
 import type { ClusterRecord } from '../model/record.js'
@@ -44,13 +45,14 @@ export function scopeRefusals(
 ): Finding[] {
   const asking = pools.filter((pool) => rollout && isRolled(only, pool.name) && asksAnything(pool))
   if (asking.some(({ name }) => members.some(({ pool }) => pool === name))) return []
-  return asking.flatMap(({ name, select }) => {
+  return asking.flatMap(({ name, type, select }) => {
     const stored = record.pools[name]?.select
-    if (select.kind !== 'labels' || (stored && saySelector(stored) === saySelector(select))) return []
+    const isByName = select.kind === 'machines' && select.names.length > 0 && type !== 'etcd'
+    if (!(select.kind === 'labels' || isByName) || (stored && saySelector(stored) === saySelector(select))) return []
     return refusal(
       'emptyPool',
       name,
-      `pools.${name}.select: no node has the labels ${saySelector(select)}`,
+      `pools.${name}.select: no node has the ${select.kind} ${saySelector(select)}`,
       'correct them, or set rollout to false to store the settings for future nodes',
     )
   })
@@ -63,6 +65,16 @@ export function* poolWarnings(
 ): Iterable<Finding> {
   if (!members.some(({ pool }) => pool === name))
     yield warning('emptyPool', name, `pool ${name} selects no node, so noderoll changes nothing in it`)
+  else if (select?.kind === 'machines' && type !== 'etcd') {
+    const unknown = select.names.filter((one) => !members.some(({ machine }) => hasName(machine, one)))
+    if (unknown.length > 0)
+      yield warning(
+        'unknownMachine',
+        name,
+        `pools.${name}.select.machines: no node runs on ${sayNames(unknown)}`,
+        'correct or remove these names',
+      )
+  }
   const inForce = pools.find((pool) => pool.name === name)?.select
   const stored = select === null && inForce !== undefined ? saySelector(inForce) : ''
   const missed = outsiders.filter(({ controlPlane }) => controlPlane === (type === 'control'))

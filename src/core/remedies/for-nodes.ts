@@ -4,7 +4,7 @@ import { EXCLUDE_KEY } from '../goals/selection.js'
 import { isSilentWorker } from '../hosts/silent-worker.js'
 import type { Batch } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
-import { isOutOfDate, type Member, nameOf } from '../model/member.js'
+import { isOutOfDate, type Member, nameOf, takesApplications } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import { bounded, sayNames } from '../text/lists.js'
 import { inShell } from '../text/shell-word.js'
@@ -16,7 +16,7 @@ export function preflightRemedies(batch: Batch, members: readonly Member[]): Rem
   // To skip a node that the change has broken would only hide the failure.
   const dead = bounded(
     members
-      .filter(({ type, reach, whySkipped }) => type === 'worker' && reach === undefined && whySkipped === undefined)
+      .filter((one) => takesApplications(one) && one.reach === undefined && one.whySkipped === undefined)
       .filter((member) => member.node?.ready !== 'ready' || isSilentWorker(member))
       .flatMap(({ node }) => (node === null || isMarked(node.marks) ? [] : node.name)),
   )

@@ -9,7 +9,7 @@ import {
 import { waitsForRole } from '../hosts/role-order.js'
 import { isSilentWorker } from '../hosts/silent-worker.js'
 import { type Batch, type BatchNode, type RunningNode, serverName, takesDown } from '../model/batch.js'
-import type { EtcdMember, EtcdView, Health } from '../model/etcd.js'
+import type { AddressFields, EtcdMember, EtcdView, Health } from '../model/etcd.js'
 import { isMarked } from '../model/marks.js'
 import { type ClusterNodes, type Member, nameOf, roleOf } from '../model/member.js'
 import { isIncluded, type RolloutSpec } from '../model/spec.js'
@@ -18,11 +18,15 @@ import { isOnlyBusy } from '../pools/only-busy.js'
 import { rulesOf } from '../strategies/rules.js'
 import { leaderIn } from './etcd-view.js'
 import { whyNotReady } from './health.js'
+import { whyAnotherMayBeDown } from './unchecked-members.js'
 
 export interface PreflightFacts extends ClusterNodes {
   /** Missing if the batch contains only workers, because they need no etcd check. */
   readonly etcd?: EtcdView | undefined
   readonly etcdReady?: Health
+  /** True if the spec names no way to ask etcd. */
+  readonly cannotAskEtcd?: boolean
+  readonly addressFields?: AddressFields | undefined
   /** Health of the API servers, by the name of their control-plane node. */
   readonly apiServers: Readonly<Record<string, Health>>
 }
@@ -94,15 +98,17 @@ export function quorumHoldups(nodes: readonly BatchNode[], facts: PreflightFacts
   const voters = expectedVoters(facts)
   const { etcd = NO_RESULT, etcdReady = NO_RESULT } = facts
   // Only a real etcd reports a leader. It counts even if the Nodes have lost their labels.
-  const isUnexpected = voters.length === 0 && leaderIn(etcd) !== null
+  const isListed = etcd.kind === 'members' && etcd.members.some(({ name }) => names.includes(name))
+  const isUnexpected = (voters.length === 0 || isListed) && leaderIn(etcd) !== null
   const holdsEtcd =
     first.type === 'etcd' || !isDedicated || isUnexpected || leaving.some(({ etcdMember }) => etcdMember)
   const isAccepted = acceptsApiDowntime(facts)
-  if (holdsEtcd) {
+  if (facts.cannotAskEtcd && first.type === 'etcd') why.push(...whyAnotherMayBeDown(names, facts))
+  else if (holdsEtcd) {
     // The only member goes down with the API. It must be healthy now, because no other member has its data.
     const isOnly = isAccepted && etcd.kind === 'members' && allVoters(voters, etcd).length === 1
     const lost = whyNoQuorum(voters, etcd, isOnly ? [] : names)
-    if (lost !== null) why.push(lost)
+    if (lost !== null) why.push(`${lost}${adviceOnMembers(facts)}`)
     if (etcd.kind === 'members' && !isDedicated) why.push(...withoutNode(etcd.members, voters))
   }
   if (etcdReady.kind === 'notOk')
@@ -145,7 +151,19 @@ function apiHoldups(leaving: readonly string[], facts: PreflightFacts): string[]
   const others = Object.entries(facts.apiServers).filter(([name]) => !leaving.includes(name))
   if (others.some(([, health]) => health.kind === 'ok')) return []
   const said = others.map(([name, health]) => `${name}: ${health.kind === 'ok' ? 'ok' : health.why}`)
-  return [`no other API server is healthy${said.length === 0 ? '' : ` (${said.join('; ')})`}`]
+  const isSilent = others.length > 0 && others.every(([, { kind }]) => kind === 'unknown')
+  const advice =
+    isSilent && facts.addressFields ? `. If one runs, check ${facts.addressFields.apiServers} in the spec` : ''
+  return [`no other API server is healthy${said.length === 0 ? '' : ` (${said.join('; ')})`}${advice}`]
+}
+
+/** If the cluster reaches etcd and noderoll does not, the addresses are the likely cause. */
+function adviceOnMembers({ etcd, etcdReady, addressFields }: PreflightFacts): string {
+  const hasAnswer = etcd?.kind === 'members' && etcd.members.some(({ health }) => health !== 'unknown')
+  const namesAField = etcd?.kind === 'unknown' && / etcd\.\w/.test(etcd.why)
+  return !hasAnswer && !namesAField && etcdReady?.kind === 'ok' && addressFields
+    ? `. But the API server reaches etcd, so check ${addressFields.members} in the spec`
+    : ''
 }
 
 function whyNotThere(member: Member): string | null {

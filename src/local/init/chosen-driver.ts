@@ -17,13 +17,15 @@ import { isExecutableFile } from '../executable-file.js'
 export interface DriverOptions {
   readonly libvirt?: readonly string[] | undefined
   readonly proxmox?: readonly string[] | undefined
+  readonly vsphere?: string | true | undefined
+  readonly hetzner?: true | undefined
   readonly program?: string | undefined
   readonly target?: readonly string[] | undefined
 }
 
 /** Returns the driver that the options of `init` name. */
 export function chosenDriver(
-  { libvirt, proxmox, program, target }: DriverOptions,
+  { libvirt, proxmox, vsphere, hetzner, program, target }: DriverOptions,
   env: Variables = process.env,
 ): Recognized | null {
   if (program !== undefined) {
@@ -33,6 +35,8 @@ export function chosenDriver(
   }
   if (target !== undefined)
     throw new NoderollError('usage', `--target needs a driver; add --program with ${BUILT_IN_NAMES}, or a path`)
+  if (vsphere !== undefined) return chosenBuiltIn('vsphere', '--vsphere', vsphere === true ? [] : [vsphere], env)
+  if (hetzner) return chosenBuiltIn('hetzner', '--hetzner', [], env)
   if (proxmox !== undefined) return chosenBuiltIn(PROXMOX, '--proxmox', proxmox, env)
   return libvirt === undefined ? null : chosenBuiltIn(LIBVIRT, '--libvirt', libvirt, env)
 }

@@ -35,6 +35,14 @@ export async function openQuestions(
   return [`a change of the control nodes needs more from you (docs/control-planes.md). ${questions.join('. ')}`]
 }
 
+/** `members` are the worker nodes on which etcd runs. */
+export function loginQuestions(members: readonly NodeRecord[]): string[] {
+  if (members.length === 0) return []
+  return [
+    `etcd also runs on ${sayNames(members.map(({ name }) => name))}, so noderoll checks its quorum over SSH. If "ssh ADDRESS sudo true" fails for a member, set etcd.user (docs/control-planes.md)`,
+  ]
+}
+
 async function silentServers(etcd: EtcdSection, cluster: EtcdCluster, signal: Deadline): Promise<string[]> {
   const { apiServer } = openEtcdApiServer({ options: { ...etcd.options } }, cluster)
   const answers = await Promise.all(

@@ -2,27 +2,43 @@ import { isPlainAddress } from '../../core/access/address.js'
 import { isDedicatedEtcd, labelsEtcdMembers } from '../../core/cluster/quorum.js'
 import { hostEntryOf } from '../../core/hosts/host-entry.js'
 import type { NodeRecord } from '../../core/model/node.js'
+import { isOfControlPlane } from '../../core/notices/notice-quorum.js'
+import { options } from '../../core/text/command-options.js'
 import type { ControlPlanePod } from '../../ports/cluster.js'
-import { type Address, apiServerUrl, options } from '../../providers/etcd/addresses.js'
+import { type Address, apiServerUrl } from '../../providers/etcd/addresses.js'
 import { etcdUsedBy } from '../../providers/etcd/api-server-members.js'
 
 const USUAL_PORT = '6443'
 
 export interface EtcdSection {
   readonly provider: 'etcd-api-server' | 'ssh'
-  readonly options: { readonly apiServers?: readonly string[]; readonly localMembers?: true }
+  readonly options: {
+    readonly apiServers?: readonly string[]
+    readonly localMembers?: true
+    readonly hosts?: readonly string[]
+  }
   /** True if only the user knows whether `localMembers` holds. A wrong guess would count a dead member as healthy. */
   readonly needsConfirmation: boolean
   readonly servers: readonly Address[]
 }
 
-/** Chooses how noderoll checks the quorum. It prefers the API servers, because they need only the kubeconfig. */
-export function guessEtcdSection(nodes: readonly NodeRecord[], pods: readonly ControlPlanePod[]): EtcdSection {
+/**
+ * Chooses how noderoll checks the quorum. It prefers the API servers, because they need only the kubeconfig.
+ * `nodes` have their reachable address first. The defaults of a rollout come from `asReported`.
+ */
+export function guessEtcdSection(
+  nodes: readonly NodeRecord[],
+  pods: readonly ControlPlanePod[],
+  asReported: readonly NodeRecord[] = nodes,
+): EtcdSection {
+  const usual = new Set(asReported.map(hostEntryOf))
+  const hosts = nodes.filter(isOfControlPlane).map(hostEntryOf)
+  const reachesUsual = hosts.every((host) => usual.has(host))
   const control = nodes.filter(({ controlPlane }) => controlPlane)
-  const servers = control.map((node) => apiServerOn(node, pods))
+  const servers = control.map((node) => apiServerOn(node, pods, reachesUsual))
   const members = control.filter((node) => node.etcdRole || !labelsEtcdMembers(node))
   if (nodes.some(isDedicatedEtcd) || members.some((node) => etcdUsedBy(node, pods) === 'others'))
-    return { provider: 'ssh', options: {}, needsConfirmation: false, servers }
+    return { provider: 'ssh', options: reachesUsual ? {} : { hosts }, needsConfirmation: false, servers }
 
   const unproven = members.filter((node) => etcdUsedBy(node, pods) === 'unknown')
   // k3s gives its API server only the member on the loopback address (k3s: pkg/etcd/etcd.go).
@@ -35,10 +51,14 @@ export function guessEtcdSection(nodes: readonly NodeRecord[], pods: readonly Co
 }
 
 /** Never takes the port of the kubeconfig, because a load balancer on each node may have that port. */
-function apiServerOn(node: NodeRecord, pods: readonly ControlPlanePod[]): Address & { readonly isGuess: boolean } {
+function apiServerOn(
+  node: NodeRecord,
+  pods: readonly ControlPlanePod[],
+  reachesUsual: boolean,
+): Address & { readonly isGuess: boolean } {
   const { name } = node
   const pod = pods.find((one) => one.node === name && one.component === 'kube-apiserver')
-  if (pod && isPlainAddress(apiServerUrl(pod))) return { name, url: apiServerUrl(pod), isGuess: false }
+  if (reachesUsual && pod && isPlainAddress(apiServerUrl(pod))) return { name, url: apiServerUrl(pod), isGuess: false }
   const port = (pod && options(pod, 'secure-port').at(-1)) ?? USUAL_PORT
   return { name, url: `https://${hostEntryOf(node).split('=').at(-1)}:${port}`, isGuess: true }
 }

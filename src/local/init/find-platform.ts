@@ -1,4 +1,5 @@
 import type { NodeRecord } from '../../core/model/node.js'
+import { isWorkerNode } from '../../core/pools/guess-pools.js'
 import {
   BUILT_IN_DRIVERS,
   BUILT_IN_NAMES,
@@ -20,13 +21,13 @@ export interface Platform {
   readonly whySsh?: string
 }
 
-/** Finds the provider or the built-in driver that the providerIDs name. */
+/** Finds the provider or the built-in driver that the providerIDs name. Those of the worker nodes count first. */
 export async function findPlatform(nodes: readonly NodeRecord[], env: Variables, signal: Deadline): Promise<Platform> {
-  const driver = Object.keys(BUILT_IN_DRIVERS)
-    .filter(isBuiltIn)
-    .find((name) => nodes.some((node) => runsOn(name, node)))
+  const workers = nodes.filter(isWorkerNode)
+  const drivers = Object.keys(BUILT_IN_DRIVERS).filter(isBuiltIn)
+  const [driver] = [...workers, ...nodes].flatMap((node) => drivers.filter((name) => runsOn(name, node)))
   for (const { recognize } of Object.values(MACHINES)) {
-    const cloud = await recognize?.(nodes, signal)
+    const cloud = await recognize?.(workers.length > 0 ? workers : nodes, signal)
     if (cloud) return { cloud }
   }
   return driver === undefined ? { cloud: null, whySsh: NO_CLOUD } : throughDriver(driver, env)

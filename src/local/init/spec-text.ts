@@ -7,11 +7,12 @@ import { settingsOfToday } from '../../core/pools/settings.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { printableLine } from '../../core/text/printable.js'
 import { sayProblems } from '../../spec/say-problems.js'
-import type { Survey, SurveyedPool } from './survey.js'
+import type { Survey } from './survey.js'
+import type { SurveyedPool } from './survey-pools.js'
 
 /** Writes a spec with comments. It describes the machines as they are, so it changes none until the user edits it. */
 export function specText(survey: Survey): string {
-  const { cluster, kubernetes, machines, pools, etcd, mayStartFirst, hasOneControlNode } = survey
+  const { cluster, kubernetes, machines, pools, mayStartFirst, hasOneControlNode } = survey
   const hasOnlyControl = pools.length > 0 && pools.every(({ type }) => type !== 'worker')
   const hasPools = pools.some(({ isSuggestion }) => !isSuggestion)
   const sections = [
@@ -24,10 +25,7 @@ export function specText(survey: Survey): string {
     ],
     [...comments(machines.advice), ...fields({ machines: { provider: machines.provider, ...machines.options } })],
     pools.length === 0 ? [] : [hasPools ? 'pools:' : '# pools:', ...indented(pools.flatMap(poolLines))],
-    etcdLines(
-      pools.filter(({ type }) => type !== 'worker'),
-      etcd,
-    ),
+    etcdLines(survey),
     hasOneControlNode
       ? comments([
           'Also change the only control node. The API is then down while it restarts.',
@@ -84,13 +82,17 @@ function poolLines(pool: SurveyedPool): string[] {
 function settingLines({ machines }: SurveyedPool): string[] {
   if (machines.length === 0) return comments(['offering: NAME_OF_A_VM_SIZE'])
   const { rootDiskGiB, affinityGroups } = settingsOfToday(machines)
-  const offerings = [...new Set(machines.map(({ offering }) => offering))]
+  // A machine whose size the user edits gets the first one in the list.
+  const largestFirst = [...machines].sort(
+    (a, b) => (b.memoryMiB ?? 0) - (a.memoryMiB ?? 0) || (b.cpu ?? 0) - (a.cpu ?? 0),
+  )
+  const offerings = [...new Set(largestFirst.map(({ offering }) => offering))]
   const [imageVersion, ...otherImages] = new Set(machines.map((machine) => machine.group?.imageVersion))
   const hasModel = machines.some(({ group }) => group !== undefined)
   const lines = [
     ...(offerings.length === 1
       ? explained({ offering: offerings[0] }, 'the VM size')
-      : explained({ offering: offerings }, 'noderoll accepts each of these VM sizes')),
+      : explained({ offering: offerings }, 'a machine with none of these VM sizes gets the first')),
     ...(rootDiskGiB === null ? [] : explained({ rootDiskGiB }, 'can only grow')),
     ...(affinityGroups?.length && !hasModel ? fields({ affinityGroups }) : []),
   ]
@@ -130,8 +132,10 @@ function drainLines(mayStartFirst: boolean): string[] {
   ]
 }
 
-function etcdLines(pools: readonly SurveyedPool[], etcd: Survey['etcd']): string[] {
-  if (pools.length === 0 || etcd === undefined) return []
+function etcdLines({ pools: all, etcd, hasEtcdOnWorkers }: Survey): string[] {
+  const pools = all.filter(({ type }) => type !== 'worker')
+  const isNeeded = hasEtcdOnWorkers || pools.some(({ isSuggestion }) => !isSuggestion)
+  if (etcd === undefined || (pools.length === 0 && !isNeeded)) return []
   const lines =
     pools.some(({ type }) => type === 'etcd') && etcd.provider !== 'ssh'
       ? fields({ etcd: { provider: 'etcd' } })
@@ -145,7 +149,7 @@ function etcdLines(pools: readonly SurveyedPool[], etcd: Survey['etcd']): string
     ...comments([
       'How noderoll checks the quorum. With provider ssh, it asks on the machines (docs/control-planes.md).',
     ]),
-    ...(pools.every(({ isSuggestion }) => isSuggestion) ? comments(lines) : lines),
+    ...(isNeeded ? lines : comments(lines)),
   ]
 }
 

@@ -1,46 +1,34 @@
 import { NoderollError } from '../../client/noderoll-error.js'
 import type { Permission } from '../../core/access/permissions.js'
-import { membership, type PoolSelection } from '../../core/cluster/membership.js'
-import { unclaimedWarnings } from '../../core/cluster/unclaimed-machines.js'
-import { sayFinding } from '../../core/findings/finding.js'
+import { hasEtcdMember, withEtcdMembers } from '../../core/cluster/etcd-members.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { ClusterRecord } from '../../core/model/record.js'
 import type { KubernetesAccess } from '../../core/model/spec.js'
-import { guessWorkerPools, isWorkerNode } from '../../core/pools/guess-pools.js'
-import { poolsInForce } from '../../core/pools/settings.js'
 import { ACCEPT_DOWNTIME } from '../../core/safety/api-downtime.js'
+import { options } from '../../core/text/command-options.js'
 import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { options } from '../../providers/etcd/addresses.js'
 import { loadKubeConfig } from '../../providers/kubernetes/kubeconfig/kubeconfig.js'
 import type { Recognized } from '../../providers/provider.js'
 import { asSshHosts } from '../../providers/ssh/recognize.js'
 import { MACHINES } from '../../providers/table.js'
-import { sayProblems } from '../../spec/say-problems.js'
 import { chosenDriver, type DriverOptions } from './chosen-driver.js'
 import { nameForCluster } from './cluster-name.js'
-import { openQuestions, otherEndpoints } from './control-nodes.js'
+import { loginQuestions, openQuestions, otherEndpoints } from './control-nodes.js'
 import { type EtcdSection, guessEtcdSection } from './etcd-section.js'
 import { findPlatform, type Platform } from './find-platform.js'
+import { withReachableAddresses } from './reachable-addresses.js'
 import { readCluster } from './read-cluster.js'
+import { type SurveyedPool, surveyPools } from './survey-pools.js'
 
-const MOST_WARNINGS = 5
-const CONTROL: PoolSelection = { name: 'control', type: 'control', select: { kind: 'controlPlaneRole' } }
 const ONE_CONTROL_NODE = `rollouts skip the only control-plane node; to include it, ${ACCEPT_DOWNTIME}`
 const TO_START_FIRST: readonly Permission[] = [
   { verb: 'patch', group: '', resource: 'pods' },
   { verb: 'get', group: 'apps', resource: 'deployments' },
   { verb: 'get', group: 'apps', resource: 'replicasets' },
 ]
-
-export interface SurveyedPool extends PoolSelection {
-  /** Empty if the provider did not respond. */
-  readonly machines: readonly Machine[]
-  /** True for a pool that the user must turn on, because it needs more settings. */
-  readonly isSuggestion: boolean
-}
 
 /** A cluster as it is today. */
 export interface Survey {
@@ -54,6 +42,7 @@ export interface Survey {
   readonly pools: readonly SurveyedPool[]
   /** Missing for hosts, which need no such section. */
   readonly etcd?: EtcdSection
+  readonly hasEtcdOnWorkers?: boolean
   /** True if the user has the permissions for `drain.startFirst` in all namespaces. */
   readonly mayStartFirst: boolean
   /** True if the API is down while a control node restarts. */
@@ -93,10 +82,8 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
       throw new NoderollError('refused', `the context ${currentContext} has no nodes; choose another with --context`)
     }
     const answers = await Promise.all(TO_START_FIRST.map((permission) => cluster.isAllowed(permission, signal)))
-    const workers = nodes.filter(isWorkerNode)
-    const samples = workers.length > 0 ? workers : nodes
     const { cloud, whySsh }: Platform =
-      ssh || chosen ? { cloud: chosen } : await findPlatform(samples, process.env, signal)
+      ssh || chosen ? { cloud: chosen } : await findPlatform(nodes, process.env, signal)
     // The uid of a node is as unique, but changes when the node is replaced.
     const identity = (): Promise<string> => cluster.identity(signal).catch(() => nodes[0]?.uid ?? '')
     const named = {
@@ -106,31 +93,30 @@ export function surveyCluster({ context, kubeconfig, ssh, ...driver }: SurveyOpt
       mayStartFirst: answers.every((isAllowed) => isAllowed === true),
       hasOneControlNode: nodes.filter(({ controlPlane }) => controlPlane).length === 1,
     }
+    const server = config.getCurrentCluster()?.server ?? ''
+    const reachable = await withReachableAddresses(nodes, server)
     if (cloud === null) {
-      const machines = asSshHosts(nodes, await etcdServers(cluster, signal))
+      const machines = asSshHosts(reachable, await etcdServers(cluster, signal))
       const all = [...(whySsh ? [whySsh] : []), ...(named.hasOneControlNode ? [ONE_CONTROL_NODE] : [])]
       return { ...named, machines, pools: [], lacksSettings: false, warnings: all }
     }
 
     const { machines, failure } = await listMachines(cloud, cluster, signal)
-    const stored = poolsInForce([], record)
-    const needsGuess = workers.length > 0 && !stored.some(({ type }) => type === 'worker')
-    const needsControl = workers.length === 0 && !stored.some(({ type }) => type === 'control')
-    const { pools, warnings } = poolsOf(
-      [...stored, ...(needsGuess ? guessWorkerPools(workers, machines) : []), ...(needsControl ? [CONTROL] : [])],
-      nodes,
-      machines,
-    )
-    const etcd = guessEtcdSection(nodes, await visibleStaticPods(cluster, signal))
-    const server = config.getCurrentCluster()?.server ?? ''
-    const questions = workers.length === 0 ? await openQuestions(etcd, nodes, cluster, signal) : []
-    const endpoints = workers.length === 0 ? await otherEndpoints(etcd, server, cluster, signal) : []
+    const staticPods = await visibleStaticPods(cluster, signal)
+    const known = withEtcdMembers(reachable, staticPods)
+    const { pools, workers, warnings } = surveyPools(record, known, machines)
+    const etcd = guessEtcdSection(known, staticPods, nodes)
+    const hasOnlyControl = !pools.some(({ type }) => type === 'worker')
+    const members = workers.filter(hasEtcdMember)
+    const questions = hasOnlyControl ? await openQuestions(etcd, known, cluster, signal) : loginQuestions(members)
+    const endpoints = hasOnlyControl ? await otherEndpoints(etcd, server, cluster, signal) : []
     return {
       ...named,
       kubernetes: { ...named.kubernetes, ...(endpoints.length > 0 && { endpoints }) },
       machines: cloud,
       pools,
       etcd,
+      hasEtcdOnWorkers: members.length > 0,
       lacksSettings: failure !== null,
       warnings: [...(failure === null ? warnings : [failure]), ...questions],
       found: { record, nodes, machines },
@@ -169,23 +155,4 @@ async function listMachines(
     if (!(error instanceof PortError)) throw error
     return { machines: [], failure: `the spec lacks today's settings: ${error.message}` }
   }
-}
-
-function poolsOf(
-  chosen: readonly PoolSelection[],
-  nodes: readonly NodeRecord[],
-  machines: readonly Machine[],
-): Pick<Survey, 'pools' | 'warnings'> {
-  const { members, problems, unclaimed } = membership(chosen, nodes, machines)
-  const pools = chosen.map((pool) => ({
-    ...pool,
-    machines: members.filter((member) => member.pool === pool.name).map(({ machine }) => machine),
-    isSuggestion: false,
-  }))
-  const control = membership([CONTROL], nodes, machines).members.map(({ machine }) => machine)
-  if (control.length > 0 && !chosen.some(({ type }) => type === 'control')) {
-    pools.push({ ...CONTROL, machines: control, isSuggestion: true })
-  }
-  const refusals = problems.slice(0, MOST_WARNINGS).map((problem) => sayProblems([problem]))
-  return { pools, warnings: [...refusals, ...unclaimedWarnings(unclaimed).map(sayFinding)] }
 }

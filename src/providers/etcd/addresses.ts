@@ -1,4 +1,5 @@
 import { isLoopback, isPlainAddress } from '../../core/access/address.js'
+import { options } from '../../core/text/command-options.js'
 import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
@@ -78,15 +79,6 @@ export function metricsUrl(pod: ControlPlanePod): string {
 
 function option(pod: ControlPlanePod, name: string): string {
   return options(pod, name).at(-1) ?? ''
-}
-
-/** Returns every value of a command-line option, written as `--name=value` or as `--name value`. */
-export function options({ command }: Pick<ControlPlanePod, 'command'>, name: string): string[] {
-  const start = `--${name}=`
-  return command.flatMap((one, at) => {
-    if (one.startsWith(start)) return [one.slice(start.length)]
-    return command[at - 1] === `--${name}` ? [one] : []
-  })
 }
 
 function withoutSlash(url: string): string {

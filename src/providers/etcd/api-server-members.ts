@@ -1,10 +1,11 @@
 import { isLoopback } from '../../core/access/address.js'
 import type { EtcdMember } from '../../core/model/etcd.js'
 import { viewOf } from '../../core/safety/etcd-view.js'
+import { options } from '../../core/text/command-options.js'
 import type { Cluster, ControlPlanePod } from '../../ports/cluster.js'
 import type { ControlPlane } from '../../ports/etcd.js'
 import { hostOf } from '../http/proxy-variables.js'
-import { type Address, options } from './addresses.js'
+import type { Address } from './addresses.js'
 import type { ApiServers } from './api-servers.js'
 
 const OTHER_PROVIDER = 'set etcd.provider to etcd or etcd-metrics'

@@ -16,6 +16,9 @@ import { askApiServer, throughHosts } from './on-hosts/through-hosts.js'
 import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions, versionAnswer } from './schema.js'
 import { jsonIn } from './transport.js'
 
+const API_SERVERS = 'etcd.apiServers'
+const LOGIN = 'etcd.hosts and etcd.user'
+
 type Access = Pick<MachinesAccess, 'options'>
 
 export type EtcdCluster = Pick<Cluster, 'controlPlanePods' | 'recentNodes' | 'readyzAt' | 'proxyTo'>
@@ -32,17 +35,15 @@ export function openEtcd(
     const external = options.members === undefined ? await machines?.etcdAddresses?.(signal) : []
     return external?.length ? external : await listedOrInPods(signal)
   }
-  return controlPlane(
-    checkOf(apiServersOf(options, cluster)),
-    clientMembers(fromWorker(addresses, new HttpClient(options, cluster))),
-  )
+  const members = clientMembers(fromWorker(addresses, new HttpClient(options, cluster)))
+  return { ...controlPlane(checkOf(apiServersOf(options, cluster)), members), ...listing(options.members) }
 }
 
 /** `provider: ssh` does the same as `provider: etcd`, but sends each request from the host of the server. */
 export function openEtcdOverSsh(
   openShells: OpenShells,
   access: Access,
-  cluster: Pick<Cluster, 'recentNodes'>,
+  cluster: Pick<Cluster, 'recentNodes' | 'controlPlanePods'>,
   machines?: Pick<Machines, 'etcdAddresses' | 'controlShells'>,
 ): ControlPlane {
   const hosts = controlHosts(etcdSshOptions.parse(access.options), cluster, machines, openShells)
@@ -50,6 +51,7 @@ export function openEtcdOverSsh(
     readinessOf(name, await askApiServer(hosts, name, '/readyz?verbose', signal))
   return {
     ...controlPlane(apiServer, clientMembers(throughHosts(hosts))),
+    ...(machines?.controlShells === undefined && { addressFields: { members: LOGIN, apiServers: LOGIN } }),
     apiServerVersion: async (name, signal) => {
       const asked = askApiServer(hosts, name, '/version', signal).then((response) => jsonIn(versionAnswer, response))
       const found = await orWhy('unknown', signal, asked)
@@ -65,14 +67,24 @@ export function openEtcdMetrics(access: Access, cluster: EtcdCluster): ControlPl
     addressesOf(options.members, cluster, 'etcd', metricsUrl),
     new HttpClient(options, cluster),
   )
-  return controlPlane(checkOf(apiServersOf(options, cluster)), { members })
+  return { ...controlPlane(checkOf(apiServersOf(options, cluster)), { members }), ...listing(options.members) }
 }
 
 /** `provider: etcd-api-server` reads the health of each etcd member from the API server on the same machine. */
 export function openEtcdApiServer(access: Access, cluster: EtcdCluster): ControlPlane {
   const options = etcdApiServerOptions.parse(access.options)
   const servers = apiServersOf(options, cluster)
-  return controlPlane(checkOf(servers), { members: apiServerMembers(servers, cluster, options.localMembers === true) })
+  return {
+    ...controlPlane(checkOf(servers), { members: apiServerMembers(servers, cluster, options.localMembers === true) }),
+    addressFields: { members: API_SERVERS, apiServers: API_SERVERS },
+  }
+}
+
+function listing(members: readonly string[] | undefined): Pick<ControlPlane, 'listedMembers' | 'addressFields'> {
+  return {
+    listedMembers: members?.flatMap((one) => one.split('=', 1)),
+    addressFields: { members: 'etcd.members', apiServers: API_SERVERS },
+  }
 }
 
 function apiServersOf(options: z.output<typeof etcdApiServerOptions>, cluster: EtcdCluster): ApiServers {

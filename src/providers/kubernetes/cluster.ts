@@ -8,7 +8,7 @@ import { objectPath } from './client/call.js'
 import { Mirror } from './client/mirror.js'
 import { find, get, list, METADATA } from './client/objects.js'
 import { Watch } from './client/watch.js'
-import { controlPlanePods, etcdReady, readyzAt, serverVersion } from './control-plane.js'
+import { controlPlanePods, etcdReady, readyzAt, recentControlPlanePods, serverVersion } from './control-plane.js'
 import { externalServices } from './load-balancers.js'
 import { NodeCache } from './nodes/node-cache.js'
 import { nodeEventCall } from './nodes/node-event.js'
@@ -36,6 +36,7 @@ export interface KubernetesCluster extends Cluster {
 export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
   const nodes = new NodeCache(api)
   const pods = new PodCache(api)
+  const recentStaticPods = recentControlPlanePods(api, nodes)
   // All drains in this process share one watch of volume attachments, because the API cannot filter them by node.
   const attachments = new Mirror<AttachmentRecord, AttachmentRecord>(api, {
     what: 'the volume attachments',
@@ -118,7 +119,7 @@ export function kubernetesCluster(api: KubernetesApi): KubernetesCluster {
       return claim?.spec?.volumeName || null
     },
 
-    controlPlanePods: (signal) => controlPlanePods(api, nodes, signal),
+    controlPlanePods: (signal, age) => (age ? recentStaticPods(signal) : controlPlanePods(api, nodes, signal)),
     etcdReady: (signal) => etcdReady(api, signal),
     readyzAt: (url, signal) => readyzAt(api, url, signal),
     proxyTo: (url) => api.proxyTo(url),

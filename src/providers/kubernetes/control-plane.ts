@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { Health } from '../../core/model/etcd.js'
-import type { ControlPlanePod, Readyz } from '../../ports/cluster.js'
+import { type ControlPlanePod, RECENT_SECONDS, type Readyz } from '../../ports/cluster.js'
 import { PortError } from '../../ports/errors.js'
 import type { KubernetesApi } from './client/api.js'
 import { list, METADATA, objectIn, understood } from './client/objects.js'
@@ -50,10 +50,7 @@ export async function controlPlanePods(
   nodes: NodeCache,
   signal: AbortSignal,
 ): Promise<ControlPlanePod[]> {
-  const path = '/api/v1/namespaces/kube-system/pods'
-  const query = { labelSelector: 'tier=control-plane' }
-  const { items } = await list(api, { doing: DOING, path, query }, controlPlanePod, signal)
-  const pods = items.flat()
+  const pods = await listStaticPods(api, signal)
   const names = [...new Set(pods.map(({ node }) => node))]
   const records = await Promise.all(names.map((name) => nodes.one(name, signal)))
   return pods.filter(({ name, node }) => {
@@ -61,6 +58,28 @@ export async function controlPlanePods(
     if (record) return record.controlPlane || record.etcdRole
     throw new PortError('unreachable', `could not ${DOING}: node ${node} of pod ${name} does not exist`)
   })
+}
+
+/** Returns a reader of the same pods that is cheap enough for each step. It leaves out those of deleted Nodes. */
+export function recentControlPlanePods(
+  api: KubernetesApi,
+  nodes: NodeCache,
+): (signal: AbortSignal) => Promise<ControlPlanePod[]> {
+  let kept = { pods: [] as ControlPlanePod[], nodes: '', atMs: Number.NEGATIVE_INFINITY }
+  return async (signal) => {
+    const trusted = (await nodes.known(signal)).filter(({ controlPlane, etcdRole }) => controlPlane || etcdRole)
+    if (trusted.length === 0) return []
+    const now = { nodes: trusted.map(({ uid }) => uid).join(), atMs: performance.now() }
+    if (now.nodes !== kept.nodes || now.atMs - kept.atMs > RECENT_SECONDS * 1000)
+      kept = { ...now, pods: await listStaticPods(api, signal) }
+    return kept.pods.filter(({ node }) => trusted.some(({ name }) => name === node))
+  }
+}
+
+async function listStaticPods(api: KubernetesApi, signal: AbortSignal): Promise<ControlPlanePod[]> {
+  const path = '/api/v1/namespaces/kube-system/pods'
+  const query = { labelSelector: 'tier=control-plane' }
+  return (await list(api, { doing: DOING, path, query }, controlPlanePod, signal)).items.flat()
 }
 
 /** Returns a list with this pod, or an empty list if the pod is not the mirror pod of a static pod. */

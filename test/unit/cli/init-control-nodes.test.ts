@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import type { NodeRecord } from '../../../src/core/model/node.js'
 import { openQuestions, otherEndpoints } from '../../../src/local/init/control-nodes.js'
 import { guessEtcdSection } from '../../../src/local/init/etcd-section.js'
+import { withReachableAddresses } from '../../../src/local/init/reachable-addresses.js'
 import { aNode } from '../../support/builders.js'
 import { deadline } from '../../support/deadline.js'
 import { apiServerPod, clusterWith } from '../../support/kubernetes/static-pods.js'
@@ -71,4 +72,30 @@ it.each([
     url.includes('10.0.0.3') ? Promise.reject(new Error('another CA')) : { status: 200, text: 'ok' }
 
   expect(await otherEndpoints(guessEtcdSection(nodes(K3S), []), server, { readyzAt }, deadline())).toEqual(endpoints)
+})
+
+const withPublic = nodes().map((node, at) => {
+  const externalAddresses = [`2001:db8::${at + 1}`, `203.0.113.${at + 1}`]
+  return { ...node, externalAddresses, addresses: [`10.0.0.${at + 1}`, node.name, ...externalAddresses] }
+})
+const reachedAt = (address: string | null) =>
+  withReachableAddresses(withPublic, 'https://api.example.com', async () =>
+    address === null ? Promise.reject(new Error('ENOTFOUND')) : { address },
+  )
+
+it.each([
+  ['the public address of a node', '203.0.113.1', '203.0.113.2'],
+  ['its IPv6 address', '2001:db8::1', '[2001:db8::2]'],
+  ['a public load balancer', '198.51.100.7', '203.0.113.2'],
+  ['the private address of a node', '10.0.0.1', null],
+  ['a private load balancer', '10.0.0.200', null],
+  ['a tunnel', '127.0.0.1', null],
+  ['a name that only a proxy knows', null, null],
+])('init lists other addresses only if it needs them, for a kubeconfig with %s', async (_, used, listed) => {
+  const reachable = await reachedAt(used)
+  const optionsFor = (servers: string) => guessEtcdSection(reachable, ofKubeadm(servers), withPublic).options
+
+  expect([optionsFor(LOCAL).apiServers?.[1], optionsFor(SHARED).hosts?.[1]]).toEqual(
+    listed ? [`c-2=https://${listed}:6443`, `c-2=${listed}`] : [undefined, undefined],
+  )
 })

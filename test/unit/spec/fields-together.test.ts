@@ -80,9 +80,9 @@ describe('fields of a spec that depend on each other', () => {
       ['pools.etcd.select.machines: is missing; write the names of the etcd machines, as the provider lists them'],
     ],
     [
-      'CKS-00 only an etcd pool may have select.machines',
+      'CKS-00 a worker pool may have select.machines',
       request({ pools: { worker: { select: { machines: ['w-1'] } } } }),
-      ['pools.worker.select.machines: is only for etcd pools; write select.labels instead'],
+      [],
     ],
     [
       'CKS-13 a control pool needs the field etcd',

@@ -1,3 +1,4 @@
+import { withEtcdMembers } from '../../../core/cluster/etcd-members.js'
 import { hostEntryOf } from '../../../core/hosts/host-entry.js'
 import type { NodeRecord } from '../../../core/model/node.js'
 import { isOfControlPlane } from '../../../core/notices/notice-quorum.js'
@@ -22,7 +23,7 @@ export type ControlHosts = (signal: Deadline) => Promise<readonly ControlHost[]>
 /** Returns the hosts that can run etcd or an API server: those of the spec, of the provider, or of the Nodes. */
 export function controlHosts(
   options: EtcdSshOptions,
-  cluster: Pick<Cluster, 'recentNodes'>,
+  cluster: Pick<Cluster, 'recentNodes' | 'controlPlanePods'>,
   machines: Pick<Machines, 'etcdAddresses' | 'controlShells'> | undefined,
   openShells: OpenShells,
 ): ControlHosts {
@@ -36,7 +37,7 @@ export function controlHosts(
     const nodes = await cluster.recentNodes(signal)
     const external = (await machines?.etcdAddresses?.(signal)) ?? []
     const hosts = options.hosts ?? [
-      ...nodes.filter(isOfControlPlane).map(hostEntryOf),
+      ...(await nodesWithServers(nodes, cluster, signal)).map(hostEntryOf),
       ...external.map(({ name, url }) => `${name}=${new URL(url).hostname}`),
     ]
     if (hosts.length === 0)
@@ -47,6 +48,15 @@ export function controlHosts(
       whyAnother: (report) => whyAnotherHost(shell.name, report, nodes),
     }))
   }
+}
+
+async function nodesWithServers(
+  nodes: readonly NodeRecord[],
+  cluster: Pick<Cluster, 'controlPlanePods'>,
+  signal: Deadline,
+): Promise<NodeRecord[]> {
+  const pods = nodes.every(isOfControlPlane) ? [] : await cluster.controlPlanePods(signal, 'recent')
+  return withEtcdMembers(nodes, pods).filter(isOfControlPlane)
 }
 
 /** A wrong address or a changed port forwarding leads to another host, whose member would then count for this one. */

@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net'
 import { isLoopback } from '../../../core/access/address.js'
-import { options } from '../addresses.js'
+import { options } from '../../../core/text/command-options.js'
 import { optionOf, type ServerProcess } from './processes.js'
 
 /** How a program on the same host reaches a server. Files have the paths at which the server sees them. */

@@ -1,8 +1,8 @@
 import { parse } from 'yaml'
+import { options } from '../../../core/text/command-options.js'
 import type { Deadline } from '../../../ports/deadline.js'
 import { PortError } from '../../../ports/errors.js'
 import type { Shell } from '../../../ports/shell.js'
-import { options } from '../addresses.js'
 import { K3S_SERVER, K3S_SETTINGS, k3sApiServerFlags } from './k3s.js'
 
 /** A running etcd or API server. */

@@ -33,7 +33,7 @@ export const NODE = z.object({
   status: z
     .object({
       conditions: z.array(CONDITION).nullish(),
-      addresses: z.array(z.object({ address: TEXT })).nullish(),
+      addresses: z.array(z.object({ type: TEXT, address: TEXT })).nullish(),
       nodeInfo: z
         .object({
           bootID: TEXT,
@@ -89,7 +89,7 @@ export function nodeRecord({ metadata, spec, status }: WireNode): NodeRecord {
     bootId: status?.nodeInfo?.bootID ?? null,
     ...(status?.nodeInfo?.kubeletVersion ? { kubeletVersion: status.nodeInfo.kubeletVersion } : {}),
     ...(status?.nodeInfo?.kernelVersion ? { kernel: status.nodeInfo.kernelVersion } : {}),
-    ...(status?.addresses ? { addresses: status.addresses.flatMap(({ address }) => address || []) } : {}),
+    ...addressesIn(status),
     ready,
     ...(ready === 'unknown' && said?.lastTransitionTime ? { unknownSince: said.lastTransitionTime } : {}),
     // The kubelet reports, for example, `containerd://Unknown` long before it sets the node to NotReady.
@@ -147,4 +147,15 @@ export function quantity(text: string | number | undefined): number | null {
 export function kibibytes(text: string | number | undefined): number | null {
   const bytes = quantity(text)
   return bytes === null ? null : Math.floor(bytes / 1024)
+}
+
+/** vSphere's cloud controller reports one address with both types. */
+function addressesIn(status: WireNode['status']): Pick<NodeRecord, 'addresses' | 'externalAddresses'> {
+  const all = status?.addresses
+  if (!all) return {}
+  const addresses = all.flatMap(({ address }) => address || [])
+  const externalAddresses = addresses.filter((one) =>
+    all.every(({ type, address }) => address !== one || type === 'ExternalIP'),
+  )
+  return { addresses, ...(externalAddresses.length > 0 && { externalAddresses }) }
 }

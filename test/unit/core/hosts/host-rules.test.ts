@@ -135,3 +135,13 @@ it.each<[string, Partial<NodeRecord>, Job, boolean, number]>([
 
   expect(unknownHosts(clusterOf([off], { 'w-1': node }, job), needsAll)).toHaveLength(count)
 })
+
+it.each([
+  [true, ['w-1', 'w-2'], []],
+  [false, ['w-1'], ['w-2']],
+])('the error names the fields with the addresses only if no host answers: %s', (names, silent, others) => {
+  const off = hosts('worker', silent, { isUnreachable: true }).map((one): Machine => ({ ...one, power: 'unknown' }))
+  const [problem] = unknownHosts(clusterOf([...off, ...hosts('worker', others)]), false)
+
+  expect(problem?.fix.includes('machines.nodes')).toBe(names)
+})
