@@ -54,6 +54,8 @@ export interface SimulatedMachine {
   readonly providerId: string
   /** IP address of the node. No server listens on this address. */
   readonly ip: string
+  /** A cloud controller adds it to the Node. */
+  readonly externalIp?: string
   offering: string
   rootDiskGiB: number
   rootDiskFixed: string | null

@@ -122,6 +122,7 @@ function addressesOf(machine: SimulatedMachine, { address }: NodeReport): unknow
   return [
     { type: 'InternalIP', address },
     { type: 'Hostname', address: machine.name },
+    ...(machine.externalIp ? [{ type: 'ExternalIP', address: machine.externalIp }] : []),
   ]
 }
 
