@@ -12,14 +12,14 @@ function isWorking(member: Member): boolean {
   return faultsOf({ node, machine }, { before: { taints: [] } }, ['taint']).length === 0
 }
 
-/** Returns the last of the `leaving` workers, if their pool has several nodes and would have no working one left. */
+/** Returns the last of the `leaving` workers, if it has peers and none of them would be left working. */
 export function lastWorking(
   leaving: readonly Member[],
   { members, running = [] }: Pick<Fleet, 'members' | 'running'>,
 ): Member | undefined {
   const last = leaving.findLast(isWorking)
   if (last === undefined || !takesApplications(last)) return undefined
-  const pool = members.filter((member) => member.pool === last.pool)
+  const pool = peersIn(last.pool, members, running.length)
   // A node with a spare leaves only after the spare works.
   const away = new Set([
     ...leaving.map(({ machine }) => machine.id),
@@ -28,6 +28,12 @@ export function lastWorking(
   return pool.length + running.length > 1 && !pool.some((one) => !away.has(one.machine.id) && isWorking(one))
     ? last
     : undefined
+}
+
+/** The only node of a pool relies on the other pools. */
+function peersIn(name: string, members: readonly Member[], running: number): Member[] {
+  const pool = members.filter((member) => member.pool === name)
+  return pool.length + running > 1 ? pool : members.filter(takesApplications)
 }
 
 /** True if the preflight of this node waits for others anyway (CKS-12). They may be down only for a moment. */
@@ -47,14 +53,15 @@ export interface OnlyWorking {
   readonly why: string
 }
 
-/** Finds the worker pools with several nodes, of which only one works. */
+/** Finds the worker nodes of whose peers none works. */
 export function onlyWorking(members: readonly Member[]): OnlyWorking[] {
   return [...new Set(members.map(({ pool }) => pool))].flatMap((name) => {
-    const pool = members.filter((one) => one.pool === name)
-    const member = pool.find(isWorking)
+    const pool = peersIn(name, members, 0)
+    const member = pool.find((one) => one.pool === name && isWorking(one))
     if (member === undefined || lastWorking([member], { members: pool }) === undefined) return []
     const others = pool.filter((one) => one !== member)
-    const why = `${nameOf(member)} is the last working node of pool ${name}, so noderoll does not take it (out of service: ${sayNames(others.map(nameOf))})`
+    const where = others.every((one) => one.pool === name) ? `pool ${name}` : 'the worker pools'
+    const why = `${nameOf(member)} is the last working node of ${where}, so noderoll does not take it (out of service: ${sayNames(others.map(nameOf))})`
     return [{ member, others, why }]
   })
 }

@@ -4,7 +4,7 @@ import type { ClusterNodes, PooledMachine } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Selector } from '../model/pool.js'
 import type { CommonProblem, Problem } from '../model/problem.js'
-import { matchGuests } from './guest-match.js'
+import { cloudIdOf, matchGuests } from './guest-match.js'
 import { byName } from './order.js'
 import { isDedicatedEtcd } from './quorum.js'
 
@@ -161,9 +161,10 @@ function faultsOf(
   const hasCopy = node.systemUuid !== null && matchGuests(machines)(node).length > 1
   if (hasCopy) return [...faults, copiedMachine(machines)]
   if (machine === undefined || machines.length > 1) {
+    const fromController = cloudIdOf(node) === null ? ' (some providers need that of their cloud controller)' : ''
     const ifElsewhere = `. If it runs on another platform, leave it out of pools.${owner.name}.select, or use --skip-node (skipNodes)`
     const count = machine === undefined ? 'no machine' : `${machines.length} machines`
-    const fix = `check the provider options of the spec, the project and rights of its login, and the providerID of the node${machine ? '' : ifDead || ifElsewhere}`
+    const fix = `check the provider options of the spec, the project and rights of its login, and the providerID of the node${fromController}${machine ? '' : ifDead || ifElsewhere}`
     const common = `has ${count} at the provider`
     return [...faults, { what: `${common} ${providerId}`, common, fix }]
   }

@@ -27,7 +27,7 @@ export interface SettingsVerdict {
   readonly skippedPools: Readonly<Record<string, string>>
 }
 
-const CHOOSE_OTHERS = 'choose settings that the provider accepts'
+const CHOOSE_OTHERS = 'remove this cause, or choose settings that the provider accepts'
 const LEAVE_OUT = 'then continue the open change of this pool, or choose other pools with --pool (only)'
 
 /** Checks whether the settings can be stored and rolled out (CKS-04, CKS-05, CKS-14). */
@@ -177,7 +177,8 @@ function losesTheOnlyOne(pool: EffectivePool, members: readonly Member[], nodes:
   if (why === null || lost.length === 0) return []
   const what = `these settings need a restart of ${sayNames(lost.map(nameOf))}, but noderoll must not stop ${why}`
   const more = wouldConsentHelp(type, nodes) ? `, or ${ACCEPT_DOWNTIME}` : ''
-  const fix = `keep the current settings of pool ${name}, or add ${type} nodes first${more}`
+  const skipping = pool.type === 'worker' ? ', or leave the members out with --skip-node (skipNodes)' : ''
+  const fix = `keep the current settings of pool ${name}, or add ${type} nodes first${more}${skipping}`
   return [{ where: `pools.${name}`, what, fix }]
 }
 

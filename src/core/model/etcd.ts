@@ -32,4 +32,6 @@ export type Health = { readonly kind: 'ok' } | { readonly kind: 'notOk' | 'unkno
 export interface AddressFields {
   readonly members: string
   readonly apiServers: string
+  /** What to do if a firewall closes all these addresses. */
+  readonly otherWay?: string
 }

@@ -8,6 +8,8 @@ import type { Selector } from '../model/pool.js'
 const POOL_LABEL = /(pool|(node|instance)-?group)(-?name)?$/i
 /** Kubernetes sets these labels from the machine. A node would leave its pool when its machine changes. */
 const MACHINE_LABEL = /^((beta|node|topology|failure-domain\.beta)\.)?kubernetes\.io\/|^topology\.|^csi\./
+/** Such a value stands for one machine, as in KubeOne's `machine-controller/owned-by`. */
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 const ARCHITECTURE = 'kubernetes.io/arch'
 
 export function isWorkerNode({ controlPlane, etcdRole }: NodeRecord): boolean {
@@ -96,7 +98,7 @@ function poolLabelOf(placed: readonly Placed[]): string | undefined {
     return pairs === valuesOf(key).length && pairs === distinct(placed, sortOf).length
   }
   const keys = Object.keys(placed[0]?.node.labels ?? {})
-    .filter((one) => valuesOf(one).length > 1 && !valuesOf(one).includes(''))
+    .filter((one) => valuesOf(one).length > 1 && valuesOf(one).every((value) => value !== '' && !UUID.test(value)))
     .sort()
   return keys.find((one) => POOL_LABEL.test(one)) ?? keys.find((one) => !MACHINE_LABEL.test(one) && separatesKinds(one))
 }

@@ -6,6 +6,7 @@ import type { Batch } from '../model/batch.js'
 import { isMarked } from '../model/marks.js'
 import { isOutOfDate, type Member, nameOf, takesApplications } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
+import { isUnavailable } from '../pools/budget.js'
 import { bounded, sayNames } from '../text/lists.js'
 import { inShell } from '../text/shell-word.js'
 
@@ -13,6 +14,9 @@ import { inShell } from '../text/shell-word.js'
 export function preflightRemedies(batch: Batch, members: readonly Member[]): Remedy[] {
   const [only] = onlyWorkingIn(batch, members)
   if (only !== undefined) return remediesForLast(only)
+  const voters = members.filter((one) => takesApplications(one) && one.stopsEtcd)
+  const away = voters.filter((one) => isUnavailable(one) && !batch.nodes.some(({ node }) => node === nameOf(one)))
+  if (batch.type !== 'worker' && away.length > 0) return remediesForVoters(batch, voters, away)
   // To skip a node that the change has broken would only hide the failure.
   const dead = bounded(
     members
@@ -35,6 +39,15 @@ export function preflightRemedies(batch: Batch, members: readonly Member[]): Rem
   ]
 }
 
+/** A skipped etcd member is still down, so only a skip of all of them lets the other worker nodes go on. */
+function remediesForVoters({ pool }: Batch, voters: readonly Member[], away: readonly Member[]): Remedy[] {
+  const maySkip = voters.some((one) => one.pool === pool) && away.every(({ reach }) => reach === undefined)
+  return [
+    { kind: 'repair', text: `return ${sayNames(away.map(nameOf))} to service, because etcd runs there` },
+    ...(maySkip ? [skip(voters.map(nameOf))] : []),
+  ]
+}
+
 export function remediesForLast({ member, others }: OnlyWorking): Remedy[] {
   const names = sayNames(others.map(nameOf))
   const repair: Remedy = {
@@ -52,7 +65,11 @@ export function remediesForLast({ member, others }: OnlyWorking): Remedy[] {
       spec: { nodes: [name] },
     }),
   )
-  const down = others.filter((one) => one.node?.ready !== 'ready' && one.whySkipped === undefined && isOutOfDate(one))
+  // Only a node of the same pool can go first.
+  const down = others.filter(
+    (one) =>
+      one.pool === member.pool && one.node?.ready !== 'ready' && one.whySkipped === undefined && isOutOfDate(one),
+  )
   const tolerateUnready = down.length
   const first: Remedy = {
     kind: 'retry',

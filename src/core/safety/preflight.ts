@@ -161,8 +161,9 @@ function apiHoldups(leaving: readonly string[], facts: PreflightFacts): string[]
 function adviceOnMembers({ etcd, etcdReady, addressFields }: PreflightFacts): string {
   const hasAnswer = etcd?.kind === 'members' && etcd.members.some(({ health }) => health !== 'unknown')
   const namesAField = etcd?.kind === 'unknown' && / etcd\.\w/.test(etcd.why)
+  const otherWay = addressFields?.otherWay ? `; ${addressFields.otherWay}` : ''
   return !hasAnswer && !namesAField && etcdReady?.kind === 'ok' && addressFields
-    ? `. But the API server reaches etcd, so check ${addressFields.members} in the spec`
+    ? `. But the API server reaches etcd, so check ${addressFields.members} in the spec${otherWay}`
     : ''
 }
 

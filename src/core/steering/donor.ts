@@ -2,6 +2,7 @@ import { toBatch } from '../choice/next-batch.js'
 import type { RolloutFacts, Work } from '../choice/work.js'
 import type { PodsLeft } from '../drain/filters.js'
 import type { BatchNode, Position } from '../model/batch.js'
+import { takesApplications } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
 import type { PodRecord } from '../model/pods.js'
 import { labelsOf, namesTheNode, neededKeys } from '../offer/placement.js'
@@ -22,7 +23,7 @@ export type Donation = 'none' | 'movesPods' | 'alsoEndsWork'
 /** Returns null if the node may not be drained ahead of its turn. It gets no spare, so the limits must allow that. */
 export function asDonor(work: Work, facts: RolloutFacts, position: Position): BatchNode | null {
   const { member } = work
-  if (member.type !== 'worker' || !member.need.drains || member.reach !== undefined || isUnavailable(member))
+  if (!takesApplications(member) || !member.need.drains || member.reach !== undefined || isUnavailable(member))
     return null
   const batch = toBatch(facts, [{ ...work, why: DONOR_WHY }], false)
   const { limitOf, tooMany } = rulesOf(member.need)

@@ -17,6 +17,7 @@ import { etcdApiServerOptions, etcdMetricsOptions, etcdOptions, etcdSshOptions, 
 import { jsonIn } from './transport.js'
 
 const API_SERVERS = 'etcd.apiServers'
+const OVER_SSH = 'behind a firewall, write etcd: { provider: ssh, hosts: [NODE=ADDRESS, …] }'
 const LOGIN = 'etcd.hosts and etcd.user'
 
 type Access = Pick<MachinesAccess, 'options'>
@@ -76,14 +77,14 @@ export function openEtcdApiServer(access: Access, cluster: EtcdCluster): Control
   const servers = apiServersOf(options, cluster)
   return {
     ...controlPlane(checkOf(servers), { members: apiServerMembers(servers, cluster, options.localMembers === true) }),
-    addressFields: { members: API_SERVERS, apiServers: API_SERVERS },
+    addressFields: { members: API_SERVERS, apiServers: API_SERVERS, otherWay: OVER_SSH },
   }
 }
 
 function listing(members: readonly string[] | undefined): Pick<ControlPlane, 'listedMembers' | 'addressFields'> {
   return {
     listedMembers: members?.flatMap((one) => one.split('=', 1)),
-    addressFields: { members: 'etcd.members', apiServers: API_SERVERS },
+    addressFields: { members: 'etcd.members', apiServers: API_SERVERS, otherWay: OVER_SSH },
   }
 }
 

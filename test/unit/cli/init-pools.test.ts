@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
 import { membership } from '../../../src/core/cluster/membership.js'
 import type { Machine } from '../../../src/core/model/machine.js'
@@ -46,6 +47,12 @@ it.each<[string, Nodes, string[], RegExp?]>([
     { a: [LARGE, CONTROL], b: [{}, CONTROL] },
     ['control-pool-1 by machines: a', 'control-pool-2 by machines: b'],
   ],
+  [
+    'a label that holds the id of each machine',
+    { a: [LARGE, { labels: { owner: randomUUID() } }], b: [{}, { labels: { owner: randomUUID() } }] },
+    ['worker-pool-1 by machines: a', 'worker-pool-2 by machines: b'],
+  ],
+  ['no cloud controller', { a: [null, { providerId: 'k3s://a' }] }, ['worker by rest: '], /cloud controller/],
   ['an etcd node', { a: [{}], e: [{}, { etcdRole: true }] }, ['worker by rest: a', '# etcd by machines: e']],
   ['a scale set in the middle of a change', { a: [inSet('x')], b: [inSet('x', LARGE)] }, ['worker by rest: a,b']],
   [

@@ -1,16 +1,19 @@
 import { expect, it } from 'vitest'
-import { lastWorking } from '../../../../src/core/choice/last-working.js'
+import { lastWorking, onlyWorking } from '../../../../src/core/choice/last-working.js'
 import { toBatch } from '../../../../src/core/choice/next-batch.js'
 import { hasEtcdMember, withEtcdMembers } from '../../../../src/core/cluster/etcd-members.js'
 import { membership, type PoolSelection } from '../../../../src/core/cluster/membership.js'
 import { cannotLoseANode, expectedVoters } from '../../../../src/core/cluster/quorum.js'
+import { sayRemedies } from '../../../../src/core/findings/remedy.js'
 import { needOf } from '../../../../src/core/goals/need.js'
 import { withHostRules } from '../../../../src/core/hosts/host-rules.js'
-import type { Batch } from '../../../../src/core/model/batch.js'
+import { type Batch, START_POSITION } from '../../../../src/core/model/batch.js'
 import type { NodeRecord } from '../../../../src/core/model/node.js'
 import { NO_SETTINGS } from '../../../../src/core/model/pool.js'
 import { whyControlPlaneNeeds } from '../../../../src/core/notices/notice-quorum.js'
+import { preflightRemedies } from '../../../../src/core/remedies/for-nodes.js'
 import { nodeHoldups, type PreflightFacts, quorumHoldups } from '../../../../src/core/safety/preflight.js'
+import { asDonor } from '../../../../src/core/steering/donor.js'
 import type { Shell } from '../../../../src/ports/shell.js'
 import { openEtcd } from '../../../../src/providers/etcd/control-planes.js'
 import { controlHosts } from '../../../../src/providers/etcd/on-hosts/control-hosts.js'
@@ -138,4 +141,36 @@ it.each<[string, Partial<PreflightFacts>, string[]]>([
   const why = clusterOf([CONTROL]).holdups('c-1', { ...facts, addressFields })
 
   expect(why.join().match(/etcd\.\w+/g) ?? []).toEqual(fields)
+})
+
+it('lets a member give its pods to a canary', () => {
+  const cluster = clusterOf([WORKER])
+  const donors = cluster
+    .named('w-1')
+    .map((member) => asDonor({ member, how: 'roll', why: '' }, cluster, START_POSITION))
+
+  expect(donors).toMatchObject([{ node: 'w-1' }])
+})
+
+it.each([
+  ['w-1', ['w-1', 'w-2']],
+  ['c-1', []],
+])('advises no skip that leaves %s beside a dead member', (name, skipped) => {
+  const { batchOf, members } = clusterOf([WORKER, CONTROL], { 'w-2': { ready: 'notReady' } }, ['c-1', 'w-1', 'w-2'])
+  const advice = sayRemedies(preflightRemedies(batchOf(name), members))
+
+  expect(/--skip-node (\S+)/.exec(advice)?.[1]?.split(',') ?? []).toEqual(skipped)
+  expect(advice).not.toContain('kubectl')
+})
+
+it.each([
+  [true, ['w-1 is the last working node of the worker pools']],
+  [false, []],
+])('protects the only node of a pool if the other pools are out of service: %s', (unschedulable, why) => {
+  const pools = ['w-1', 'w-2'].map(
+    (name): PoolSelection => ({ ...WORKER, name, select: { kind: 'machines', names: [name] } }),
+  )
+  const { members } = clusterOf(pools, { 'w-2': { unschedulable } }, [])
+
+  expect(onlyWorking(members).map((one) => one.why.split(',')[0])).toEqual(why)
 })
