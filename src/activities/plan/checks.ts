@@ -131,7 +131,7 @@ const CHECKS: readonly Check<Inputs>[] = [
 
 export async function runChecks(inputs: Inputs): Promise<Finding[]> {
   const findings: Finding[] = []
-  for (const check of CHECKS) findings.push(...(await check(inputs)))
+  for (const check of CHECKS) for (const finding of await check(inputs)) findings.push(finding)
   return findings
 }
 

@@ -3,6 +3,7 @@ import type { KubernetesAccess } from '../../core/model/spec.js'
 import type { Connections } from '../../ports/connections.js'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
 import { PortError, portErrorKind } from '../../ports/errors.js'
+import { withSlowReads } from '../../ports/slow-reads.js'
 import { KubernetesApi } from '../../providers/kubernetes/client/api.js'
 import { kubernetesCluster } from '../../providers/kubernetes/cluster.js'
 import { kubernetesRecords } from '../../providers/kubernetes/records/records.js'
@@ -19,7 +20,9 @@ export async function readCluster<T>(
   const api = new KubernetesApi(access)
   const kubernetes = { cluster: kubernetesCluster(api), records: kubernetesRecords(api, access.namespace) }
   try {
-    return await withDeadline(READ_MS, new AbortController().signal, (signal) => read(kubernetes, signal))
+    return await withDeadline(READ_MS, new AbortController().signal, (signal) =>
+      withSlowReads(signal, (patient) => read(kubernetes, patient)),
+    )
   } catch (cause) {
     if (!(cause instanceof PortError || cause instanceof DeadlineError)) throw cause
     throw new NoderollError(portErrorKind(cause) === 'refused' ? 'refused' : 'unreachable', cause.message, { cause })

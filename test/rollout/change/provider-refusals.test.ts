@@ -1,10 +1,14 @@
+import { rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { startHetzner } from '../../support/hetzner/hetzner-platform.js'
 import { prepareRollouts } from '../../support/platforms/faults.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { installDriver } from '../../support/rollout/own-driver.js'
 import { place } from '../../support/rollout/placed-pods.js'
+import { folderWith } from '../../support/ssh/folder-with.js'
 
 describeRollout('a refusal of the provider', {}, (bed) => {
   it('fails a reboot before the drain of a later node', async () => {
@@ -24,6 +28,32 @@ describeRollout('a refusal of the provider', {}, (bed) => {
 
     expect(hetzner.project.actions.map(({ command }) => command)).toEqual(['shutdown_server', 'start_server'])
     expect((await bed.node('w-2')).spec.unschedulable).toBeUndefined()
+  })
+
+  it('stops an undo through an own driver, which goes on once the cause is gone', async () => {
+    await bed.startCluster({ workers: 2 })
+    const backup = join(await folderWith({}), 'backup')
+    const program = await installDriver(
+      bed,
+      `if (verb === 'describe' && change && (await import('node:fs')).existsSync('${backup}'))
+        return { machines: [{ ...(await (await fetch(url + '/machines/' + encodeURIComponent(id))).json()), refusals: ['a backup runs'] }] }`,
+    )
+    const machines = { provider: 'program', program } as const
+    await bed.startWorker()
+    await bed.roll({ machines, pools: { worker: { offering: 'large' } } })
+    const sizes = () => bed.cluster.machines.map(({ power, offering }) => `${power} ${offering}`)
+    bed.beforeStep = async (activity) => {
+      if (activity === 'startMachine') await writeFile(backup, '')
+    }
+    bed.expiresAt = /a backup runs/
+
+    expect(await bed.roll({ machines, undo: true })).toMatchObject({ type: 'PreflightFailed' })
+    expect(sizes()).toEqual(['running small', 'running large'])
+
+    bed.beforeStep = null
+    await rm(backup)
+    expect(await bed.roll({ machines, undo: true })).toMatchObject({ result: { outcome: 'done' } })
+    expect(sizes()).toEqual(['running small', 'running small'])
   })
 
   it('leaves the outages in the plan of a reboot', async () => {
