@@ -12,11 +12,11 @@ import { inShell } from '../text/shell-word.js'
 
 /** Returns the ways out if other nodes keep this batch from beginning. */
 export function preflightRemedies(batch: Batch, members: readonly Member[]): Remedy[] {
-  const [only] = onlyWorkingIn(batch, members)
-  if (only !== undefined) return remediesForLast(only)
   const voters = members.filter((one) => takesApplications(one) && one.stopsEtcd)
   const away = voters.filter((one) => isUnavailable(one) && !batch.nodes.some(({ node }) => node === nameOf(one)))
   if (batch.type !== 'worker' && away.length > 0) return remediesForVoters(batch, voters, away)
+  const [only] = onlyWorkingIn(batch, members)
+  if (only !== undefined) return remediesForLast(only)
   // To skip a node that the change has broken would only hide the failure.
   const dead = bounded(
     members

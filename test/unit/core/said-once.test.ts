@@ -28,7 +28,7 @@ describe('a problem that affects every node of a pool', () => {
     const { problems } = membership([pool('worker')], nodes, [])
 
     expect(saidOnce('code', problems).map(sayFinding)).toEqual([
-      `${SEVEN} has no machine at the provider; check the provider options of the spec, the project and rights of its login, and the providerID of the node. If it runs on another platform, leave it out of pools.worker.select, or use --skip-node (skipNodes)`,
+      `${SEVEN} has no machine at the provider; check the provider options of the spec, the project and rights of its login, and the providerID of the node. If it runs on another platform, leave it out of pools.gpu.select, or use --skip-node (skipNodes)`,
     ])
   })
 
@@ -36,7 +36,7 @@ describe('a problem that affects every node of a pool', () => {
     const { problems } = membership([pool('worker')], nodes, [...machines.slice(1), aMachine('x-1')])
 
     expect(saidOnce('code', problems).map(sayFinding)).toEqual([
-      'node w-1 has no machine at the provider (providerID sim://w-1); check the provider options of the spec, the project and rights of its login, and the providerID of the node. If it runs on another platform, leave it out of pools.worker.select, or use --skip-node (skipNodes)',
+      'node w-1 has no machine at the provider (providerID sim://w-1); check the provider options of the spec, the project and rights of its login, and the providerID of the node. If it runs on another platform, leave it out of pools.gpu.select, or use --skip-node (skipNodes)',
       'machine x-1 has no Node in the cluster, but it is running; wait until the machine joins the cluster. If it has joined, check the name and providerID of its Node. If it runs only etcd, list it in an etcd pool. If it is dead, save its data and remove it, or skip it with --skip-node (skipNodes)',
     ])
   })
