@@ -1,3 +1,4 @@
+import type { PlanReport } from '../../../src/api/activities.js'
 import type { Finding } from '../../../src/core/findings/finding.js'
 import type { Release } from '../releases.js'
 
@@ -6,6 +7,8 @@ export interface Differences {
   readonly questions?: readonly RegExp[]
   /** The findings that do not count, with their lines in `warnings` and the other lists. */
   readonly codes?: readonly Finding['code'][]
+  /** True for a recorded plan of which only the refusals of pools count. */
+  readonly onlyRefusals?: (recorded: Partial<PlanReport>) => boolean
   /** The lists whose length does not count. */
   readonly lists?: readonly string[]
   /** Removes a difference from a field of both answers. */
@@ -54,5 +57,12 @@ export const CHANGED_AFTER: Partial<Record<Release, Differences>> = {
     // The result names each zone that has fewer nodes.
     comparable: (key, value) =>
       key === 'warnings' && Array.isArray(value) ? value.filter((one) => !/^zone \S+ of scale set/.test(one)) : value,
+  },
+  '624fc362': {
+    codes: ['smallerNodes'],
+    // With such a refusal of a provider, the releases skipped the pool. The plan now shows its drains and their harm.
+    onlyRefusals: ({ refusals = [], skipped = [] }) =>
+      refusals.some((one) => /^pools\..*then start the rollout again$/.test(one)) ||
+      skipped.some(({ why }) => refusals.some((one) => one.startsWith(why.replace(/^pool /, 'pools.')))),
   },
 }

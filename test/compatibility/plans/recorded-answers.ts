@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { Client } from '@temporalio/client'
 import { afterAll, expect } from 'vitest'
+import type { PlanReport } from '../../../src/api/activities.js'
 import { byName } from '../../../src/core/cluster/order.js'
 import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
 import { RECORDED_RELEASE, releasesFrom } from '../releases.js'
@@ -51,9 +52,19 @@ export class RecordedAnswers {
     for (const { release, answers, fields } of this.#recorded) {
       const known = releasesFrom(release).flatMap((one) => CHANGED_AFTER[one] ?? [])
       if (known.some(({ questions }) => questions?.some((pattern) => pattern.test(question)))) continue
-      const [now, before] = [found, answers[question]].map((one) => comparable(question, one, known))
+      const onlyRefusals = known.some((one) => one.onlyRefusals?.(answers[question] ?? {}))
+      const [now, before] = [found, answers[question]].map((one) =>
+        comparable(question, onlyRefusals ? refusalsOf(one) : one, known),
+      )
       expect.soft(withFields(now, fields, ''), `${release}: ${question}`).toEqual(before)
     }
+  }
+}
+
+function refusalsOf({ refusals, findings }: PlanReport): object {
+  return {
+    refusals: refusals.filter((one) => one.startsWith('pools.')),
+    findings: findings?.filter(({ code }) => code === 'settingsRefused'),
   }
 }
 
