@@ -3,14 +3,14 @@ import type { Size } from '../model/machine.js'
 import { counted, sayNames } from '../text/lists.js'
 import { type Resize, shrinks } from './resize.js'
 
-/** No kubelet runs with less, so the unit is probably wrong. */
+/** With less, the unit is probably wrong. */
 const LEAST_MEMORY_MIB = 512
 
 /** Names each node that loses CPUs or memory. It is a warning only if the spec may not mean that. */
 export function smallerNodes(resizes: readonly Resize[]): Finding[] {
   const alike = new Map<string, Resize[]>()
   for (const resize of resizes) {
-    const key = `${resize.pool} ${say(resize.from)}`
+    const key = `${resize.pool} ${say(resize.from)} ${resize.to.offering}`
     alike.set(key, [...(alike.get(key) ?? []), resize])
   }
   return [...alike.values()].flatMap(findingOf)

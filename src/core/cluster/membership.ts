@@ -234,6 +234,8 @@ function poolsOf(node: NodeRecord, machines: readonly Machine[], pools: readonly
 function selects(select: Selector, node: NodeRecord, machines: readonly Machine[]): boolean {
   if (select.kind === 'controlPlaneRole') return node.controlPlane
   if (select.kind === 'labels') return Object.entries(select.labels).every(([key, value]) => node.labels[key] === value)
+  // A listed node must not drop out of its pool because the provider hides its machine.
+  if (machines.length === 0) return select.kind === 'machines' && select.names.includes(node.name)
   return machines.some((machine) => lists(select, machine))
 }
 
@@ -243,7 +245,7 @@ function lists(select: Selector, machine: Machine): boolean {
 
 /** In `select.machines`, the name of a group stands for all its machines. */
 export function hasName({ name, group }: Machine, listed: string): boolean {
-  return listed === name || listed.toLowerCase() === group?.id
+  return listed === name || (group !== undefined && listed.toLowerCase() === group.id)
 }
 
 /** Finds the machines of each node by providerID, or by name if a providerID is missing (CKS-00, B22). */

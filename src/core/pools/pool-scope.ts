@@ -36,10 +36,10 @@ function saySelector(select: Selector): string {
 
 /**
  * Refuses a rollout whose settings are all for new selectors that match no node. Other empty pools only get a warning,
- * because an autoscaler can shrink a pool to zero.
+ * because an autoscaler can shrink a pool to zero. But a list of machines is also empty if the login hides them.
  */
 export function scopeRefusals(
-  { pools, members }: PooledNodes,
+  { pools, members, outsiders }: PooledNodes,
   record: ClusterRecord,
   { rollout, only }: RolloutSpec,
 ): Finding[] {
@@ -48,12 +48,16 @@ export function scopeRefusals(
   return asking.flatMap(({ name, type, select }) => {
     const stored = record.pools[name]?.select
     const isByName = select.kind === 'machines' && select.names.length > 0 && type !== 'etcd'
-    if (!(select.kind === 'labels' || isByName) || (stored && saySelector(stored) === saySelector(select))) return []
+    const isNew = stored === undefined || saySelector(stored) !== saySelector(select)
+    const mayBeHidden = isByName && outsiders.some(({ controlPlane }) => controlPlane === (type === 'control'))
+    if (!(select.kind === 'labels' || isByName) || !(isNew || mayBeHidden)) return []
     return refusal(
       'emptyPool',
       name,
       `pools.${name}.select: no node has the ${select.kind} ${saySelector(select)}`,
-      'correct them, or set rollout to false to store the settings for future nodes',
+      isByName
+        ? "correct them, or check the project and the rights of the provider's login"
+        : 'correct them, or set rollout to false to store the settings for future nodes',
     )
   })
 }

@@ -36,7 +36,9 @@ export function whyAnotherMayBeDown(leaving: readonly string[], cluster: Cluster
       stays(node.name) && node.ready !== 'ready' ? `node ${node.name} ${sayReadiness(node)}` : [],
     ),
     ...(size > voters.length
-      ? [`noderoll finds a Node for only ${voters.length} of ${size} members; ${ADD_SECTION}`]
+      ? [
+          `noderoll finds a Node for only ${voters.length} of ${size} members; ${ADD_SECTION}, and list the hosts of all members in etcd.hosts`,
+        ]
       : []),
   ].map((why) => `etcd runs on ${sayNames(leaving)}, and another member may be down: ${why}`)
 }

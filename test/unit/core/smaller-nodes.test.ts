@@ -17,3 +17,10 @@ it.each([
 
   expect(findings.map(({ level, reason }) => `${level}: ${reason}`).join()).toMatch(text)
 })
+
+it('the plan names only the smaller node if two scale sets of a pool get different sizes', () => {
+  const resize = { pool: 'worker', from: size('4cpu-8gib'), fallbacks: [] }
+  const resizes = ['8cpu-16gib', '2cpu-4gib'].map((to, at) => ({ ...resize, node: aNode(`w-${at}`), to: size(to) }))
+
+  expect(smallerNodes(resizes)).toMatchObject([{ subject: 'w-1' }])
+})
