@@ -12,15 +12,16 @@ const LAYERS = {
   ports: { layers: ['core'], packages: [] },
   spec: { layers: ['core'], packages: ['@marcbachmann/cel-js', 'leven', 'ms', 're2js', 'zod'] },
   files: { layers: ['core', 'spec'], packages: null },
+  http: { layers: ['core'], packages: null },
   activities: {
     layers: ['core', 'api', 'ports', 'spec'],
     packages: ['@temporalio/activity', '@temporalio/common', 'temporal-polyfill'],
   },
-  providers: { layers: ['core', 'ports', 'spec', 'files'], packages: null },
+  providers: { layers: ['core', 'ports', 'spec', 'files', 'http'], packages: null },
   client: { layers: ['core', 'api', 'spec', 'files'], packages: null },
-  drivers: { layers: ['core', 'ports'], packages: null },
+  drivers: { layers: ['core', 'ports', 'http'], packages: null },
   agent: { layers: ['core', 'ports'], packages: null },
-  local: { layers: ['core', 'api', 'spec', 'ports', 'providers', 'client', 'worker'], packages: null },
+  local: { layers: ['core', 'api', 'spec', 'ports', 'http', 'providers', 'client', 'worker'], packages: null },
   cli: { layers: ['core', 'api', 'spec', 'files', 'client', 'local', 'agent'], packages: null },
   worker: {
     layers: ['core', 'api', 'spec', 'files', 'workflows', 'ports', 'activities', 'providers', 'client'],
@@ -85,7 +86,7 @@ const inPackage = (name) => `(^|/)node_modules/(@types/)?${quote(name)}${name.en
 const OUTSIDE_SRC = '^(?!src/)'
 const CLI_WORKER = '^src/cli/worker\\.ts$'
 const PROVIDER_TABLE = '^src/providers/table\\.ts$'
-const PROXY_RULES = '^src/providers/http/proxy-variables\\.ts$'
+const PROXY_RULES = '^src/http/proxy-variables\\.ts$'
 /** The files that the table of providers loads at once. The client loads them too, to check specs. */
 const PROVIDER_ENTRIES = [
   '^src/providers/(table|provider)\\.ts$',
@@ -95,7 +96,6 @@ const PROVIDER_ENTRIES = [
 /** What a layer may import from the folders that are otherwise closed to it. */
 const SINGLE_PARTS = {
   client: [PROVIDER_TABLE, PROXY_RULES],
-  drivers: ['^src/providers/http/'],
   providers: ['^src/drivers/(driver-error|http-driver|[^/]+/driver)\\.ts$'],
 }
 
@@ -180,7 +180,7 @@ module.exports = {
         'name: azure-vm may import azure. Move other shared code to a port, or copy it if it is short.',
       severity: 'error',
       from: { path: '^src/providers/(([^/-]+)[^/]*)/' },
-      to: { path: '^src/providers/', pathNot: '^src/providers/(($1|$2|http)/|provider\\.ts$)' },
+      to: { path: '^src/providers/', pathNot: '^src/providers/(($1|$2)/|provider\\.ts$)' },
     },
     {
       name: 'drivers-apart',

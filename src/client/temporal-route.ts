@@ -1,6 +1,6 @@
 import { request } from 'node:http'
 import type { ConnectionOptions } from '@temporalio/client'
-import { hostOf, portOf, proxyFromVariables } from '../providers/http/proxy-variables.js'
+import { hostOf, portOf, proxyFromVariables } from '../http/proxy-variables.js'
 import type { ConnectionSettings } from './connection-settings.js'
 import type { Variables } from './setting.js'
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { Agent, request } from 'undici'
 import type { Variables } from '../core/program/built-in-drivers.js'
+import { connector, ProxyError, type Tls } from '../http/connector.js'
+import { proxyFromVariables } from '../http/proxy-variables.js'
 import { answerWithin, DeadlineError } from '../ports/deadline.js'
-import { connector, ProxyError, type Tls } from '../providers/http/connector.js'
-import { proxyFromVariables } from '../providers/http/proxy-variables.js'
 import { DriverError } from './driver-error.js'
 
 /** Shorter than the limit of a call, so that the error can name the address. */

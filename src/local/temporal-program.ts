@@ -98,8 +98,8 @@ async function install(release: string, checksum: string | undefined, folder: st
 async function download(url: string, answerMs: number): Promise<Buffer> {
   const [{ Agent, fetch }, { connector }, { proxyFromVariables }] = await Promise.all([
     import('undici'),
-    import('../providers/http/connector.js'),
-    import('../providers/http/proxy-variables.js'),
+    import('../http/connector.js'),
+    import('../http/proxy-variables.js'),
   ])
   const connect = connector((server) => ({ tls: {}, proxy: proxyFromVariables(server, process.env) }), answerMs)
   const dispatcher = new Agent({ connect, headersTimeout: answerMs, bodyTimeout: SILENCE_MS })

@@ -1,7 +1,7 @@
 import { type AccessToken, DefaultAzureCredential, type TokenCredential } from '@azure/identity'
+import { isInNoProxy } from '../../http/proxy-variables.js'
 import { answerWithin, type Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { isInNoProxy } from '../http/proxy-variables.js'
 import { type AzureEnvironment, azureEnvironment } from './environment.js'
 import { trustOnly } from './trust.js'
 

@@ -1,10 +1,10 @@
 import { createHmac } from 'node:crypto'
 import { Agent, type Dispatcher, fetch } from 'undici'
 import { z } from 'zod'
+import { connector } from '../../http/connector.js'
+import { proxyFromVariables } from '../../http/proxy-variables.js'
 import { answerWithin } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { connector } from '../http/connector.js'
-import { proxyFromVariables } from '../http/proxy-variables.js'
 import type { CloudStackEnvironment } from './environment.js'
 import { errorIn, errorOf } from './errors.js'
 

@@ -1,8 +1,8 @@
 import { Agent, request } from 'undici'
+import { connector, ProxyError } from '../../http/connector.js'
+import { proxyFromVariables } from '../../http/proxy-variables.js'
 import { type Deadline, DeadlineError, withDeadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { connector, ProxyError } from '../http/connector.js'
-import { proxyFromVariables } from '../http/proxy-variables.js'
 import type { Resolved, Variables } from './resolve.js'
 
 const DEADLINE_MS = 15_000

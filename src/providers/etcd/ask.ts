@@ -1,9 +1,9 @@
 import { readFile, stat } from 'node:fs/promises'
 import { Agent, request } from 'undici'
+import { connector, type Tls } from '../../http/connector.js'
 import type { Cluster } from '../../ports/cluster.js'
 import { answerWithin } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { connector, type Tls } from '../http/connector.js'
 import type { Addresses } from './addresses.js'
 import type { Response, Transport } from './transport.js'
 

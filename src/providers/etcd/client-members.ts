@@ -1,8 +1,8 @@
 import { z } from 'zod'
 import { etcdMembers, type SeenMember, successionOf, viewOf } from '../../core/safety/etcd-view.js'
+import { hostOf } from '../../http/proxy-variables.js'
 import type { Deadline } from '../../ports/deadline.js'
 import type { ControlPlane } from '../../ports/etcd.js'
-import { hostOf } from '../http/proxy-variables.js'
 import { alarmsAnswer, healthAnswer, memberListAnswer, statusAnswer } from './schema.js'
 import { jsonIn, type Request, type Response, type Server, type Transport } from './transport.js'
 

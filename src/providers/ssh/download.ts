@@ -6,10 +6,10 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { Agent, fetch } from 'undici'
+import { connector } from '../../http/connector.js'
+import { proxyFromVariables } from '../../http/proxy-variables.js'
 import type { Deadline } from '../../ports/deadline.js'
 import { PortError } from '../../ports/errors.js'
-import { connector } from '../http/connector.js'
-import { proxyFromVariables } from '../http/proxy-variables.js'
 
 const CONNECT_MS = 10_000
 

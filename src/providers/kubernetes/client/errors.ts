@@ -1,5 +1,5 @@
+import { ProxyError } from '../../../http/connector.js'
 import { PortError, type PortErrorKind } from '../../../ports/errors.js'
-import { ProxyError } from '../../http/connector.js'
 import type { Answer } from './call.js'
 
 /** The reason why a request got no response. */
