@@ -1,6 +1,7 @@
-import { createHash, generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto'
+import { createHash, generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto'
 import { isIPv4 } from 'node:net'
-import { bits, boolean, explicit, implicit, integer, objectId, octets, sequence, set, utcTime, utf8 } from './der.js'
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
+import * as x509 from '@peculiar/asn1-x509'
 
 export interface Certificate {
   /** Certificate in PEM format. */
@@ -10,84 +11,73 @@ export interface Certificate {
 
 const DAY_MS = 86_400_000
 const VALID_DAYS = 365
-
-const ECDSA_SHA256 = sequence(objectId('1.2.840.10045.4.3.2'))
-const COMMON_NAME = objectId('2.5.4.3')
-const SUBJECT_KEY = '2.5.29.14'
-const KEY_USAGE = '2.5.29.15'
-const ALTERNATIVE_NAMES = '2.5.29.17'
-const BASIC_CONSTRAINTS = '2.5.29.19'
-const AUTHORITY_KEY = '2.5.29.35'
-const EXTENDED_USAGE = '2.5.29.37'
-const SERVER_AUTHENTICATION = objectId('1.3.6.1.5.5.7.3.1')
+const ECDSA_SHA256 = new x509.AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' })
+const COMMON_NAME = '2.5.4.3'
+const { keyCertSign, cRLSign, digitalSignature } = x509.KeyUsageFlags
 
 /** A certificate authority (CA) for this process only. Its private key is never written to disk. */
 export class CertificateAuthority {
   /** The CA certificate in PEM format. Clients must trust it. */
   readonly cert: string
-  readonly #name: Buffer
+  readonly #name: x509.Name
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
 
   constructor(commonName: string) {
     this.#name = nameOf(commonName)
     this.cert = this.#signed(this.#name, this.#keys.publicKey, [
-      extension(BASIC_CONSTRAINTS, true, sequence(boolean(true))),
-      // Allow this key to sign certificates and revocation lists (keyCertSign, cRLSign).
-      extension(KEY_USAGE, true, bits(Buffer.from([0x06]), 1)),
+      extension(x509.id_ce_basicConstraints, true, new x509.BasicConstraints({ cA: true })),
+      extension(x509.id_ce_keyUsage, true, new x509.KeyUsage(keyCertSign | cRLSign)),
     ])
   }
 
   /** Issues a server certificate for these host names and IPv4 addresses. */
   issue(commonName: string, hosts: readonly string[]): Certificate {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
+    const names = hosts.map((host) => new x509.GeneralName(isIPv4(host) ? { iPAddress: host } : { dNSName: host }))
+    const keyIdentifier = keyId(this.#keys.publicKey)
     const cert = this.#signed(nameOf(commonName), publicKey, [
-      extension(BASIC_CONSTRAINTS, true, sequence()),
-      // Allow this key to create signatures (digitalSignature).
-      extension(KEY_USAGE, true, bits(Buffer.from([0x80]), 7)),
-      extension(EXTENDED_USAGE, false, sequence(SERVER_AUTHENTICATION)),
-      extension(ALTERNATIVE_NAMES, false, sequence(...hosts.map(alternativeName))),
-      extension(AUTHORITY_KEY, false, sequence(implicit(0, keyId(this.#keys.publicKey)))),
+      extension(x509.id_ce_basicConstraints, true, new x509.BasicConstraints()),
+      extension(x509.id_ce_keyUsage, true, new x509.KeyUsage(digitalSignature)),
+      extension(x509.id_ce_extKeyUsage, false, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth])),
+      extension(x509.id_ce_subjectAltName, false, new x509.SubjectAlternativeName(names)),
+      extension(x509.id_ce_authorityKeyIdentifier, false, new x509.AuthorityKeyIdentifier({ keyIdentifier })),
     ])
     return { cert, key: privateKey.export({ type: 'pkcs8', format: 'pem' }) as string }
   }
 
-  #signed(subject: Buffer, publicKey: KeyObject, extensions: readonly Buffer[]): string {
-    const now = Date.now()
-    const content = sequence(
-      explicit(0, integer(Buffer.from([2]))),
-      integer(randomBytes(16).fill(1, 0, 1)),
-      ECDSA_SHA256,
-      this.#name,
+  #signed(subject: x509.Name, key: KeyObject, extensions: readonly x509.Extension[]): string {
+    const inDays = (days: number): Date => new Date(Date.now() + days * DAY_MS)
+    const tbsCertificate = new x509.TBSCertificate({
+      version: x509.Version.v3,
+      serialNumber: Uint8Array.of(1, ...randomBytes(15)).buffer,
+      signature: ECDSA_SHA256,
+      issuer: this.#name,
       // Make the certificate valid from yesterday, because the clock of a client may be behind.
-      sequence(utcTime(new Date(now - DAY_MS)), utcTime(new Date(now + VALID_DAYS * DAY_MS))),
+      validity: new x509.Validity({ notBefore: inDays(-1), notAfter: inDays(VALID_DAYS) }),
       subject,
-      publicKey.export({ type: 'spki', format: 'der' }),
-      explicit(3, sequence(extension(SUBJECT_KEY, false, octets(keyId(publicKey))), ...extensions)),
-    )
-    const signature = sign('sha256', content, this.#keys.privateKey)
-    return pem(sequence(content, ECDSA_SHA256, bits(signature)))
+      subjectPublicKeyInfo: AsnConvert.parse(key.export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo),
+      extensions: new x509.Extensions([extension(x509.id_ce_subjectKeyIdentifier, false, keyId(key)), ...extensions]),
+    })
+    const signatureValue = Uint8Array.from(sign('sha256', der(tbsCertificate), this.#keys.privateKey)).buffer
+    const certificate = new x509.Certificate({ tbsCertificate, signatureAlgorithm: ECDSA_SHA256, signatureValue })
+    return new X509Certificate(der(certificate)).toString()
   }
 }
 
-function nameOf(commonName: string): Buffer {
-  return sequence(set(sequence(COMMON_NAME, utf8(commonName))))
+function nameOf(utf8String: string): x509.Name {
+  const name = new x509.AttributeTypeAndValue({ type: COMMON_NAME, value: new x509.AttributeValue({ utf8String }) })
+  return new x509.Name([new x509.RelativeDistinguishedName([name])])
 }
 
-function extension(id: string, critical: boolean, content: Buffer): Buffer {
-  return sequence(objectId(id), ...(critical ? [boolean(true)] : []), octets(content))
+function extension(extnID: string, critical: boolean, value: object): x509.Extension {
+  return new x509.Extension({ extnID, critical, extnValue: new OctetString(der(value)) })
 }
 
-function alternativeName(host: string): Buffer {
-  return isIPv4(host) ? implicit(7, Buffer.from(host.split('.').map(Number))) : implicit(2, Buffer.from(host))
+function keyId(publicKey: KeyObject): x509.KeyIdentifier {
+  const bytes = publicKey.export({ type: 'spki', format: 'der' })
+  return new x509.KeyIdentifier(Uint8Array.from(createHash('sha1').update(bytes).digest()))
 }
 
-function keyId(publicKey: KeyObject): Buffer {
-  return createHash('sha1')
-    .update(publicKey.export({ type: 'spki', format: 'der' }))
-    .digest()
-}
-
-function pem(der: Buffer): string {
-  const lines = der.toString('base64').match(/.{1,64}/g) ?? []
-  return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`
+function der(value: object): Uint8Array {
+  return new Uint8Array(AsnConvert.serialize(value))
 }

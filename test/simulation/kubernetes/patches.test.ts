@@ -78,6 +78,7 @@ onBoth('patches', (cluster) => {
         { op: 'replace', path: '/metadata/labels/a', value: '9' },
         { op: 'add', path: '/metadata/labels/example.org~1c', value: '3' },
         { op: 'remove', path: '/metadata/labels/b' },
+        { op: 'test', path: '/metadata/labels/new', value: null },
         { op: 'replace', path: '/metadata/labels/new', value: '4' },
         { op: 'copy', from: '/data/x', path: '/data/copied' },
         { op: 'move', from: '/data/x', path: '/data/moved' },
@@ -97,6 +98,8 @@ onBoth('patches', (cluster) => {
       ['the removal of a field that does not exist', { op: 'remove', path: '/data/none' }],
       ['the replacement of a field in an object that does not exist', { op: 'replace', path: '/none/x', value: '1' }],
       ['a new field in an object that does not exist', { op: 'add', path: '/none/x', value: '1' }],
+      ['a test for null in an object that does not exist', { op: 'test', path: '/none/x', value: null }],
+      ['a field of a text', { op: 'add', path: '/data/x/y', value: '1' }],
       ['an unknown operation', { op: 'nothing', path: '/data/x' }],
     ])('are refused with %s', async (_, operation) => {
       expect(await patch([operation], JSON_PATCH)).toMatchObject({ status: 422, body: INVALID_PATCH })
