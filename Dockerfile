@@ -30,7 +30,7 @@ RUN echo 'noderoll:x:65532:65532::/nonexistent:/usr/sbin/nologin' >> /etc/passwd
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=packages /app/node_modules node_modules
 COPY --from=build /app/bin /usr/local/bin
-COPY --from=build /app/package.json ./
+COPY --from=build /app/package.json /app/LICENSE ./
 COPY --from=build /app/dist dist
 COPY --from=build /app/recipes recipes
 # Older specs can name this driver by its path.

@@ -12,6 +12,12 @@ import { licenseTexts } from './licenses.mjs'
 /** @type {{ version: string, files: string[] }} */
 const PACKAGE = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'))
 const NAME = `noderoll-${PACKAGE.version}-${PLATFORM}`
+/** MPL-2.0 requires such a notice beside a compiled program. */
+const SOURCE_CODE = `
+The source code of bin/temporal is at https://github.com/temporalio/cli. The go.mod of its release lists its libraries.
+One of them is under the Mozilla Public License 2.0 (https://mozilla.org/MPL/2.0/).
+The source code of that library is at https://github.com/go-sql-driver/mysql.
+`
 
 /**
  * Writes the archive and its checksum.
@@ -49,7 +55,7 @@ async function addPrograms(root, onlyOfficial) {
   await cp(temporal.path, join(root, 'bin/temporal'))
   await cp(new URL('temporal-license.txt', import.meta.url), join(root, 'licenses/temporal-cli/LICENSE'))
   const sources = `bin/node: ${node.source}\nbin/temporal: ${temporal.source}\n`
-  await writeFile(join(root, 'licenses/sources.txt'), sources)
+  await writeFile(join(root, 'licenses/sources.txt'), sources + SOURCE_CODE)
   process.stderr.write(sources)
 }
 

@@ -110,6 +110,8 @@ it('has the recipes, and the licenses of both programs and of each dependency', 
   expect(packages).toEqual(expect.arrayContaining(Object.keys(JSON.parse(await textOf('package.json')).dependencies)))
   expect(await textOf('licenses/nodejs/LICENSE')).toContain('Node.js contributors')
   expect(await textOf('licenses/temporal-cli/LICENSE')).toContain('Temporal Technologies')
+  expect(await textOf('licenses/sources.txt')).toMatch(/temporalio\/cli.*Mozilla Public.*go-sql-driver\/mysql/s)
+  expect(await textOf('LICENSE')).toBe(await readFile(new URL('../../LICENSE', import.meta.url), 'utf8'))
   expect((await stat(join(archive.root, 'recipes/patch/apply'))).size).toBeGreaterThan(0)
 })
 

@@ -81,6 +81,10 @@ it('the image runs a worker as a non-root user, on a read-only file system, with
   expect(code, stderr).toBe(0)
 })
 
+it.each(['LICENSE', 'node_modules/zod/LICENSE'])('the image has %s', async (path) => {
+  expect(await readFile(join(image.root, 'app', path), 'utf8')).toBe(await readFile(path, 'utf8'))
+})
+
 it('the image has an OpenSSH client that starts for its user', async () => {
   const ssh = await startContainer(image, { command: ['ssh', '-F', '/dev/null', '-G', 'w-1'] }).ended
 
