@@ -5,7 +5,7 @@ import { follow } from '../../support/open-change/remedies.js'
 import { patchNode } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
-import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
+import { fewestAvailable } from '../../support/rollout/placed-pods.js'
 import { allowStartFirst } from '../../support/rollout/start-first-role.js'
 import { placeApplication, placeDatabase, REBOOT } from '../../support/rollout/tied-pods.js'
 import { variants } from '../../support/run/variants.js'
@@ -39,17 +39,6 @@ describeRollout('a pod that only its own node can run', { proxy: true }, (bed) =
     expect(outcomeOf(end), sayEnd(end)).toBe('done')
     expect(stopped(bed)).toEqual(['w-1', 'w-2'])
     expect(evictedApps().slice(0, replicas)).toEqual(Array(replicas).fill(first))
-  })
-
-  it('keeps running if a new pod of its neighbor fails on the changed node', async () => {
-    await start('w-2')
-    await place(bed, 'web', { on: ['w-2'] })
-    const fewest = await fewestAvailable(bed, 'db')
-    bed.expiresAt = /awaitWorkloads: .*web.* on w-1/
-
-    const end = await bed.roll(REBOOT)
-
-    expect([outcomeOf(end), stopped(bed), fewest()]).toEqual(['WorkloadsUnhealthy', ['w-1'], 1])
   })
 
   it('keeps its node out of the rollout while another client has cordoned it', async () => {

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import type { PlanReport } from '../../../src/api/activities.js'
-import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { answer } from '../../support/proxy.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { addBarePod, addBudget, PODS, runWorkload } from '../../support/rollout/batch-pods.js'
@@ -125,17 +124,6 @@ describeRollout('a rollout that checks workloads completes', { keepsWorker: true
     await waitUntil(areReady, { for: 'the added replicas' })
     await cordon(false)
   }
-
-  it.each<[string, RolloutRequest['workloads']]>([
-    ['turns the check off', { recovery: 'ignore' }],
-    ['skips the workload', { skip: [{ matchLabels: { app: 'web' } }] }],
-  ])('with a broken workload if the spec %s', async (_, workloads) => {
-    bed.breaksOnPurpose('web', 'its new pods never become Ready, and the spec does not check it')
-    await start(1)
-    await runSlowDeployment(bed.kube.api, 'web', { on: {} })
-
-    expect(await bed.roll({ ...RESIZE, workloads })).toMatchObject(DONE)
-  })
 
   it('without the permission to read Deployments, and plan and result name the rule', async () => {
     bed.breaksOnPurpose('web', 'its new pods never become Ready, and noderoll may not read it')

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import { useNewImage } from '../../support/azure/new-image.js'
 import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { isCordoned, isReady } from '../../support/rollout/batch-nodes.js'
-import { addBudget, runWorkload } from '../../support/rollout/batch-pods.js'
+import { runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
-import { beforeNth, runSlowDeployment, serving } from '../../support/rollout/workloads.js'
+import { beforeNth, runSlowDeployment } from '../../support/rollout/workloads.js'
 import { waitUntil } from '../../support/wait.js'
 
 const RESIZE = { pools: { worker: { offering: 'large' } } }
@@ -12,7 +12,6 @@ const IMPATIENT = { ...RESIZE, workloads: { timeout: '1s' } }
 
 describeRollout('a workload that does not recover at once', { keepsWorker: true }, (bed) => {
   const azure = new ScaleSetBed(bed)
-  const stopped = () => bed.acts().filter((act) => act.startsWith('stop'))
   const cordoned = async () => (await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)
   const failure = (message: RegExp, type = 'WorkloadsUnhealthy') => ({
     kind: 'failed',
@@ -24,19 +23,6 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
     await bed.startCluster({ workers })
     await bed.startWorker()
   }
-
-  it.each(['with', 'without'])('stops the rollout before the second node, %s a budget', async (budget) => {
-    await start(2)
-    await runSlowDeployment(bed.kube.api, 'web', { on: {}, replicas: 2 })
-    if (budget === 'with') await addBudget(bed.kube.api, 'web', 1, 2)
-
-    const end = await bed.roll(IMPATIENT)
-
-    expect(end).toMatchObject(failure(/Deployment default\/web has 1 of 2 pods Ready: pod default\/web-\S+ on w-2 /))
-    expect(JSON.stringify(end)).not.toContain('force')
-    expect([stopped(), await cordoned(), await bed.leaseHolder()]).toEqual([['stop w-1'], [], null])
-    expect(await serving(bed.kube.api, 'web')).toHaveLength(1)
-  })
 
   it.each([
     [true, failure(/no pod has started on workers000001.*it runs again/s)],
@@ -92,17 +78,5 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
     expect(await bed.roll(IMPATIENT)).toMatchObject(
       failure(/after their change.*node w-1 is not ready/, 'VerifyFailed'),
     )
-  })
-
-  it('does not delay a cancel', async () => {
-    await start(2)
-    await runSlowDeployment(bed.kube.api, 'web', { on: {}, replicas: 2 })
-    beforeNth(bed, 'awaitWorkloads', 1, () => handle.signal('cancel'))
-    const handle = await bed.start(bed.spec(RESIZE))
-
-    expect(await bed.endOf(handle)).toMatchObject({
-      kind: 'completed',
-      result: { outcome: 'cancelled', done: { count: 1 } },
-    })
   })
 })

@@ -24,6 +24,16 @@ it.each<[string, Partial<App>]>([
   expect(leftAt('db')).toBeGreaterThanOrEqual(leftAt('web'))
 })
 
+it('takes no tied pod down if a new pod of its neighbor fails on the changed node', async () => {
+  const ends = await play({
+    nodes: 2,
+    apps: [DB, { name: 'web', on: ['w-2'] }],
+    bad: { symptom: 'unready', app: 'web' },
+  })
+
+  expect(ends).toMatchObject([{ type: 'WorkloadsUnhealthy', stopped: ['w-1'], fewest: { db: 1 } }])
+})
+
 it('takes no tied pod down while a broken webhook refuses the stop of a writer', async () => {
   const ends = await play({
     apps: [POLICY, WIKI, { name: 'other', pinnedTo: 'w-1' }],
