@@ -23,19 +23,13 @@ function errorsOf(text: string): string[] {
   return errors.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))
 }
 
-it('a program for the release d6cf829c that reads the gates of a spec still compiles', () => {
+// One program for all cases, because each compilation reads the whole client.
+it('a program that reads the gates of a spec, and the batches of a PlanReport, still compiles', () => {
   const program = `
-    import type { RolloutRequest } from 'noderoll'
+    import type { PlanReport, RolloutRequest } from 'noderoll'
 
     export const queries = ({ gates = [] }: RolloutRequest): string[] => gates.map(({ query }) => query)
-    export const limits = ({ gates = [] }: RolloutRequest): number[] => gates.map(({ min, max }) => min ?? max ?? 0)`
-
-  expect(errorsOf(program)).toEqual([])
-})
-
-it('a program that reads the batches of a PlanReport still compiles', () => {
-  const program = `
-    import type { PlanReport } from 'noderoll'
+    export const limits = ({ gates = [] }: RolloutRequest): number[] => gates.map(({ min, max }) => min ?? max ?? 0)
 
     export const sizes = (plan: PlanReport): number[] => [plan.batchCount, ...plan.batches.map(({ nodes }) => nodes.length)]
     export const summary = (plan: PlanReport): { cluster: string; batchCount: number } => plan

@@ -2,6 +2,7 @@ import { it } from 'vitest'
 import { addBudget, runWorkload } from '../../support/rollout/batch-pods.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import type { RolloutBed } from '../../support/rollout/rollout-bed.js'
+import { variants } from '../../support/run/variants.js'
 import { Dice } from './dice.js'
 import { ODDITIES, type Oddity } from './oddities.js'
 import { BATCH, GENERAL, PLATFORMS, type Platform, type PlatformName, type Size } from './platforms.js'
@@ -39,7 +40,10 @@ describeRollout('the plans for a seeded cluster equal those of the release', { k
     const target = { ...bed.target(), machines: platform.machines }
 
     answers.expectSame(`${name}, ${kind}: status`, await answers.ask('clusterStatus', target))
-    for (const [job, fields] of Object.entries(jobsFor(platform, size, dice)))
+    // CI asks for each job once on each platform. The turn moves, so each job still meets each kind of cluster.
+    const turn = (KINDS.indexOf(kind) + Object.keys(PLATFORMS).indexOf(name)) % KINDS.length
+    const jobs = Object.entries(jobsFor(platform, size, dice))
+    for (const [job, fields] of jobs.flatMap((one, at) => (at % KINDS.length === turn ? [one] : variants(one))))
       answers.expectSame(
         `${name}, ${kind}: ${job}`,
         await answers.ask('planRollout', { ...target, rollout: true, ...fields }),

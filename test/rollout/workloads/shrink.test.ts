@@ -7,6 +7,7 @@ import { ScaleSetBed } from '../../support/azure/scale-set-bed.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { DEPLOYMENTS, serving, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { variants } from '../../support/run/variants.js'
 
 const SHRINK = { pools: { worker: { offering: 'small' } } }
 const STOPPED = { type: 'PreflightFailed', message: expect.stringMatching(/no node has room for .*default\/web/) }
@@ -82,7 +83,7 @@ describeRollout('a smaller size', { keepsWorker: true }, (bed) => {
     await untilReadyReplicas(bed.kube.api, 'web', 6)
   })
 
-  it.each([1, 0])('keeps the last large instance of a scale set, with maxSurge %i', async (maxSurge) => {
+  it.each([1, ...variants(0)])('keeps the last large instance of a scale set, with maxSurge %i', async (maxSurge) => {
     await azure.startScaleSets({ workers: { size: D4, capacity: 2 } })
     await bed.startWorker()
     await runWeb(3, '5Gi')
