@@ -25,13 +25,13 @@ export const CANNOT_RUN = 77
 export async function runIsolated(nodeArguments, upgrades, installMore) {
   try {
     await checkMachine()
-    ensureInstalled()
-    await ensureTemporalCli()
-    for (const upgrade of upgrades) await ensureClusterPrograms(upgrade)
   } catch (error) {
     console.error(`This machine cannot run the real cluster: ${error instanceof Error ? error.message : error}.`)
     return CANNOT_RUN
   }
+  ensureInstalled()
+  await ensureTemporalCli()
+  for (const upgrade of upgrades) await ensureClusterPrograms(upgrade)
   await installMore?.()
   const child = spawn(ISOLATE, [await fastNode(), ...nodeArguments], { cwd: ROOT, stdio: 'inherit' })
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill('SIGTERM'))

@@ -1,13 +1,11 @@
 // Runs the commands of `.ci/run` and `npm run test:release`, and adds up their results.
 
-import { spawn } from 'node:child_process'
-import { ROOT } from './install.mjs'
 import { CANNOT_RUN } from './real-cluster.mjs'
 import { addResult } from './results.mjs'
+import { runCommand } from './run-command.mjs'
 import { namesOf } from './suite-progress.mjs'
 
-/** How long a command may take to stop its servers. */
-const GRACE_MS = 30_000
+const REQUIRED_FAILED = 'the failure of a required part'
 
 /**
  * @typedef {object} Command
@@ -18,9 +16,10 @@ const GRACE_MS = 30_000
  * @property {boolean} [printsCount] true if it prints `N passed, N failed`. Any other command counts as one test
  * @property {string} [failsWith] for a command that must fail: the text that it must print
  * @property {boolean} [isRequired] true if its failure ends the suite
+ * @property {'computing' | 'waiting' | undefined} [lane] the two lanes run first, side by side. Other commands run alone
  *
  * @typedef {{ eachMinutes: number, totalMinutes: number }} TimeLimits
- * @typedef {{ code: number | null, output: string, stoppedBy: string | null }} Ending
+ * @typedef {import('./run-command.mjs').Ending} Ending
  */
 
 /**
@@ -36,13 +35,18 @@ export async function runCommands(commands, { eachMinutes, totalMinutes }, write
   const total = { passed: 0, failed: 0 }
   const results = []
   const failures = []
-  for (const command of commands) {
+  const suiteEnd = new AbortController()
+
+  /** @type {(command: Command, print: typeof write) => Promise<void>} */
+  const runAndCount = async (command, print) => {
     const title = titleOf(command)
     const beganMs = performance.now()
-    write(`== ${title}\n`)
+    print(`== ${title}\n`)
     const { part, files } = command
     const env = { ...command.env, ...(log && { NODEROLL_RESULT_LOG: JSON.stringify({ ...log, part }) }) }
-    const ending = await run({ ...command, env }, Math.min(eachMinutes * 60_000, endMs - beganMs), write)
+    const limitMs = Math.min(eachMinutes * 60_000, endMs - beganMs)
+    const ending = await runCommand({ ...command, env }, limitMs, print, suiteEnd.signal)
+    if (ending.stoppedBy === REQUIRED_FAILED) return print(`== ${title}: stopped by ${REQUIRED_FAILED}\n\n`)
     const { passed, failed, verdict } = judge(command, ending)
     total.passed += passed
     total.failed += failed
@@ -51,10 +55,21 @@ export async function runCommands(commands, { eachMinutes, totalMinutes }, write
     if (log && !files && !isStopped && passed + failed > 0)
       addResult(log, { part, name: namesOf(command)[0], state: failed > 0 ? 'failed' : 'passed', seconds })
     results.push(`== ${title}: ${verdict} after ${seconds} s`)
-    write(`${results.at(-1)}\n\n`)
+    print(`${results.at(-1)}\n\n`)
     if (failed > 0) failures.push(...(ending.output.match(/^FAILED .*/gm) ?? [`FAILED ${title}`]))
-    if (isStopped || (failed > 0 && command.isRequired)) break
+    if (isStopped) suiteEnd.abort(ending.stoppedBy)
+    else if (failed > 0 && command.isRequired) suiteEnd.abort(REQUIRED_FAILED)
   }
+  /** @type {(lane: Command['lane'], print: typeof write) => Promise<void>} */
+  const runLane = async (lane, print) => {
+    for (const command of commands)
+      if (command.lane === lane && !suiteEnd.signal.aborted) await runAndCount(command, print)
+  }
+
+  const computing = runLane('computing', write)
+  // The other lane prints only after the end of this one, so that their lines do not mix.
+  await Promise.all([computing, runLane('waiting', (text) => void computing.then(() => write(text)))])
+  await runLane(undefined, write)
   // Repeat the results at the end, because CI logs often keep only the last lines.
   write(`${[...summary(), ...results, ...failures, `${total.passed} passed, ${total.failed} failed`].join('\n')}\n`)
   return total.passed > 0 && total.failed === 0
@@ -84,62 +99,5 @@ function judge({ printsCount, failsWith }, { code, output, stoppedBy }) {
     passed: printsCount ? Number(count?.[1] ?? 0) : Number(isOk),
     failed: isOk ? 0 : Math.max(1, Number(count?.[2] ?? 0)),
     verdict: isOk ? 'ok' : stoppedBy ? `stopped by ${stoppedBy}` : `failed with exit code ${code}`,
-  }
-}
-
-/**
- * @param {Command} command
- * @param {number} limitMs
- * @param {(text: string) => void} write
- * @returns {Promise<Ending>}
- */
-async function run({ words: [program, ...args], files = [], env }, limitMs, write) {
-  if (limitMs <= 0) return { code: null, output: '', stoppedBy: 'the time limit' }
-  // The command gets its own process group, so that a signal also reaches the servers that it has started.
-  const child = spawn(program, [...args, ...files], {
-    cwd: ROOT,
-    env: { ...env, ...process.env },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: true,
-  })
-  /** @type {Ending} */
-  const ending = { code: null, output: '', stoppedBy: null }
-  const print = (/** @type {string} */ text) => {
-    ending.output += text
-    write(text)
-  }
-  for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', print)
-  child.on('error', (error) => print(`could not start ${program}: ${error.message}\n`))
-
-  const kill = () => {
-    signalGroup(child, 'SIGKILL')
-    // A process that has left the group can keep the output open.
-    for (const stream of [child.stdout, child.stderr]) stream.destroy()
-  }
-  const stop = (/** @type {string} */ cause) => {
-    ending.stoppedBy = cause
-    signalGroup(child, 'SIGTERM')
-    timers.push(setTimeout(kill, GRACE_MS))
-  }
-  const timers = [setTimeout(stop, limitMs, 'the time limit')]
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP']
-  for (const signal of signals) process.on(signal, stop)
-  ending.code = await new Promise((resolve) => child.on('close', resolve))
-  // Temporal's workers handle SIGTERM, so the test processes of a stopped vitest would stay.
-  if (ending.stoppedBy !== null) kill()
-  for (const signal of signals) process.off(signal, stop)
-  for (const timer of timers) clearTimeout(timer)
-  return ending
-}
-
-/**
- * @param {import('node:child_process').ChildProcess} child
- * @param {NodeJS.Signals} signal
- */
-function signalGroup(child, signal) {
-  try {
-    process.kill(-child.pid, signal)
-  } catch (error) {
-    if (error.code !== 'ESRCH') throw error
   }
 }

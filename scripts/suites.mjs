@@ -53,13 +53,19 @@ export const LONGEST = [
   'test/faults/chaos/',
   'test/faults/chains/',
   'test/faults/',
+  'test/archive/',
   'test/cli/commands.test.ts',
+  'test/cli/readme.test.ts',
+  'test/demo/',
+  'test/activities/last-checks/',
   'test/rollout/drain/',
   'test/rollout/living/',
   'test/compatibility/',
   'test/recipes/',
   'test/local/',
   'test/rollout/',
+  'test/real/libvirt/',
+  'test/real/etcd/',
   'test/real/ssh/',
   'test/real/',
 ]
@@ -79,6 +85,7 @@ export const ON_BOTH = [
 /** The parts for the files that `npm test` does not run. The last folder that contains a test file decides. */
 const FOLDERS = {
   features: 'test/',
+  stories: 'test/stories/',
   faults: 'test/faults/',
   random: 'test/faults/random/',
   chaos: 'test/faults/chaos/',
@@ -91,6 +98,7 @@ const FOLDERS = {
 
 /** The parts that share their servers, and so one run of vitest. `long` has the variables for a release. */
 const RUNS = {
+  stories: { script: 'test:unit', parts: ['stories'], long: {} },
   embedded: {
     script: 'test',
     parts: ['features', 'faults', 'random', 'chaos', 'chains', 'compatibility'],
@@ -103,6 +111,12 @@ const RUNS = {
   },
   cluster: { script: 'test:cluster', parts: ['cluster'], long: {} },
 }
+
+/**
+ * In CI, the parts that mostly wait run beside those that no delay can fail. Only the waiting parts start servers.
+ * @type {Record<string, import('./run-commands.mjs').Command['lane']>}
+ */
+const LANES = { check: 'computing', stories: 'computing', cluster: 'waiting', demos: 'waiting' }
 
 /** Each provider and each scenario of the demo, once. CI runs the first demo. */
 export const DEMOS = [
@@ -196,7 +210,9 @@ export function commandsOf(suite, files, wanted = []) {
     ...(isRelease ? benchmarks() : []).map((name) => npmRun('benchmarks', 'bench', name, '--tiny')),
     ...(isRelease ? DEMOS : DEMOS.slice(0, 1)).map(demo),
   ]
-  return commands.filter(({ part, files: own }) => own?.length !== 0 && (part in RUNS || isWanted(part)))
+  return commands
+    .filter(({ part, files: own }) => own?.length !== 0 && (part in RUNS || isWanted(part)))
+    .map((command) => (isRelease ? command : { ...command, lane: LANES[command.part] }))
 }
 
 /**

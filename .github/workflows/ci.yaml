@@ -13,7 +13,12 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  part:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The part `cluster` needs cgroup v1, which GitHub's runners lack.
+        part: [check, test, features, stories, faults, random, chains, compatibility, real, ssh, demos]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # The hosts of the tests need root on Debian 12, with namespaces, mounts and control groups of their own.
@@ -31,4 +36,4 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           apt-get update
           apt-get install --yes --no-install-recommends iproute2 python3-pip systemd systemd-sysv
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}

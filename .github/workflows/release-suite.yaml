@@ -15,7 +15,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [check, test, features, faults, random, chaos, chains, compatibility, real, ssh, cluster, benchmarks, demos]
+        # The part `cluster` needs cgroup v1, which GitHub's runners lack.
+        part: [check, test, features, stories, faults, random, chaos, chains, compatibility, real, ssh, benchmarks, demos]
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     # The hosts of the tests need root on Debian 12, with namespaces, mounts and control groups of their own.

@@ -42,10 +42,19 @@ it('builds a release only for the tag of its version', async () => {
   await expect(check('v0.0.1')).rejects.toThrow(`v${VERSION}`)
 })
 
-it('runs each part of the release suite at night, and before the build of a release', () => {
+it.each([
+  ['ci', 'ci.yaml', '.ci/run'],
+  ['release', 'release-suite.yaml', 'npm run test:release --'],
+] as const)('has a job for each part of the suite %s that needs no cgroup v1', (suite, file, command) => {
+  const part = partsOf(suite, testFiles()).filter((name) => name !== 'cluster')
+
+  expect(read(file).jobs).toMatchObject({ part: { strategy: { 'fail-fast': false, matrix: { part } } } })
+  expect(stepsOf(file).at(-1)?.run).toBe(`${command} \${{ matrix.part }}`)
+})
+
+it('runs the release suite at night, and before the build of a release', () => {
   expect(read('release-suite.yaml')).toMatchObject({
     on: { schedule: [{ cron: expect.stringMatching(/ \* \* \*$/) }] },
-    jobs: { part: { strategy: { matrix: { part: partsOf('release', testFiles()) } } } },
   })
   expect(read('release.yaml').jobs).toMatchObject({
     suite: { uses: './.github/workflows/release-suite.yaml' },

@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { type Command, runCommands, type TimeLimits } from '../../../scripts/run-commands.mjs'
 
 const PATIENT = { eachMinutes: 5, totalMinutes: 5 }
@@ -41,6 +44,30 @@ describe('the runner of CI and of a release', () => {
     expect(await run([shell('false', { isRequired: true }), shell('true')])).toMatchObject({
       count: '0 passed, 1 failed',
     })
+  })
+
+  it('runs the two lanes side by side, then the other commands, and mixes no lines', async () => {
+    const env = { FOLDER: await mkdtemp(join(tmpdir(), 'noderoll-lanes-')) }
+    onTestFinished(() => rm(env.FOLDER, { recursive: true }))
+    const meet = (own: string, other: string) =>
+      `cd $FOLDER; echo ${own}1; touch ${own}; until [ -e ${other} ]; do sleep 0.05; done; echo ${own}2`
+
+    const { lines, count } = await run([
+      shell('echo c1'),
+      shell(`${meet('b', 'a')}; exit 1`, { env, lane: 'waiting' }),
+      shell(meet('a', 'b'), { env, lane: 'computing' }),
+    ])
+
+    expect(lines.filter((line) => line.length === 2)).toEqual(['a1', 'a2', 'b1', 'b2', 'c1'])
+    expect(count).toBe('2 passed, 1 failed')
+  })
+
+  it('stops the other lane if a required command fails', async () => {
+    const waiting = [shell('sleep 600', { lane: 'waiting' }), shell('true', { lane: 'waiting' })]
+
+    const { count } = await run([...waiting, shell('false', { isRequired: true, lane: 'computing' })])
+
+    expect(count).toBe('0 passed, 1 failed')
   })
 
   it('fails if nothing has run', async () => {

@@ -36,6 +36,7 @@ describe('the suites', () => {
     const expected = {
       'test/unit/core/new.test.ts': ['test'],
       'test/new-subject/new.test.ts': ['embedded'],
+      'test/stories/new.test.ts': ['stories'],
       'test/faults/chaos/new.test.ts': ['embedded'],
       'test/simulation/kubernetes/new.test.ts': ['embedded'],
       'test/providers/kubernetes/new.test.ts': ['real and ssh'],
