@@ -69,13 +69,13 @@ export function sleep(ms: number): Promise<void> {
 }
 
 /** Fires one timer after the other. `wake` runs whenever all code waits, and returns true if it has woken some. */
-export async function runUntil<T>(story: Promise<T>, wake: () => boolean): Promise<T> {
+export async function runUntil<T>(story: Promise<T>, wake: () => boolean, mostTimers = MOST_TIMERS): Promise<T> {
   let hasEnded = false
   const end = (): void => {
     hasEnded = true
   }
   story.then(end, end)
-  for (let left = MOST_TIMERS; ; left--) {
+  for (let left = mostTimers; ; left--) {
     do await new Promise(process.nextTick)
     while (wake())
     if (hasEnded) return story

@@ -135,6 +135,7 @@ export class RunningApp {
   /** Binds each of the first pods before the scheduler sees it. */
   #placeFirstPods(): void {
     const [{ store }, nodes] = [this.#world, [...(this.given.on ?? [])]]
+    if (nodes.length === 0) return
     store.subscribe(({ resource, before, object }) => {
       const isNew = resource === PODS && before === null && object.metadata.labels?.app === this.name
       const [pod, nodeName] = [object as Pod, isNew && nodes.shift()]

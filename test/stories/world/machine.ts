@@ -21,6 +21,8 @@ export class Machine {
   isChanged = false
   isCordonedByHand = false
   bootedAt = Number.NEGATIVE_INFINITY
+  /** From its stop until its kubelet runs again. */
+  restartSeconds: number
   readonly #world: World
   #bootId = randomUUID()
   #isCordoned = false
@@ -28,6 +30,7 @@ export class Machine {
   constructor(world: World, name: string) {
     this.#world = world
     this.name = name
+    this.restartSeconds = world.story.machineSeconds ?? MACHINE_SECONDS
     this.#writeNode('True')
     world.store.subscribe(({ resource, object }) => {
       if (resource !== NODES || object.metadata.name !== name) return
@@ -85,7 +88,7 @@ export class Machine {
   }
 
   get #powerMs(): number {
-    return ((this.#world.story.machineSeconds ?? MACHINE_SECONDS) * 1000 - BOOT_MS) / 2
+    return (this.restartSeconds * 1000 - BOOT_MS) / 2
   }
 
   #boot(): void {

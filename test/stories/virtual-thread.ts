@@ -1,0 +1,73 @@
+import { once } from 'node:events'
+import { fileURLToPath } from 'node:url'
+import { Worker } from 'node:worker_threads'
+import { build } from 'esbuild'
+
+interface Program {
+  /** This module answers each message with one message. */
+  readonly entry: URL
+  /** In real time. Code that loops without a timer never lets the virtual clock go on. */
+  readonly longestMs: number
+  readonly edit?: ((code: string) => string) | undefined
+}
+
+const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
+
+/** A thread in which the product runs on the stand-ins of the folder `virtual`. */
+export class VirtualThread<Input, Output> {
+  readonly #program: Program
+  #thread: Worker | undefined
+
+  constructor(program: Program) {
+    this.#program = program
+  }
+
+  /** Call it for one input at a time. */
+  async play(input: Input): Promise<Output> {
+    this.#thread ??= await startThread(this.#program)
+    this.#thread.ref()
+    this.#thread.postMessage(input)
+    try {
+      return (await once(this.#thread, 'message', { signal: AbortSignal.timeout(this.#program.longestMs) }))[0]
+    } catch (error) {
+      await this.close()
+      throw error
+    } finally {
+      this.#thread?.unref()
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#thread?.terminate()
+    this.#thread = undefined
+  }
+}
+
+const bundles = new Map<string, string>()
+
+async function startThread({ entry, edit }: Program): Promise<Worker> {
+  const code = bundles.get(entry.href) ?? (await bundle(entry))
+  bundles.set(entry.href, code)
+  const resourceLimits = { maxYoungGenerationSizeMb: 128 }
+  // In a function, the names of the bundle are no slow globals.
+  return new Worker(`(() => {${edit?.(code) ?? code}\n})()`, { eval: true, execArgv: [], resourceLimits })
+}
+
+async function bundle(entry: URL): Promise<string> {
+  const [sdk, node] = [here('virtual/sdk.ts'), here('virtual/node-modules.ts')]
+  const { outputFiles } = await build({
+    entryPoints: [fileURLToPath(entry)],
+    alias: {
+      '@temporalio/workflow': sdk,
+      '@temporalio/activity': sdk,
+      'node:timers/promises': node,
+      'node:crypto': node,
+    },
+    bundle: true,
+    write: false,
+    platform: 'node',
+    target: 'node20',
+    logLevel: 'error',
+  })
+  return outputFiles[0]?.text ?? ''
+}
