@@ -103,10 +103,12 @@ async function spawnServer(folder: string, program: string, { port, uiHost, uiPo
     ...DYNAMIC_CONFIG.flatMap((value) => ['--dynamic-config-value', value]),
     ...((await hasOption(program, WITHOUT_NEWS)) ? [WITHOUT_NEWS] : []),
   ]
+  // If the user id is not in /etc/passwd, as in many containers, the server starts only with these variables.
+  const env = { ...process.env, USER: process.env.USER || 'noderoll', HOME: process.env.HOME || folder }
   const log = openSync(logIn(folder), 'w', PRIVATE_FILE)
   try {
     // In its own process group, the server does not receive Ctrl-C. The rollout needs it to stop safely.
-    const child = withPrivateFiles(() => spawn(program, args, { detached: true, stdio: ['ignore', log, log] }))
+    const child = withPrivateFiles(() => spawn(program, args, { env, detached: true, stdio: ['ignore', log, log] }))
     child.unref()
     await once(child, 'spawn')
     return child.pid ?? 0

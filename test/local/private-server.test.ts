@@ -4,7 +4,7 @@ import { request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Connection } from '@temporalio/client'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { whyUnreachable } from '../../src/client/why-unreachable.js'
 import { type DevServer, WITHOUT_PROXY } from '../../src/local/dev-server.js'
 import { withSharedServer } from '../../src/local/shared-server.js'
@@ -61,6 +61,18 @@ it('the Web UI leaves the address that every web page knows, and then keeps its 
 
   expect(first.uiHost).toMatch(/^127\.[1-9]/)
   expect(await withServer(async ({ uiHost }) => uiHost)).toBe(first.uiHost)
+})
+
+it('starts for a user id without a name, as in a container of a CI system', async ({ skip }) => {
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) skip('only root on Linux can change its user id')
+  const program = join(folder, 'nameless')
+  writeFileSync(program, `#!/bin/sh\nexec unshare --map-user=54321 '${await temporalCli()}' "$@"`, { mode: 0o700 })
+  for (const name of ['USER', 'HOME']) vi.stubEnv(name, undefined)
+  onTestFinished(() => void vi.unstubAllEnvs())
+
+  await withSharedServer({ folder, program: async () => program, note: () => undefined }, async ({ uiHost, uiPort }) =>
+    expect(await statusOf(`http://${uiHost}:${uiPort}/api/v1/namespaces/default`, {})).toBe(200),
+  )
 })
 
 it('closes the files of an older version to other users, and changes nothing else in the folder', () => {
