@@ -70,9 +70,12 @@ it('starts for a user id without a name, as in a container of a CI system', asyn
   for (const name of ['USER', 'HOME']) vi.stubEnv(name, undefined)
   onTestFinished(() => void vi.unstubAllEnvs())
 
-  await withSharedServer({ folder, program: async () => program, note: () => undefined }, async ({ uiHost, uiPort }) =>
-    expect(await statusOf(`http://${uiHost}:${uiPort}/api/v1/namespaces/default`, {})).toBe(200),
-  )
+  await withSharedServer({ folder, program: async () => program, note: () => undefined }, async ({ port }) => {
+    const connection = Connection.lazy({ address: `127.0.0.1:${port}`, channelArgs: WITHOUT_PROXY })
+    const { namespaces } = await connection.workflowService.listNamespaces({}).finally(() => connection.close())
+
+    expect(namespaces.map(({ namespaceInfo }) => namespaceInfo?.name)).toContain('default')
+  })
 })
 
 it('closes the files of an older version to other users, and changes nothing else in the folder', () => {
