@@ -38,9 +38,14 @@ export function appsWith(pods: number): App[] {
   return apps
 }
 
-/** Without a budget, noderoll takes a quarter of the pods. `drain.startFirst: auto` keeps a single replica Ready. */
-export function leastReadyOf({ replicas, budget }: App): number {
-  return Math.max(1, replicas - (budget ?? Math.max(1, Math.floor(replicas / 4))))
+/** Without a budget, noderoll takes a quarter of the pods. */
+export function mostUnavailableOf({ replicas, budget }: App): number {
+  return budget ?? Math.max(1, Math.floor(replicas / 4))
+}
+
+/** `drain.startFirst: auto` keeps a single replica Ready. */
+export function leastReadyOf(app: App): number {
+  return Math.max(1, app.replicas - mostUnavailableOf(app))
 }
 
 /** Thirty of these pods use two thirds of a small machine. */

@@ -1,0 +1,20 @@
+import { parse } from 'yaml'
+import { specText } from '../../src/local/init/spec-text.js'
+
+/** The spec that `init` writes for the virtual cluster. A new VM size stands for the update. */
+export function specOfInit(poolSettings: object): object {
+  const select = { kind: 'labels', labels: { pool: 'worker' } } as const
+  const written = parse(
+    specText({
+      cluster: 'lab',
+      kubernetes: { context: 'lab' },
+      machines: { provider: 'simulated', options: { url: 'http://unused.invalid', cluster: 'lab' }, advice: [] },
+      pools: [{ name: 'worker', type: 'worker', select, machines: [], isSuggestion: false }],
+      mayStartFirst: true,
+      hasOneControlNode: false,
+      lacksSettings: false,
+      warnings: [],
+    }),
+  )
+  return { ...written, pools: { worker: { ...written.pools.worker, offering: 'large', ...poolSettings } } }
+}

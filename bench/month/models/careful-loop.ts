@@ -1,0 +1,40 @@
+// A model of the script in bench/bad-changes/careful-loop.ts, which can also take several nodes of one zone.
+
+import { PODS } from '../../../simulation/kubernetes/kinds/pod.js'
+import { isTerminating, isTrue } from '../../../simulation/kubernetes/objects/api-object.js'
+import type { World } from '../../../test/stories/world/world.js'
+import { nodeLimitSeconds } from '../../bad-changes/tool.js'
+import type { ClusterNode } from '../cluster.js'
+import type { End } from '../round.js'
+import { batchesByZone } from './batches.js'
+import { changeMachine, type DrainTimes, drain, holdsWithin, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.js'
+
+export interface CarefulLoop {
+  readonly kind: 'careful loop'
+  readonly batchSize: number
+}
+
+/** The limits are those of noderoll's defaults. */
+const WORKLOAD_SECONDS = 600
+const DRAIN: DrainTimes = { limitSeconds: nodeLimitSeconds(WORKLOAD_SECONDS), retrySeconds: KUBECTL_RETRY_SECONDS }
+
+export async function rollAsCarefulLoop(world: World, nodes: readonly ClusterNode[], loop: CarefulLoop): Promise<End> {
+  for (const batch of batchesByZone(nodes, loop.batchSize)) {
+    await setCordon(world, batch, true)
+    const changes = batch.map(async (node): Promise<boolean> => {
+      if (!(await drain(world, node, DRAIN))) return false
+      await changeMachine(world, node)
+      await setCordon(world, [node], false)
+      return true
+    })
+    if ((await Promise.all(changes)).includes(false)) return { kind: 'stopped', why: 'a drain timed out' }
+    if (!(await holdsWithin(WORKLOAD_SECONDS, () => areAllPodsReady(world))))
+      return { kind: 'stopped', why: 'the workloads did not recover' }
+  }
+  return { kind: 'done' }
+}
+
+/** `kubectl rollout status` checks one workload after the other, and so misses more crashes than this. */
+function areAllPodsReady({ store }: World): boolean {
+  return store.list(PODS).every((pod) => isTerminating(pod) || isTrue(pod.status.conditions, 'Ready'))
+}

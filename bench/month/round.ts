@@ -1,0 +1,33 @@
+import { VirtualThread } from '../../test/stories/virtual-thread.js'
+import type { Cluster } from './cluster.js'
+import type { Harm } from './harm-watch.js'
+import type { CarefulLoop } from './models/careful-loop.js'
+import type { Kubespray } from './models/kubespray.js'
+import type { Kured } from './models/kured.js'
+import type { Noderoll } from './noderoll.js'
+
+export type Tool = Noderoll | CarefulLoop | Kured | Kubespray
+
+/** One tool brings one change to a new cluster. */
+export interface Round {
+  readonly cluster: Cluster
+  readonly tool: Tool
+  readonly change: 'good' | 'bad'
+}
+
+/** `waiting`: the tool has no time limit, so the benchmark has ended the round. */
+export type End = { readonly kind: 'done' } | { readonly kind: 'stopped' | 'waiting'; readonly why: string }
+
+export interface Outcome extends Harm {
+  readonly end: End
+  readonly seconds: number
+  /** Each machine that the tool has stopped, in order, and how many nodes were cordoned then. */
+  readonly stops: readonly { readonly name: string; readonly cordoned: number }[]
+  readonly cordonedAtEnd: readonly string[]
+}
+
+const LONGEST_MS = 3_600_000
+
+export function roundPlayer(): VirtualThread<Round, Outcome> {
+  return new VirtualThread({ entry: new URL('./thread.ts', import.meta.url), longestMs: LONGEST_MS })
+}
