@@ -4,17 +4,19 @@ import { clusterOf } from './month/cluster.js'
 import { compareTools } from './month/compare.js'
 import { type Options, readOptions, USAGE } from './month/options.js'
 
-const options = optionsOrExit()
-for (const cluster of options.nodeCounts.map(clusterOf)) {
-  if (options.isReal) await (await import('./month/real-run.js')).rollInRealTime(cluster)
-  else await compareTools(cluster, options)
-}
+const options = validOptions()
+if (options === null) process.exitCode = 2
+else
+  for (const cluster of options.nodeCounts.map(clusterOf)) {
+    if (options.isReal) await (await import('./month/real-run.js')).rollInRealTime(cluster)
+    else await compareTools(cluster, options)
+  }
 
-function optionsOrExit(): Options {
+function validOptions(): Options | null {
   try {
     return readOptions(process.argv.slice(2))
   } catch (error) {
     console.error(`${(error as Error).message}\n${USAGE}`)
-    process.exit(2)
+    return null
   }
 }

@@ -208,6 +208,7 @@ export function commandsOf(suite, files, wanted = []) {
     { ...npmRun('test', 'test'), files: quick, printsCount: true },
     ...tests,
     ...(isRelease ? benchmarks() : []).map((name) => npmRun('benchmarks', 'bench', name, '--tiny')),
+    ...(isRelease ? [npmRun('benchmarks', 'bench', 'month', '--real', '--tiny')] : []),
     ...(isRelease ? DEMOS : DEMOS.slice(0, 1)).map(demo),
   ]
   return commands
