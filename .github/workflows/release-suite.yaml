@@ -33,5 +33,5 @@ jobs:
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           apt-get update
-          apt-get install --yes --no-install-recommends iproute2 python3-pip systemd systemd-sysv
+          apt-get install --yes --no-install-recommends iproute2 postgresql python3-pip systemd systemd-sysv
       - run: npm run test:release -- ${{ matrix.part }}
