@@ -20,8 +20,8 @@ const MOST = {
   unnamed_outages: 6,
   apps_down: 10,
   apps_past_limit: 18,
-  apps_short_at_stop: 57,
-  apps_down_at_stop: 23,
+  apps_short_at_stop: 58,
+  apps_down_at_stop: 24,
   apps_down_beside_room: 3,
 }
 

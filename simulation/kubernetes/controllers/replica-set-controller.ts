@@ -46,7 +46,7 @@ export class ReplicaSetController implements Controller {
     for (let missing = -surplus; missing > 0; missing--) {
       this.#registry.createAnother(PODS, namespace, podFromTemplate(REPLICA_SETS, set))
     }
-    for (const pod of active.sort(leastUsefulFirst).slice(0, Math.max(0, surplus))) {
+    for (const pod of surplus > 0 ? leastUsefulFirst(active).slice(0, surplus) : []) {
       deleteObject(this.#store, PODS, namespace, pod.metadata.name)
     }
     return this.#writeStatus(set)
@@ -86,13 +86,20 @@ export class ReplicaSetController implements Controller {
   }
 }
 
-/**
- * Order in which a ReplicaSet deletes pods: unscheduled pods first, then pods that are not ready, then the youngest.
- */
-function leastUsefulFirst(a: Pod, b: Pod): number {
-  const rank = ({ spec, status }: Pod) =>
+/** The order in which a ReplicaSet deletes pods: the main rules of `ActivePodsWithRanks` in Kubernetes' controller_utils.go. */
+function leastUsefulFirst(pods: readonly Pod[]): Pod[] {
+  const progress = ({ spec, status }: Pod): number =>
     (spec.nodeName === undefined ? 0 : 2) + (isTrue(status.conditions, 'Ready') ? 1 : 0)
-  return rank(a) - rank(b) || Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion)
+  const neighbors = ({ spec }: Pod): number => pods.filter((one) => one.spec.nodeName === spec.nodeName).length
+  const readySince = ({ status }: Pod): string =>
+    status.conditions?.find((one) => one.type === 'Ready' && one.status === 'True')?.lastTransitionTime ?? ''
+  return pods.toSorted(
+    (a, b) =>
+      progress(a) - progress(b) ||
+      neighbors(b) - neighbors(a) ||
+      readySince(b).localeCompare(readySince(a)) ||
+      Number(b.metadata.resourceVersion) - Number(a.metadata.resourceVersion),
+  )
 }
 
 function selects(set: Workload, { metadata }: Pod): boolean {

@@ -56,6 +56,24 @@ onBoth('workloads', (cluster) => {
       ])
     })
 
+    it('keeps the pod that has been ready longest when it scales down, even if that pod has changed last', async () => {
+      await cluster().addNode('n-1')
+      await run('deployments', { replicas: 2 })
+      const [young = '', old = ''] = namesOf(await untilPods('two pods', (list) => count(list, 2)))
+      for (const [name, ageMs] of [
+        [young, 5_000],
+        [old, 3_600_000],
+      ] as const) {
+        const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: new Date(Date.now() - ageMs) }]
+        await cluster().ok('PATCH', `${PODS}/${name}/status`, { status: { phase: 'Running', conditions } })
+      }
+      await cluster().until(`${WORKLOADS}/deployments/web`, 'be ready', ({ status }) => status.readyReplicas === 2)
+
+      await cluster().ok('PATCH', `${WORKLOADS}/deployments/web`, { spec: { replicas: 1 } })
+
+      expect(namesOf(await untilPods('one pod', (list) => list.length === 1))).toEqual([old])
+    })
+
     it('removes unready pods first when it scales down, and adds pods when it scales up', async () => {
       await cluster().addNode('n-1')
       await run('deployments', { replicas: 3 })
