@@ -4,7 +4,7 @@ import { Execution } from '../../test/stories/virtual/execution.js'
 import { CancellationScope } from '../../test/stories/virtual/sdk.js'
 import { startWorker } from '../../test/stories/worker/worker.js'
 import type { World } from '../../test/stories/world/world.js'
-import type { End } from './round.js'
+import type { End } from './end.js'
 
 export interface Noderoll {
   readonly kind: 'noderoll'

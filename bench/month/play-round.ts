@@ -1,12 +1,13 @@
 import { resetClock, runUntil, seconds, sleep } from '../../test/stories/virtual/clock.js'
 import { Execution } from '../../test/stories/virtual/execution.js'
 import type { World } from '../../test/stories/world/world.js'
+import type { End } from './end.js'
 import { HarmWatch } from './harm-watch.js'
 import { rollAsCarefulLoop } from './models/careful-loop.js'
 import { rollAsKubespray } from './models/kubespray.js'
 import { rollAsKured } from './models/kured.js'
 import { rollWithNoderoll } from './noderoll.js'
-import type { End, Outcome, Round } from './round.js'
+import type { Outcome, Round } from './round.js'
 import { buildWorld } from './virtual-cluster.js'
 
 /** The last pods that a tool has moved can crash after its end. */

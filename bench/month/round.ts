@@ -1,5 +1,6 @@
 import { VirtualThread } from '../../test/stories/virtual-thread.js'
 import type { Cluster } from './cluster.js'
+import type { End } from './end.js'
 import type { Harm } from './harm-watch.js'
 import type { CarefulLoop } from './models/careful-loop.js'
 import type { Kubespray } from './models/kubespray.js'
@@ -14,9 +15,6 @@ export interface Round {
   readonly tool: Tool
   readonly change: 'good' | 'bad'
 }
-
-/** `waiting`: the tool has no time limit, so the benchmark has ended the round. */
-export type End = { readonly kind: 'done' } | { readonly kind: 'stopped' | 'waiting'; readonly why: string }
 
 export interface Outcome extends Harm {
   readonly end: End

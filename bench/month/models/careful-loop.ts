@@ -5,7 +5,7 @@ import { isTerminating, isTrue } from '../../../simulation/kubernetes/objects/ap
 import type { World } from '../../../test/stories/world/world.js'
 import { nodeLimitSeconds } from '../../bad-changes/tool.js'
 import type { ClusterNode } from '../cluster.js'
-import type { End } from '../round.js'
+import type { End } from '../end.js'
 import { batchesByZone } from './batches.js'
 import { changeMachine, type DrainTimes, drain, holdsWithin, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.js'
 

@@ -3,7 +3,7 @@
 import { seconds, sleep } from '../../../test/stories/virtual/clock.js'
 import type { World } from '../../../test/stories/world/world.js'
 import type { ClusterNode } from '../cluster.js'
-import type { End } from '../round.js'
+import type { End } from '../end.js'
 import { shuffledBatches } from './batches.js'
 import { changeMachine, type DrainTimes, drain, KUBECTL_RETRY_SECONDS, setCordon } from './node-steps.js'
 

@@ -4,7 +4,7 @@ import { sleep } from '../../../test/stories/virtual/clock.js'
 import type { World } from '../../../test/stories/world/world.js'
 import { chanceOf } from '../../workload-mix.js'
 import type { ClusterNode } from '../cluster.js'
-import type { End } from '../round.js'
+import type { End } from '../end.js'
 import { changeMachine, type DrainTimes, drain, setCordon } from './node-steps.js'
 
 export interface Kured {
