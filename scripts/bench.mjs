@@ -13,7 +13,7 @@ if (name === undefined || !names.includes(name)) {
   ensureInstalled()
   const child = spawn(await fastNode(), ['--import', 'tsx', `bench/${name}.bench.ts`, ...args], {
     cwd: ROOT,
-    // The published figures come from this control plane.
+    // The published figures come from this control plane, unless they name another.
     env: { NODEROLL_CONTROL_PLANE: 'newest', ...process.env },
     stdio: 'inherit',
   })
