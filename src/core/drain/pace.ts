@@ -127,6 +127,10 @@ export function turnOf(facts: PaceFacts): Turn {
   if (!setsPace(facts.pods, limit) && !needsProof(facts.pods, proof))
     return { next: free, why: 'another drain is evicting one of its pods', kept, wanted: count.wanted }
 
+  const awaited = due.find((pod) => !isUp(pod) && holdsUpdate(pod, count, facts))
+  if (awaited)
+    return { next: [], why: `${before.id} is being updated: ${sayUnready(awaited)}`, kept, wanted: count.wanted }
+
   const unproven = unprovenAmong(count.available, proof)
   const { room, gaps } = roomInLimit(count, unproven, claims, facts)
   const allowed = queueOf(free.filter(isUp), claims, facts).slice(0, Math.max(0, room))
@@ -157,6 +161,15 @@ export function turnOf(facts: PaceFacts): Turn {
 
 function mayFail({ awaitsUndo, isAccepted }: PaceFacts): boolean {
   return awaitsUndo === true || isAccepted === true
+}
+
+/** Such a pod can get Ready while its eviction is on its way. The update then deletes an old pod, and both are gone. */
+function holdsUpdate(pod: PodRecord, count: Count, facts: PaceFacts): boolean {
+  const timing = timingOf(facts.policy)
+  const hasOldPod = count.available.some((other) => templateOf(other) !== templateOf(pod))
+  const isExtra = count.ready >= count.wanted
+  if (!hasOldPod || isExtra || !isStarting(pod, timing) || mayFail(facts)) return false
+  return facts.waitedSeconds({ pod, cause: 'starting' }) < Math.min(timing.startSeconds, facts.limitSeconds / 3)
 }
 
 /** A claimed pod keeps its place, because its eviction may be on its way. */

@@ -241,6 +241,17 @@ describe('the pace of evictions', () => {
     expect(turn(pods, drain).next.map(({ name }) => name)).toEqual(numbers.map((at) => `web-${at}`))
   })
 
+  it.each<[string, Pod[], Drain, number]>([
+    ['the update deletes an old pod as soon as it is Ready', [starts('old-1', V2), {}], {}, 300],
+    ['that old pod is on the same node', [starts('old-1', V2), DUE], {}, 300],
+    ['it is an extra pod', [starts('old-1', V2), {}, {}], {}, 0],
+    ['no old pod is left', [starts('old-1', V2), V2], {}, 0],
+    ['it fails', [fails('old-1', V2), {}], {}, 0],
+    ['its workload waits for an undo', [starts('old-1', V2), {}], { facts: { awaitsUndo: true } }, 0],
+  ])('lets the new pod of an update wait for the right time if %s', (_, pods, drain, seconds) => {
+    expect([0, 2, 30, 300].find((waited) => turn(pods, drain, waited).next.length > 0)).toBe(seconds)
+  })
+
   it('says what a pod waits for', () => {
     expect(turn([DUE, starts('new-1')], {}).why).toMatch(/has 1 of 2 pods available.*web-1 on new-1 is not Ready/)
   })
@@ -248,6 +259,7 @@ describe('the pace of evictions', () => {
   it.each<[string, Pod[], Drain, RegExp]>([
     ['the pod that goes now', [DUE, DUE], {}, /has 2 of 2 pods available.*another of its pods goes first/],
     ['a replica that must catch up', [DUE, UNPROBED], {}, /has 1 of 2 pods available.*time to catch up/],
+    ['an update', [starts('old-1', V2), {}], {}, /is being updated.*web-0 on old-1 is not Ready/],
     ['the claim of another drain', [DUE, on('busy')], OTHERS, /has 1 of 2 pods available.*another drain/],
   ])('names %s as the reason to wait', (_, pods, drain, why) => {
     expect(turn(pods, drain).why).toMatch(why)
