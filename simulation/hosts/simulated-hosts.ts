@@ -116,7 +116,8 @@ export class SimulatedHost {
   async run(command: string): Promise<string> {
     if (this.#process === null) throw new Error(`host ${this.name} is off`)
     const target = ['--target', await childOf(this.#process)]
-    const { stdout } = await run('nsenter', [...target, ...NAMESPACES, 'sh', '-c', command], { maxBuffer: 2 ** 26 })
+    const options = { maxBuffer: 2 ** 26, env: { ...process.env, HOME: '/root' } }
+    const { stdout } = await run('nsenter', [...target, ...NAMESPACES, 'sh', '-c', command], options)
     return stdout.trim()
   }
 

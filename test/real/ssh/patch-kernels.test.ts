@@ -51,8 +51,10 @@ describe.each(PATCHED_SYSTEMS)('the kernels of the recipe patch, with %s on %s',
   it('does not prepare packages that would not fit', async () => {
     const { host, repository } = await patch.has(aPackage('tool', 1))
     await repository.publish([aPackage('tool', 2, { files: { '/usr/large': Buffer.alloc(3e6) } })])
-    await host.run(`mount --mkdir -t tmpfs -o size=2m tmpfs /srv/small; cd /srv/small; mkdir upper work
-      mount -t overlay -o lowerdir=/usr,upperdir=upper,workdir=work overlay /usr`)
+    // In a container, the host is already the second overlay, and Linux allows no third.
+    await host.run(`set -e; mount --mkdir -t tmpfs -o size=2m,mode=755 tmpfs /srv/small; cd /usr
+      for folder in */; do mount --mkdir --rbind "$folder" "/srv/small/$folder"; done
+      mount --rbind /srv/small /usr`)
 
     const { stdout, stderr } = await run('prepare').catch((error) => error)
 
