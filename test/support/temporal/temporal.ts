@@ -57,6 +57,8 @@ async function start(cli: string, options: TemporalOptions, processes: ProcessGr
   const server = await processes.start({
     name: 'temporal',
     program: cli,
+    // The server needs both variables if the user id has no name.
+    env: { USER: 'noderoll', HOME: processes.folder, ...process.env },
     args: [
       ...['server', 'start-dev', '--ip', '127.0.0.1', '--port', `${port}`, '--log-level', 'warn'],
       ...(uiPort === undefined ? ['--headless'] : ['--ui-port', `${uiPort}`]),
