@@ -74,6 +74,20 @@ onBoth('workloads', (cluster) => {
       expect(namesOf(await untilPods('one pod', (list) => list.length === 1))).toEqual([old])
     })
 
+    it('removes a pod that shares its node when it scales down, even if another pod is younger', async () => {
+      await cluster().addNode('n-1')
+      await run('deployments', { replicas: 2 })
+      await untilPods('two pods', (list) => count(list, 2))
+      await cluster().ok('PATCH', '/api/v1/nodes/n-1', { spec: { unschedulable: true } })
+      await cluster().addNode('n-2')
+      await cluster().ok('PATCH', `${WORKLOADS}/deployments/web`, { spec: { replicas: 3 } })
+      await untilPods('three pods', (list) => count(list, 3))
+
+      await cluster().ok('PATCH', `${WORKLOADS}/deployments/web`, { spec: { replicas: 2 } })
+
+      expect(nodesOf(await untilPods('two pods', (list) => list.length === 2)).sort()).toEqual(['n-1', 'n-2'])
+    })
+
     it('removes unready pods first when it scales down, and adds pods when it scales up', async () => {
       await cluster().addNode('n-1')
       await run('deployments', { replicas: 3 })
