@@ -2,6 +2,7 @@ import { sizeBeforeDrains } from '../../core/drain/claims.js'
 import { workingAtBaseline } from '../../core/drain/last-pod.js'
 import { needsTurns, type Pace, risen, type Turn, turnOf } from '../../core/drain/pace.js'
 import { needsProof } from '../../core/drain/proof.js'
+import { type FirstPods, hasUpdateAdvanced } from '../../core/drain/update-progress.js'
 import { servesManyNodes } from '../../core/drain/volumes.js'
 import { keyOf } from '../../core/model/machine-key.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -9,9 +10,8 @@ import type { PodRecord } from '../../core/model/pods.js'
 import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
 import type { Gap } from '../../core/workloads/causes.js'
 import { limitOf, sharedVolumes } from '../../core/workloads/limit.js'
-import { isServing } from '../../core/workloads/pod-health.js'
 import { isPrimary } from '../../core/workloads/primaries.js'
-import { isOfOperator, partsOf, templateOf } from '../../core/workloads/workload.js'
+import { isOfOperator, partsOf } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import type { WorkloadReader } from '../workloads/workload-reader.js'
 import type { Proofs } from './proofs.js'
@@ -27,19 +27,23 @@ export interface Pacing {
 
 /** Reads what decides when the pods of one workload may leave a node. */
 export class PacedWorkload {
-  /** True once an update of the workload has replaced a pod while the drain was waiting. */
-  hasAdvanced = false
   readonly #id: WorkloadId
   readonly #pacing: Pacing
   readonly #waitingSinceMs = new Map<string, number>()
   #before: Disturbed | undefined
   #movesTogether: boolean | undefined
-  #updated: number | undefined
+  #first: FirstPods | undefined
+  #latestPods: readonly PodRecord[] = []
 
   constructor(id: WorkloadId, pacing: Pacing) {
     this.#id = id
     this.#pacing = pacing
     this.#before = pacing.pace.baselines.find((one) => one.id === id)
+  }
+
+  /** True once an update of the workload has replaced a pod while the drain was waiting. */
+  get hasAdvanced(): boolean {
+    return this.#first !== undefined && hasUpdateAdvanced(this.#first, this.#latestPods)
   }
 
   /** Returns null if the limit does not apply to these pods. */
@@ -63,8 +67,10 @@ export class PacedWorkload {
     const [{ policy }, baseline] = [pace, pace.change?.baseline ?? null]
     this.#before &&= risen(this.#before, wanted, pods, policy)
     const before = this.#before ?? whole
-    this.#followUpdate(pods, due)
-    const waitedSeconds = (gap: Gap): number => this.#waitedSeconds(gap, pods)
+    this.#first ??= { pods, due }
+    this.#latestPods = pods
+    const waitedSeconds = (reason: Gap | 'update'): number =>
+      reason === 'update' ? this.#secondsSinceFirst(reason) : this.#waitedSeconds(reason, pods)
     return turnOf({
       policy,
       limit,
@@ -95,16 +101,13 @@ export class PacedWorkload {
             .sort()
             .join())
         : cause
+    return this.#secondsSinceFirst(key)
+  }
+
+  #secondsSinceFirst(key: string): number {
     const sinceMs = this.#waitingSinceMs.get(key) ?? performance.now()
     this.#waitingSinceMs.set(key, sinceMs)
     return (performance.now() - sinceMs) / 1000
-  }
-
-  #followUpdate(pods: readonly PodRecord[], due: readonly PodRecord[]): void {
-    const templates = due.map(templateOf)
-    const updated = pods.filter((pod) => isServing(pod) && !pod.crash && !templates.includes(templateOf(pod))).length
-    this.#updated ??= updated
-    this.hasAdvanced = updated > this.#updated
   }
 
   /** If only one node can use a shared volume, no successor starts until the last of these pods has left. */

@@ -79,8 +79,8 @@ export interface PaceFacts {
   /** True if one of its pods has failed before the change reached it. That pod fails on a changed node, too. */
   readonly hasFailedFirst?: boolean
   readonly workingAtBaseline?: number
-  /** How long this gap has held the drain back. */
-  waitedSeconds(gap: Gap): number
+  /** How long a gap, or the starting pods of an update together, have held the drain back. */
+  waitedSeconds(reason: Gap | 'update'): number
   readonly nowMs: number
 }
 
@@ -128,8 +128,10 @@ export function turnOf(facts: PaceFacts): Turn {
     return { next: free, why: 'another drain is evicting one of its pods', kept, wanted: count.wanted }
 
   const awaited = due.find((pod) => !isUp(pod) && holdsUpdate(pod, count, facts))
-  if (awaited)
-    return { next: [], why: `${before.id} is being updated: ${sayUnready(awaited)}`, kept, wanted: count.wanted }
+  if (awaited) {
+    const why = `${before.id} is being updated, and needs time to start its pods: ${sayUnready(awaited)}`
+    return { next: [], why, kept, wanted: count.wanted }
+  }
 
   const unproven = unprovenAmong(count.available, proof)
   const { room, gaps } = roomInLimit(count, unproven, claims, facts)
@@ -169,7 +171,7 @@ function holdsUpdate(pod: PodRecord, count: Count, facts: PaceFacts): boolean {
   const hasOldPod = count.available.some((other) => templateOf(other) !== templateOf(pod))
   const isExtra = count.ready >= count.wanted
   if (!hasOldPod || isExtra || !isStarting(pod, timing) || mayFail(facts)) return false
-  return facts.waitedSeconds({ pod, cause: 'starting' }) < Math.min(timing.startSeconds, facts.limitSeconds / 3)
+  return facts.waitedSeconds('update') < Math.min(timing.startSeconds, facts.limitSeconds / 3)
 }
 
 /** A claimed pod keeps its place, because its eviction may be on its way. */

@@ -98,3 +98,23 @@ it('finishes with workloads that are scaled up, scaled down, updated and deleted
 
   expect(ends).toMatchObject([{ type: 'done', said: '', ready: { up: 2, down: 2, updated: 3, deleted: 0 } }])
 })
+
+it('waits for a slow update of a StatefulSet whose first new pod is on the drained node', async () => {
+  const ends = await play({
+    apps: [{ name: 'db', kind: 'StatefulSet', on: ['w-2', 'w-3', 'w-2', 'w-1'], prefers: 'w-1', start: 240 }],
+    life: [{ what: 'deploy', before: 'cordonNodes' }],
+    spec: { nodes: ['w-1'] },
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', changed: ['w-1'], fewest: { db: 3 } }])
+})
+
+it('waits only once for all new pods of an update on the drained node', async () => {
+  const ends = await play({
+    apps: [{ name: 'web', on: Array(8).fill('w-2'), prefers: 'w-1', start: 200 }],
+    life: [{ what: 'deploy', before: 'cordonNodes' }],
+    spec: { nodes: ['w-1'], drain: { timeout: '3m' } },
+  })
+
+  expect(ends).toMatchObject([{ type: 'done', changed: ['w-1'], fewest: { web: 6 } }])
+})
