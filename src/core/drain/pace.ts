@@ -21,7 +21,6 @@ import {
 import { surroundingsOf } from '../workloads/surroundings.js'
 import {
   expectedPods,
-  isFinished,
   isOfOperator,
   isReplacedAtOnce,
   partsOf,
@@ -35,6 +34,7 @@ import { isMovingBrokenPod, whyLastPodStays } from './last-pod.js'
 import { type KeptPod, whyNoComeback } from './no-comeback.js'
 import { isPromising, needsProof, type Proof, sayProof, sayUnprovenPod, unprovenAmong } from './proof.js'
 import { whyUnsealedStay } from './sealed-pods.js'
+import { templatesOf } from './update-progress.js'
 import { inLeavingOrder } from './urgency.js'
 
 /** What a drain must know to take no more pods from a workload than it can lose. */
@@ -208,7 +208,7 @@ function countWithout(claims: ClaimsByNode, { before, workload, pods, nodes, due
   const inProgress = new Set([...claims.keys(), due[0]?.nodeName ?? ''])
   const around = { ...surroundingsOf(nodes, timingOf(policy), nowMs), inProgress }
   const isLeaving = (pod: PodRecord): boolean => isClaimed(pod, claims) && !due.some(({ uid }) => uid === pod.uid)
-  const isUpdating = new Set(pods.filter((pod) => !isFinished(pod)).map(templateOf)).size > 1
+  const isUpdating = templatesOf(pods).size > 1
   const subject = {
     id: before.id,
     workload: { ...workload, minReadySeconds: workload.minReadySeconds + (isUpdating ? UPDATE_SECONDS : 0) },

@@ -13,11 +13,15 @@ export interface FirstPods {
  * A pod that gets Ready on that node is no gain: the update may still fail on all other nodes.
  */
 export function hasUpdateAdvanced(first: FirstPods, now: readonly PodRecord[]): boolean {
-  const templates = new Set([...first.pods, ...now].filter((pod) => !isFinished(pod)).map(templateOf))
+  const templates = templatesOf([...first.pods, ...now])
   const isUpdating = templates.size > 1
   const had = first.pods.filter((pod) => isWorking(pod) || first.due.some(({ uid }) => uid === pod.uid))
   const has = now.filter(isWorking)
   return isUpdating && [...templates].some((template) => countWith(template, has) > countWith(template, had))
+}
+
+export function templatesOf(pods: readonly PodRecord[]): Set<string> {
+  return new Set(pods.filter((pod) => !isFinished(pod)).map(templateOf))
 }
 
 function isWorking(pod: PodRecord): boolean {
