@@ -19,6 +19,7 @@ export const RELEASES = [
   '1b2718d7',
   '7b956485',
   '624fc362',
+  '581fa097',
 ] as const
 export type Release = (typeof RELEASES)[number]
 

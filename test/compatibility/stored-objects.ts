@@ -16,6 +16,8 @@ export interface StoredObjects {
   /** The spec of the Lease `noderoll-last-patch`. Only the alerts of users read it. */
   readonly lastPatch?: object
   readonly annotations: readonly Data[]
+  /** Of the same nodes as `annotations`. */
+  readonly taints?: readonly object[][]
   readonly pods?: readonly Pick<PodRecord, 'labels' | 'annotations'>[]
   readonly stoppedPods?: readonly Pick<WirePod, 'metadata' | 'spec'>[]
 }
@@ -26,13 +28,17 @@ export type Readers = typeof CURRENT
 /** Returns what one version of noderoll reads from the objects, and how it would remove its marks. */
 export function readingOf(stored: StoredObjects, readers: Readers = CURRENT) {
   const { data, lease, leaseAnnotations, annotations: all, pods = [], stoppedPods = [] } = stored
-  const nodes = all.map((annotations) =>
-    readers.readNode({ metadata: { name: 'w-1', uid: 'w-1', resourceVersion: '1', annotations } }),
+  const nodes = all.map((annotations, at) =>
+    readers.readNode({
+      metadata: { name: 'w-1', uid: 'w-1', resourceVersion: '1', annotations },
+      spec: { taints: stored.taints?.[at] },
+    }),
   )
   return {
     record: readers.recordOf(data, 'the record'),
     lock: readers.LEASE.valueIn({ metadata: { annotations: leaseAnnotations }, spec: lease }, 'the Lease'),
     marks: nodes.map(({ marks }) => marks),
+    avoided: nodes.map(({ isAvoided }) => isAvoided === true),
     claims: nodes.flatMap(({ claims }) => (claims ? [claims] : [])),
     noticeMarks: nodes.flatMap(({ noticeMark }) => noticeMark ?? []),
     spareCleanups: nodes.flatMap((node) => readers.unmarkSpareChange(node) ?? []),

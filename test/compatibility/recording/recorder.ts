@@ -90,6 +90,7 @@ export class Recorder {
       leaseAnnotations: withoutComputerName(lease.metadata?.annotations ?? {}),
       lastPatch: (await bed.kube.api.call('GET', `${LEASES}/noderoll-last-patch`)).body.spec,
       annotations: (await bed.nodes()).map(({ metadata }) => metadata.annotations ?? {}),
+      taints: (await bed.nodes()).map(({ spec }) => spec.taints ?? []),
       pods: detached.map(({ metadata: { labels = {}, annotations = {} } }) => ({ labels, annotations })),
       stoppedPods: stopped.map(({ metadata: { name, creationTimestamp, annotations }, spec }) => ({
         metadata: { name, creationTimestamp, annotations },
