@@ -43,12 +43,19 @@ async function measure({ seed, count, threads, verbose, save, against }: Options
     process.exitCode = 2
     return
   }
-  const { counts, reports, outcomes, machinesReached, crashOutages } = await new Figures().play(seed, count, threads)
+  const { counts, reports, outcomes, machinesReached, crashOutages, retryMachines } = await new Figures().play(
+    seed,
+    count,
+    threads,
+  )
   if (save) writeFileSync(save, JSON.stringify(outcomes))
   const { user, system } = process.cpuUsage()
   for (const { figures, text } of reports) if (verbose || figures.includes('unexplained')) console.error(`${text}\n`)
   for (const [name, value] of Object.entries(counts).sort()) figure('stories', name, value, 'stories')
   figure('stories', 'machines_reached', machinesReached, 'machines')
+  const spread = retryMachines.reduce((sum, machines) => sum + machines, 0)
+  figure('stories', 'retries_without_repair', retryMachines.length, 'rollouts')
+  figure('stories', 'retry_machines', spread / (retryMachines.length || 1), 'machines')
   const ended = crashOutages.filter(Number.isFinite).sort((a, b) => a - b)
   figure('stories', 'crash_outages', crashOutages.length, 'outages')
   figure('stories', 'crash_outages_ended', ended.length, 'outages')

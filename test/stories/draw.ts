@@ -1,6 +1,7 @@
 // Draws a story from a seed. Stories have far more trouble than real clusters.
 
 import { type Dice, diceOf } from './dice.js'
+import { withIncident } from './draw-incidents.js'
 import type { App, BadChange, LifeEvent, Run, Story, Symptom } from './story.js'
 
 const SECONDS_PER_NODE = 130
@@ -32,8 +33,9 @@ export function storyOf(seed: number, number: number): Story {
     atOnce: nodes > 3 ? chance(0.3) && 2 : undefined,
     spec: { stages: chance(0.15) && [{ nodes: 1, soak: '5m' }], drain: chance(0.4) && { startFirst: 'auto' } },
     runs: runsOf(stage),
+    hasToll: true,
   }
-  return JSON.parse(JSON.stringify(story))
+  return JSON.parse(JSON.stringify(chance(0.25) ? withIncident(story, dice) : story))
 }
 
 function appsOf({ pick, chance, node, isDense }: Stage): App[] {

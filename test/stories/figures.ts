@@ -13,6 +13,8 @@ export class Figures {
   readonly outcomes: Record<string, Outcome> = {}
   /** The length of each outage by a crash loop, or Infinity. */
   readonly crashOutages: number[] = []
+  /** The further machines of each retry without a repair. */
+  readonly retryMachines: number[] = []
   #machines = 0
 
   constructor() {
@@ -47,6 +49,7 @@ export class Figures {
     const hitsDaemonSet = story.apps.some(({ name, kind }) => name === story.bad?.app && kind === 'DaemonSet')
     if (!hitsDaemonSet && ends.some(({ verdict }) => verdict === AT_BAD_CHANGE)) verdicts.push('stops_for_apps')
     this.crashOutages.push(...ends.flatMap(({ crashOutages }) => crashOutages))
+    this.retryMachines.push(...ends.flatMap(({ retryMachines }) => retryMachines ?? []))
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
       this.counts[name] = (this.counts[name] ?? 0) + 1
     this.#machines += Math.max(0, ...reached)

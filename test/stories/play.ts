@@ -4,12 +4,14 @@ import { ApplicationFailure } from '@temporalio/common'
 import { isFinished } from '../../simulation/kubernetes/kinds/pod.js'
 import { failedOf } from '../../src/api/failures.js'
 import type { RolloutResult } from '../../src/api/results.js'
+import { rescueFirst } from '../../src/core/remedies/ways-out.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { planRollout } from '../../src/workflows/read-only.js'
-import { leftAtStop, spreadByRetry } from './judge/aftermath.js'
+import { leftAtStop, retryMachinesOf, spreadByRetry } from './judge/aftermath.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
+import { TollKeeper, worseThanWaiting } from './judge/toll.js'
 import { Witness } from './judge/witness.js'
 import type { End, Played, Run, Story } from './story.js'
 import { AT_BAD_CHANGE } from './story.js'
@@ -27,12 +29,33 @@ const OLD_SECONDS = 100
 const FIRST_LOOK_MS = 300
 /** In a longer pause, the kubelets report only at its ends. */
 const REPORTED_SECONDS = 900
+const TAIL_SECONDS = 1_800
 const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
 
-export function play(story: Story): Promise<Played> {
+export async function play(story: Story): Promise<Played> {
+  const { ends, timeline, hasMovedPods } = await playOnce(story)
+  const last = ends.at(-1)
+  if (!last?.toll || !hasMovedPods || story.runs?.some(({ follows }) => follows)) return { ends, timeline }
+  const tollOf = async (spec: object | undefined) =>
+    (await playOnce({ ...story, hasNoControl: true, spec: { ...spec } })).ends.at(-1)?.toll
+  // The plain drain of the judge has changed the cluster.
+  const acted = last.verdict === BLOCKED ? await tollOf(story.spec) : last.toll
+  const waited = await tollOf({ ...story.spec, workloads: { moveBack: false } })
+  const harms = [...last.harms, ...(acted && waited ? worseThanWaiting(acted, waited) : [])]
+  const tolls = [`toll: ${JSON.stringify(acted)}`, `without moves: ${JSON.stringify(waited)}`]
+  return { ends: ends.with(-1, { ...last, harms }), timeline: [...timeline, ...tolls] }
+}
+
+async function playOnce(story: Story): Promise<Played & { readonly hasMovedPods: boolean }> {
   resetClock(story.isExact === true)
-  const user = new User(new World(story))
-  return runUntil(user.runAll(), () => user.execution?.wake() ?? false)
+  const world = new World(story)
+  const user = new User(world)
+  let hasMovedPods = false
+  world.moments.subscribe((moment) => {
+    hasMovedPods ||= moment.endsWith('is tainted')
+  })
+  const played = await runUntil(user.runAll(), () => user.execution?.wake() ?? false)
+  return { ...played, hasMovedPods }
 }
 
 /** The person who starts the rollouts of a story. */
@@ -69,6 +92,7 @@ class User implements Controls {
     later(() => {
       for (const app of world.apps.values()) app.lackedPodAtStart = app.ready < app.replicas
     }, FIRST_LOOK_MS)
+    const keeper = world.story.hasToll && new TollKeeper(world)
     const ends: End[] = []
     for (const run of world.story.runs ?? [{}]) {
       const last = ends.at(-1)
@@ -79,7 +103,10 @@ class User implements Controls {
       ends.push(await this.#roll(run.follows ? await this.#follow(run, last) : run, before, last))
       world.moments.emit(`run ${ends.length} ends`)
     }
-    return { ends, timeline: world.timeline }
+    const last = ends.at(-1)
+    if (!keeper || !last) return { ends, timeline: world.timeline }
+    await sleep(TAIL_SECONDS * 1000)
+    return { ends: ends.with(-1, { ...last, toll: keeper.toll }), timeline: world.timeline }
   }
 
   #startWorker(): StoryWorker {
@@ -143,7 +170,9 @@ class User implements Controls {
     this.#beforeMove = () => {
       atFailure ??= censusOf(world, before)
     }
+    world.isRolling = true
     const told = await this.#execute(specOf(world.story, run))
+    world.isRolling = false
     witness.close()
     world.trace(`= ${told.type}: ${told.said}`)
     const counts = censusOf(world, before)
@@ -161,14 +190,15 @@ class User implements Controls {
       fewest: witness.fewest,
       crashOutages: witness.crashOutages.lengths,
       moves: witness.moves,
+      rescues: world.rescues.splice(0),
       downSeconds: witness.downSeconds,
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }
     const judged = await judge({ ...told, ...state, world, run, counts: atFailure ?? counts, witness })
-    const end = { ...told, ...state, planBefore, ...judged }
+    const end = { ...told, ...state, planBefore, ...judged, retryMachines: retryMachinesOf(last, run, state) }
     const left = judged.verdict === AT_BAD_CHANGE ? leftAtStop(counts, world) : []
-    return { ...end, harms: [...witness.harms.found, ...left, ...spreadByRetry(last, run, end)] }
+    return { ...end, harms: [...witness.harms.found, ...left, ...spreadByRetry(end)] }
   }
 
   async #execute(spec: object): Promise<Pick<End, 'type' | 'said' | 'plan' | 'progress' | 'result' | 'remedies'>> {
@@ -183,7 +213,7 @@ class User implements Controls {
     } catch (error) {
       if (!(error instanceof ApplicationFailure)) throw error
       const result = asPayload(error.details?.[0] as RolloutResult | undefined)
-      const { remedies = [] } = failedOf(error, 'the rollout')
+      const remedies = rescueFirst(result?.applications, failedOf(error, 'the rollout').remedies ?? [])
       return { type: error.type ?? '', said: error.message, plan: plan(), result, remedies }
     } finally {
       this.execution = undefined

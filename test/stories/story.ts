@@ -10,6 +10,8 @@ export interface Story {
   readonly nodes?: number
   /** How many pods fit on a node, apart from those of DaemonSets. Default: 32. */
   readonly room?: number | undefined
+  /** The nodes are in zone 0, 1 and so on, in turn. */
+  readonly zones?: number | undefined
   /** From the stop of a machine until its kubelet runs again. Default: 55. */
   readonly machineSeconds?: number
   /** The clock of each changed node is so far ahead. Negative if it is behind. */
@@ -28,6 +30,8 @@ export interface Story {
   readonly runs?: readonly Run[]
   /** The judge tries no plain drain after a blocked one, so that further rollouts can follow. */
   readonly hasNoControl?: true
+  /** The world goes on for half an hour after the last rollout, and the judge compares the story with mere waiting. */
+  readonly hasToll?: true
   /** Idle steps poll as often as in real time. That takes several times longer. */
   readonly isExact?: boolean | undefined
 }
@@ -51,10 +55,24 @@ export interface App {
   readonly apart?: true
   /** The access mode of its claim. Only for a single replica. */
   readonly volume?: 'ReadWriteOnce' | 'ReadWriteMany' | undefined
+  /** The zone of that volume. */
+  readonly zone?: number
+  /** Its data is in an emptyDir. A new pod copies it from a Ready sibling. */
+  readonly copies?: true | undefined
+  /** A pod is Ready only while most of its pods run. */
+  readonly quorum?: true | undefined
+  /** A pod that starts during a rollout is not Ready until a person has come, a minute after its end. */
+  readonly needsPerson?: true
+  /** Its image has left the registry. Only the nodes of `on` have a copy. */
+  readonly hasLostImage?: true
+  /** Further labels of its pods. */
+  readonly labels?: Readonly<Record<string, string>>
+  /** From the creation of a pod until its container starts, as with a large volume. Default: 3. */
+  readonly mount?: number
   /** From the start of its container until it is Ready. Default: 5. */
   readonly start?: number
   /** Its startup probe covers that time. */
-  readonly hasStartupProbe?: true
+  readonly hasStartupProbe?: true | undefined
   /** Default: 1. */
   readonly stop?: number
   /** A PDB with `maxUnavailable: 1`. */
@@ -177,6 +195,7 @@ export const HARM_KINDS = [
   'apps_down_at_stop',
   'apps_down_beside_room',
   'retries_spread',
+  'worse_than_waiting',
 ] as const
 
 export interface Harm {
@@ -198,6 +217,8 @@ export interface End {
   readonly harms: readonly Harm[]
   /** Each Ready pod that noderoll has taken, apart from those of DaemonSets. */
   readonly moves: readonly { readonly app: string; readonly from: string; readonly at: number }[]
+  /** When noderoll has evicted each pod that did not serve. */
+  readonly rescues: readonly number[]
   /** By app, for how long it had no Ready pod. An app that is down before and after the rollout may be missing. */
   readonly downSeconds: Readonly<Record<string, number>>
   /** The length of each outage by a crash loop. Infinity if it has outlasted the rollout. */
@@ -215,6 +236,7 @@ export interface End {
   /** The machines that this rollout has stopped, in their order, and how many nodes were cordoned each time. */
   readonly stopped: readonly string[]
   readonly cordonedAtStops: readonly number[]
+  /** As people read them: the steps of a rescue come first. */
   readonly remedies: readonly Remedy[]
   /** The workloads of which an acceptance before this rollout has said that they will go down. */
   readonly givenUp: readonly string[]
@@ -225,9 +247,23 @@ export interface End {
   readonly plan: PlanReport | null
   /** Only with `plansFirst`. */
   readonly planBefore?: PlanReport | undefined
+  /** Only for a retry without a repair: the further machines that it has changed. */
+  readonly retryMachines?: number | undefined
+  /** Only for the last end of a story with `hasToll`. */
+  readonly toll?: Toll
   /** Missing after a failure. */
   readonly progress?: Progress | undefined
   readonly result: RolloutResult | undefined
+}
+
+/** From the start of the first rollout until half an hour after the last. */
+export interface Toll {
+  readonly seconds: number
+  /** By app, the time without a working pod, and the working pods at the end. */
+  readonly down: Readonly<Record<string, number>>
+  readonly working: Readonly<Record<string, number>>
+  /** The apps that have lost the last copy of their data. */
+  readonly erased: readonly string[]
 }
 
 export interface Played {

@@ -19,12 +19,20 @@ export function leftAtStop(counts: readonly Count[], world: World): Harm[] {
   })
 }
 
-/** Without a repair, a retry after a stop for workloads must change no further machine, and must not end as done. */
-export function spreadByRetry(last: End | undefined, run: Run, end: Pick<End, 'type' | 'changed'>): Harm[] {
+/** For a retry without a repair after a stop for workloads: the further machines that it has changed. */
+export function retryMachinesOf(
+  last: End | undefined,
+  run: Run,
+  { changed }: Pick<End, 'changed'>,
+): number | undefined {
   const hadFailed = last?.verdict === AT_BAD_CHANGE && ['WorkloadsUnhealthy', 'SoakFailed'].includes(last.type)
-  if (!hadFailed || run.first === 'repair' || run.follows || run.spec?.undo) return []
-  if (end.type !== 'done' && end.changed.length <= last.changed.length) return []
-  return [{ kind: 'retries_spread', app: 'any', how: end.type === 'done' ? 'done' : 'further machines' }]
+  if (!hadFailed || run.first === 'repair' || run.follows || run.spec?.undo) return undefined
+  return changed.length - last.changed.length
+}
+
+export function spreadByRetry({ type, retryMachines }: Pick<End, 'type' | 'retryMachines'>): Harm[] {
+  if (retryMachines === undefined || (type !== 'done' && retryMachines <= 0)) return []
+  return [{ kind: 'retries_spread', app: 'any', how: type === 'done' ? 'done' : 'further machines' }]
 }
 
 function whyItStays({ app, hurt }: Count, world: World): string {
@@ -38,8 +46,8 @@ function whyItStays({ app, hurt }: Count, world: World): string {
 function couldRun(machine: Machine, app: RunningApp, { kubelets, room }: World): boolean {
   const others = kubelets.on(machine).flatMap((pod) => (pod.app && pod.app.kind !== 'DaemonSet' ? pod.app : []))
   const taken = [app, ...others].reduce((sum, { given }) => sum + (given.fillsNode ? room : 1), 0)
-  const { onlyOn = [machine.name], apart } = app.given
+  const { onlyOn = [machine.name], apart, zone = machine.zone } = app.given
   const isAllowed = onlyOn.includes(machine.name) && !(apart && others.includes(app)) && !machine.isCordonedByHand
   const failsThere = app.kind !== 'StatefulSet' && app.place?.on === machine.name
-  return taken <= room && isAllowed && !failsThere
+  return taken <= room && isAllowed && zone === machine.zone && !failsThere
 }

@@ -17,7 +17,7 @@ import { indexedPod } from '../../../src/providers/kubernetes/pods/indexed-pod.j
 import { PodIndex } from '../../../src/providers/kubernetes/pods/pod-index.js'
 import { podMoves } from '../../../src/providers/kubernetes/pods/pod-moves.js'
 import { kubernetesRecords } from '../../../src/providers/kubernetes/records/records.js'
-import { owners, sleep } from '../virtual/clock.js'
+import { owners, seconds, sleep } from '../virtual/clock.js'
 import type { World } from '../world/world.js'
 
 const WRITE_MS = 10
@@ -72,6 +72,7 @@ export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'recor
       const answer = await real.evict(...input)
       if (answer.kind === 'accepted') world.trace(`  evicts ${input[0].name}`)
       if (answer.kind === 'accepted' && pod) world.takenDown.emit(pod)
+      if (answer.kind === 'accepted' && !pod) world.rescues.push(seconds())
       return answer
     },
     stopPod: async (record, mode, signal) => {

@@ -4,6 +4,7 @@ import { BUDGETS, networkVolume } from '../../support/operators/operator.js'
 import type { App, Symptom } from '../story.js'
 import { later } from '../virtual/clock.js'
 import { type RunningPod, timestamp } from './kubelets.js'
+import { ZONE } from './machine.js'
 import type { World } from './world.js'
 
 const ONE_PLACE = { requests: { cpu: '1' } }
@@ -68,7 +69,7 @@ export class RunningApp {
     }
     this.#placeFirstPods()
     const selector = { matchLabels: { app: name } }
-    const template = { metadata: { labels: { app: name, version: '0' } }, spec: await this.#podSpec() }
+    const template = { metadata: { labels: { ...given.labels, app: name, version: '0' } }, spec: await this.#podSpec() }
     const spec = { selector, template, ...(kind !== 'DaemonSet' && { replicas }) }
     await api.call('POST', this.#path, { metadata: { name }, spec })
     if (given.budget) await api.call('POST', BUDGETS, { metadata: { name }, spec: { selector, maxUnavailable: 1 } })
@@ -119,17 +120,28 @@ export class RunningApp {
   }
 
   async #podSpec(): Promise<object> {
-    const { name, pinnedTo, isCritical, volume, fillsNode } = this.given
+    const { name, pinnedTo, isCritical, copies, fillsNode } = this.given
     const places = fillsNode ? { requests: { cpu: String(this.#world.room) } } : ONE_PLACE
     const resources = this.kind === 'DaemonSet' ? {} : places
+    const volumeMounts = copies && [{ name: 'data', mountPath: '/data' }]
     return {
-      containers: [{ name, image: name, resources, readinessProbe: { tcpSocket: { port: 80 } } }],
+      containers: [{ name, image: name, resources, volumeMounts, readinessProbe: { tcpSocket: { port: 80 } } }],
       nodeSelector: pinnedTo && { [HOST]: pinnedTo },
       affinity: affinityOf(this.given),
       tolerations: this.given.ignoresTaints && [{ operator: 'Exists', effect: 'PreferNoSchedule' }],
       priorityClassName: isCritical && 'system-node-critical',
-      volumes: volume && (await networkVolume(this.#world.api, name, volume)),
+      volumes: copies ? [{ name: 'data', emptyDir: {} }] : await this.#claims(),
     }
+  }
+
+  async #claims(): Promise<object[] | undefined> {
+    const [{ api }, { name, volume, zone }] = [this.#world, this.given]
+    const volumes = volume && (await networkVolume(api, name, volume))
+    if (zone === undefined) return volumes
+    const matchExpressions = [{ key: ZONE, operator: 'In', values: [String(zone)] }]
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } }
+    await api.call('PATCH', `/api/v1/persistentvolumes/${name}`, { spec: { nodeAffinity } })
+    return volumes
   }
 
   /** Binds each of the first pods before the scheduler sees it. */

@@ -35,7 +35,7 @@ export class Faults {
   of(pod: RunningPod): Fault | null {
     const isInBoot = pod.app?.given.crashesInBoot && seconds() < pod.machine.bootedAt + BOOT_SECONDS
     const passing = isInBoot ? 'crash' : (pod.own?.symptom ?? this.#ofLock(pod))
-    return this.#ownOf(pod) ?? faultBy('life', passing) ?? this.#withoutServer(pod)
+    return this.#ownOf(pod) ?? faultBy('life', passing) ?? this.#withoutServer(pod) ?? this.#withoutQuorum(pod)
   }
 
   lastingOf(pod: RunningPod): Fault | null {
@@ -49,13 +49,21 @@ export class Faults {
   }
 
   #ownOf(pod: RunningPod): Fault | null {
-    return faultBy('life', this.#ofLife(pod)) ?? faultBy('change', this.#ofChange(pod))
+    const withoutPerson = pod.awaitsPerson ? faultBy('life', 'unready') : null
+    return faultBy('life', this.#ofLife(pod)) ?? faultBy('change', this.#ofChange(pod)) ?? withoutPerson
   }
 
   #withoutServer(pod: RunningPod): Fault | null {
     const uses = pod.app?.given.uses
     if (uses === undefined || this.#world.app(uses.app).ready > 0) return null
     return this.#ofBrokenServer(pod) ?? faultBy('life', uses.symptom)
+  }
+
+  /** A person has set up the first start. */
+  #withoutQuorum({ app }: RunningPod): Fault | null {
+    if (!app?.given.quorum || !this.#world.hasBegun) return null
+    const voters = app.pods.filter((one) => one.isRunning && this.#ownOf(one) === null)
+    return 2 * voters.length > app.replicas ? null : faultBy('life', 'unready')
   }
 
   /** A client shares the lasting fault of its server, once each pod of that server has shown one. */
@@ -79,6 +87,7 @@ export class Faults {
   #ofLife(pod: RunningPod): Symptom | undefined {
     const { app, own, machine, name } = pod
     if (app === undefined) return undefined
+    if (pod.lacksImage) return 'stuck'
     const isInPlace =
       app.kind === 'StatefulSet' ? name.endsWith(`-${app.replicas - 1}`) : machine.name === app.place?.on
     const ownSymptom = own?.isPassing ? undefined : own?.symptom

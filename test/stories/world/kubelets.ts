@@ -21,6 +21,9 @@ const CRASH_MS = 900
 const WATCH_MS = 100
 /** A client notices a change of its server at its next probe. */
 const PROBE_MS = 10_000
+const PERSON_MS = 60_000
+/** A kubelet repeats a failed mount after at most this time, and a failed sandbox more often. */
+const EVENT_MS = 122_000
 const SEALED = 'vault-sealed'
 
 /** Runs the pods that have a node. */
@@ -37,6 +40,11 @@ export class Kubelets {
       pod.see(object as Pod, deleted)
       if (deleted) this.#pods.delete(uid)
       else this.#pods.set(uid, pod)
+    })
+    world.moments.subscribe((moment) => {
+      if (!moment.startsWith('run ')) return
+      for (const pod of this.pods.filter(({ awaitsPerson }) => awaitsPerson))
+        later(() => Object.assign(pod, { awaitsPerson: false }).sync(), PERSON_MS)
     })
   }
 
@@ -61,11 +69,12 @@ export class RunningPod {
   readonly container = new Container()
   /** A fault of only this pod. It ends with the pod, or with a boot. */
   own: { readonly symptom: Symptom; readonly isPassing: boolean } | undefined
+  awaitsPerson = false
   /** When its status has first shown a fault, by the cause of that fault. */
   readonly failedAt: Partial<Record<Fault['by'], number>> = {}
   readonly #world: World
   #readiness = { ready: false, since: timestamp() }
-  #startsAt: number | null = seconds() + CREATING_SECONDS
+  #startsAt: number | null
   #endsAt: number | undefined
   #isGone = false
   #reported = ''
@@ -76,6 +85,7 @@ export class RunningPod {
     this.object = object
     this.app = world.apps.get(object.metadata.labels?.app ?? '')
     this.machine = world.machine(object.spec.nodeName)
+    this.#startsAt = seconds() + (this.app?.given.mount ?? CREATING_SECONDS)
     this.#syncIn(WATCH_MS)
   }
 
@@ -98,6 +108,10 @@ export class RunningPod {
 
   get isSealed(): boolean {
     return this.object.metadata.labels?.[SEALED] === 'true'
+  }
+
+  get lacksImage(): boolean {
+    return this.app?.given.hasLostImage === true && !this.app.given.on?.includes(this.machine.name)
   }
 
   /** True until its program has ended, also while it shuts down. */
@@ -156,8 +170,22 @@ export class RunningPod {
 
   #create(until: number, fault: Fault | null): void {
     this.#report(creatingPatch(this.#wire, 0, this.#readiness.since))
-    if (fault?.symptom === 'stuck') this.#show(fault)
-    else this.#syncIn((until - seconds()) * 1000)
+    const isStuck = fault?.symptom === 'stuck'
+    if (isStuck) this.#show(fault)
+    if (this.lacksImage) return
+    if (isStuck) this.#warn('FailedCreatePodSandBox', 'Failed to create pod sandbox: failed to setup network')
+    // A slow mount also has this event (longhorn/longhorn#1221).
+    else if (this.app?.given.mount)
+      this.#warn('FailedMount', 'Unable to attach or mount volumes: timed out waiting for the condition')
+    if (!isStuck) this.#syncIn(Math.min(EVENT_MS, (until - seconds()) * 1000))
+    else if (!this.#world.kubelets.isQuiet) this.#syncIn(EVENT_MS)
+  }
+
+  #warn(reason: string, message: string): void {
+    const { name, namespace, uid } = this.object.metadata
+    const event = { involvedObject: { kind: 'Pod', name, namespace, uid }, type: 'Warning', reason, message }
+    const body = { ...event, metadata: { name: uid }, lastTimestamp: timestamp() }
+    void this.#world.api.call('PUT', `/api/v1/namespaces/${namespace}/events/${uid}`, body)
   }
 
   #run(fault: Fault | null): void {
@@ -178,6 +206,7 @@ export class RunningPod {
 
   #start(): void {
     this.container.start()
+    this.awaitsPerson = this.app?.given.needsPerson === true && this.#world.isRolling
     const sealedFor = this.app?.given.sealedFor
     if (sealedFor === undefined) return
     this.#setSealed(this.#world.hasBegun)
@@ -205,8 +234,8 @@ export class RunningPod {
     const { story, apps } = this.#world
     if (this.app === undefined) return
     for (const client of apps.values()) {
-      const { needs, uses } = client.given
-      const servers = [uses?.app, story.bad?.symptom === 'cut off' && needs]
+      const { needs, uses, quorum } = client.given
+      const servers = [uses?.app, story.bad?.symptom === 'cut off' && needs, quorum && client.name]
       if (servers.includes(this.app.name)) later(() => client.sync(), PROBE_MS)
     }
   }
@@ -229,6 +258,8 @@ export class RunningPod {
     if (patch === null) return
     const { status } = JSON.parse(inWholeSeconds(JSON.stringify(patch)))
     if (this.app?.given.hasStartupProbe) for (const one of status.containerStatuses ?? []) one.started = one.ready
+    if (this.lacksImage)
+      for (const one of status.containerStatuses ?? []) one.state = { waiting: { reason: 'ImagePullBackOff' } }
     if (aheadSeconds) Object.assign(status, byWrongClock(status, aheadSeconds, this.object.status))
     this.#world.store.put(PODS, { ...this.object, status: { ...this.object.status, ...status } })
   }

@@ -6,6 +6,7 @@ import { timestamp } from './kubelets.js'
 import type { World } from './world.js'
 
 export const MACHINE_SECONDS = 55
+export const ZONE = 'topology.kubernetes.io/zone'
 const BOOT_MS = 5_000
 /** Kubernetes notices a silent kubelet after this time, and deletes its pods five minutes later. */
 const SILENT_MS = 45_000
@@ -47,6 +48,11 @@ export class Machine {
     const operation = ['stopping', 'starting'].includes(power) ? power : null
     const rest = { operation, rootDiskGiB: 64, rootDiskFixed: null, affinityGroups: [] }
     return { id: name, name, providerId: `simulated://lab/${name}`, power, ...size, ...rest }
+  }
+
+  get zone(): number | undefined {
+    const { zones } = this.#world.story
+    return zones && ((Number(this.name.slice(2)) || 1) - 1) % zones
   }
 
   async stop(): Promise<void> {
@@ -102,7 +108,8 @@ export class Machine {
 
   #writeNode(status: 'True' | 'Unknown'): void {
     const [{ store, registry }, { name, facts }] = [this.#world, this]
-    const machine = { ...facts, nodeLabels: { pool: name === 'spot' ? 'spot' : 'worker' }, nodeTaints: [] }
+    const zone = this.zone !== undefined && { [ZONE]: String(this.zone) }
+    const machine = { ...facts, nodeLabels: { pool: name === 'spot' ? 'spot' : 'worker', ...zone }, nodeTaints: [] }
     const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: 64, pods: 110, devices: {} }
     const report = {
       ...kubelet,

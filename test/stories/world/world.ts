@@ -32,10 +32,12 @@ export class World {
   /** Each Ready pod that noderoll has evicted, or stopped with its machine. */
   readonly takenDown = new Changes<RunningPod>()
   readonly stops: { readonly name: string; readonly cordoned: number }[] = []
+  readonly rescues: number[] = []
   readonly timeline: string[] = []
   readonly kubelets = new Kubelets(this)
   readonly faults: Faults
   readonly story: Story
+  isRolling = false
 
   constructor(story: Story) {
     this.story = story
@@ -55,7 +57,8 @@ export class World {
     for (const name of names) this.machines.set(name, new Machine(this, name))
     if (hasLonghorn) this.runOperator(new Longhorn())
     for (const app of apps) this.apps.set(app.name, new RunningApp(this, app))
-    const isPlaced = ({ given }: RunningApp): number => Number(Boolean(given.pinnedTo ?? given.on))
+    const isPlaced = ({ given }: RunningApp): number =>
+      Number(Boolean(given.pinnedTo ?? given.on ?? given.zone !== undefined))
     for (const app of [...this.apps.values()].sort((a, b) => isPlaced(b) - isPlaced(a))) {
       await sleep(OPERATOR_MS + 1_000)
       app.isAbsent = life.some((event) => event.what === 'create' && this.app(event.app) === app)
