@@ -41,6 +41,8 @@ export interface World {
   readonly endpoints: Endpoints
   /** Only in the worker of `noderoll run`. */
   readonly ownLock?: OwnLock | undefined
+  /** True once the worker has been told to shut down. */
+  readonly isStopping?: () => boolean
   /** True if the worker runs inside a user's command, such as `plan` or `run`. */
   readonly isInCommand?: true
   /** The boot id of the computer to which this worker is tied. */

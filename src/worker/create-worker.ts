@@ -64,12 +64,16 @@ export async function createWorker(settings: WorkerSettings): Promise<Worker> {
   const { access, onlyTarget } = settings
   const world = onlyTarget ? worldOfOneTarget(executions, access, onlyTarget) : createWorld(executions, access)
   const graceSeconds = settings.shutdownGraceSeconds ?? SHUTDOWN_GRACE_SECONDS
+  const isStopping = (): boolean => worker?.getState() !== 'RUNNING'
   worker = await Worker.create({
     connection,
     namespace,
     taskQueue,
     activities: {
-      ...withSlots(createActivities({ ...world, ownLock: settings.ownLock }), settings.activitySlots ?? DEFAULT_SLOTS),
+      ...withSlots(
+        createActivities({ ...world, ownLock: settings.ownLock, isStopping }),
+        settings.activitySlots ?? DEFAULT_SLOTS,
+      ),
       ...noticeActivities(world),
       deliverNotification: deliverNotification(world.endpoints, (id) =>
         uiAddress ? workflowPage(uiAddress, namespace, id) : null,

@@ -1,3 +1,4 @@
+import { CancelledFailure } from '@temporalio/common'
 import { isDetached } from '../../core/drain/detached.js'
 import { workingAtBaseline } from '../../core/drain/last-pod.js'
 import { servedWorkload } from '../../core/drain/left-down.js'
@@ -7,7 +8,7 @@ import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { isWatched } from '../../core/offer/offer-of-node.js'
 import { bounded, sayReasons } from '../../core/text/lists.js'
-import { isAvailable, isServing, isStarting, timingOf } from '../../core/workloads/pod-health.js'
+import { healthOf, isAvailable, isServing, timingOf } from '../../core/workloads/pod-health.js'
 import type { PodLookup } from '../../core/workloads/pod-lookup.js'
 import { byWorkload, sayUnready, workloadPolicy } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
@@ -19,6 +20,7 @@ import { readOwnChanges } from '../workloads/read-outages.js'
 const DOWN_FOR = 2
 const LONGEST_SECONDS = 60
 const LOOKS = 12
+const STOP_CHECK_MS = 1_000
 
 /** Runs beside all other steps, until a workload that fails has had no working pod for a minute. */
 export const awaitOutage = defineStep<'awaitOutage'>(
@@ -35,7 +37,8 @@ export const awaitOutage = defineStep<'awaitOutage'>(
       const down = pods.tallies().filter(({ id, isTroubled }) => isTroubled && !reported.includes(id) && isDown(id))
       downSinceMs = new Map(down.map(({ id }) => [id, downSinceMs.get(id) ?? Date.now()]))
       const due = [...downSinceMs].flatMap(([id, ms]) => (Date.now() - ms >= afterSeconds * 1000 ? id : []))
-      const fails = (pod: PodRecord): boolean => !isServing(pod) && isWatched(pod, policy) && !isStarting(pod, timing)
+      const fails = (pod: PodRecord): boolean =>
+        !isServing(pod) && isWatched(pod, policy) && healthOf(pod, timing) === 'failing'
       const failing = due.flatMap((id) => pods.of(id).filter(fails))
       // Old damage costs one request a minute.
       for (const id of byWorkload(failing).keys()) downSinceMs.delete(id)
@@ -50,12 +53,19 @@ export const awaitOutage = defineStep<'awaitOutage'>(
       })
       if (failing.length > 0)
         return bounded([...byWorkload(failing)].map(([id, own]) => ({ id, why: sayDown(id, own) })))
-      await pause((afterSeconds * 1000) / LOOKS, step.attempt.signal)
-      step.attempt.signal.throwIfAborted()
+      await rest(step, (afterSeconds * 1000) / LOOKS)
     }
     return []
   },
 )
+
+/** A worker that stops lets its steps finish, but this one never would. */
+async function rest({ world, attempt }: Step, ms: number): Promise<void> {
+  for (const endMs = Date.now() + ms; Date.now() < endMs; attempt.signal.throwIfAborted()) {
+    if (world.isStopping?.()) throw new CancelledFailure('this worker stops, so another one continues the watch')
+    await pause(Math.min(ms, STOP_CHECK_MS), attempt.signal)
+  }
+}
 
 function sayDown(id: WorkloadId, failing: readonly PodRecord[]): string {
   return `${id} has no working pod: ${sayReasons(failing.map(sayUnready), 1)}`

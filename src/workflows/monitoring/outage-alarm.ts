@@ -1,5 +1,5 @@
 import { TemporalFailure } from '@temporalio/common'
-import { CancellationScope, condition, patched, sleep } from '@temporalio/workflow'
+import { CancellationScope, condition, isCancellation, patched, sleep } from '@temporalio/workflow'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { MOST_NAMES, sayReasons } from '../../core/text/lists.js'
 import type { Rollout } from '../rollout.js'
@@ -25,13 +25,32 @@ export async function withOutageAlarm<T>(rollout: Rollout, work: () => Promise<T
   return result
 }
 
-async function reportOutages({ spec, fleet, change, display }: Rollout): Promise<void> {
+async function reportOutages(rollout: Rollout): Promise<void> {
+  const { spec, fleet, change, display } = rollout
   await condition(() => fleet.batchNumber > 0 || change.isSettling)
   if (!patched('outage-alarm')) return
+  const canRest = patched('alarm-rests')
   const options = { summary: 'for the notification "blocked"', budgetSeconds: WATCH_SECONDS + SLACK_SECONDS }
   for (const reported: WorkloadId[] = []; reported.length < MOST_NAMES; await sleep(QUIET)) {
-    const down = await step('awaitOutage', options, { spec, reported, forSeconds: WATCH_SECONDS })
+    const watch = () => step('awaitOutage', options, { spec, reported, forSeconds: WATCH_SECONDS })
+    const down = await (canRest ? whileWorking(rollout, watch) : watch())
     reported.push(...down.map(({ id }) => id))
     if (down.length > 0) display.monitor.reportOutage(sayReasons(down.map(({ why }) => why)))
+  }
+}
+
+/** An outage blocks no rollout that rests in a pause or until its window. */
+async function whileWorking<T>({ display, fleet }: Rollout, watch: () => Promise<T>): Promise<T> {
+  const rests = (): boolean =>
+    ['pause', 'window'].includes(display.hold?.kind ?? '') && fleet.nodes.running.length === 0
+  for (;;) {
+    await condition(() => !rests())
+    const scope = new CancellationScope()
+    void CancellationScope.nonCancellable(() => condition(rests)).then(() => scope.cancel())
+    try {
+      return await scope.run(watch)
+    } catch (error) {
+      if (!isCancellation(error) || CancellationScope.current().consideredCancelled) throw error
+    }
   }
 }
