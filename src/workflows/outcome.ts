@@ -10,7 +10,7 @@ import { isRolled, type RolloutSpec } from '../core/model/spec.js'
 import { nextSteps } from '../core/remedies/again.js'
 import { UNDO } from '../core/remedies/for-changes.js'
 import { causesOf, PODS_STAY, sayCause, stopOf } from '../core/remedies/stop.js'
-import { rescueFirst, waysOut } from '../core/remedies/ways-out.js'
+import { waysOut } from '../core/remedies/ways-out.js'
 import { bounded, counted, sayNames } from '../core/text/lists.js'
 import { startingCommand } from './starter.js'
 import type { RolloutState } from './state/rollout-state.js'
@@ -149,7 +149,7 @@ export function rolloutFailure(
     .map((pool) => `${counted(pool.outOfDate, 'node')} in pool ${pool.pool}`)
   const skipped = result.skipped.map(({ name }) => name)
   const ofSteps = failures.flatMap((one) => (one.outcome === 'notUndone' ? UNDO : (one.remedies ?? [])))
-  const remedies = rescueFirst(result.applications, waysOut(result, ofSteps))
+  const remedies = waysOut(result, ofSteps)
   const command = startingCommand()
   // A program that has started the rollout repeats it by itself, and may run each command that it finds.
   const whole = { ...result, remedies: command ? nextSteps({ ...result, remedies }, command) : remedies }

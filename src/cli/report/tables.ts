@@ -2,6 +2,7 @@ import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
 import { remedyLines } from '../../core/findings/remedy.js'
 import { causesOf, repeats, sayCause } from '../../core/remedies/stop.js'
+import { rescueFirst } from '../../core/remedies/ways-out.js'
 import {
   type Period,
   type ReportedNode,
@@ -77,11 +78,8 @@ export function alertsOf({ cluster, error, failed, isComplete, account }: Rollou
   ]
 }
 
-export function nextLines(
-  { applications, remedies = applications?.remedies ?? [] }: RolloutReport,
-  spec: KnownSpec,
-): string[] {
-  return remedyLines(remedies, spec).map(printableLine)
+export function nextLines({ applications, remedies = [] }: RolloutReport, spec: KnownSpec): string[] {
+  return remedyLines(rescueFirst(applications, remedies), spec).map(printableLine)
 }
 
 export function saySource({ workflowId, runIds }: RolloutReport): string {

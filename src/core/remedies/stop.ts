@@ -4,6 +4,7 @@ import type { Remedy } from '../findings/remedy.js'
 import type { Applications } from '../model/applications.js'
 import { applicationLines } from '../outages/application-lines.js'
 import { counted, sayNames } from '../text/lists.js'
+import { rescueFirst } from './ways-out.js'
 
 export const PODS_STAY = 'evicted pods stay on their new nodes'
 const MOST_CAUSES = 10
@@ -52,7 +53,7 @@ export function stopOf(ended: Ended): Stop {
   const causes = causesOf(failed, cluster).map((one) =>
     hasMovedBack && one.state ? { ...one, state: one.state.replace(`; ${PODS_STAY}`, '') } : one,
   )
-  return { causes, state: [...applicationLines(applications), ...nodes], remedies }
+  return { causes, state: [...applicationLines(applications), ...nodes], remedies: rescueFirst(applications, remedies) }
 }
 
 /** Joins the failures that differ only in the name of their node. */

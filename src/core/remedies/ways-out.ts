@@ -40,11 +40,13 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   return safestFirst([{ ...first, text: `${first.text}, then ${AGAIN}`, workflow: SAME_ROLLOUT }, ...later, ...others])
 }
 
-/** What brings a broken pod back comes before each other way out. */
+/** For people, what brings a broken pod back comes first. In a result of 0.10.0, `others` already has these steps. */
 export function rescueFirst(applications: Aftermath | undefined, others: readonly Remedy[]): Remedy[] {
   const rescue = applications?.remedies ?? []
   const hasUndo = rescue.some(({ kind }) => kind === 'undo')
-  return [...rescue, ...others.filter(({ kind }) => !(hasUndo && kind === 'undo'))]
+  const isSaid = ({ kind, text }: Remedy): boolean =>
+    (hasUndo && kind === 'undo') || rescue.some((one) => one.text === text)
+  return [...rescue, ...others.filter((one) => !isSaid(one))]
 }
 
 /** True if a rollout with this description only works beside the open change, so that their remedies differ. */

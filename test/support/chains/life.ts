@@ -110,12 +110,8 @@ export class Life {
     const obstacle = [...this.#obstacles].find(
       ({ types, reason }) => types.includes(outcomeOf(end)) && sayEnd(end).includes(reason),
     )
-    // The change has caused none of these obstacles, so to move pods away from it would not help.
-    const movesPods = (command: readonly string[] = []): boolean =>
-      /^kubectl (drain|cordon|\w+ pod) /.test(command.join(' '))
     const remedy = remediesOf(end).find(
-      ({ kind, command, spec }) =>
-        (command ?? spec) && !movesPods(command) && !['wait', 'undo', 'accept'].includes(kind),
+      ({ kind, command, spec }) => (command ?? spec) && !['wait', 'undo', 'accept'].includes(kind),
     )
     if (obstacle === undefined || remedy === undefined) return null
     this.advised = await follow(this.#bed, remedy, this.advised)
