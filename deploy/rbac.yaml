@@ -47,6 +47,10 @@ rules:
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
+  # After a failure, only the events of a pod tell a failed mount from a slow one.
+  - apiGroups: ['']
+    resources: [events]
+    verbs: [list]
   # noderoll identifies a cluster by the UID of this namespace.
   - apiGroups: ['']
     resources: [namespaces]

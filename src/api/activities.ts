@@ -73,6 +73,8 @@ export interface Drained {
   readonly hasTiedPods?: true
   /** Only with `isLastOfPool`: the workloads for which the change of this machine need not wait. */
   readonly beforeLastChange?: Exempt
+  /** `of` has the workloads that are down, and that no other unchanged node could take back. */
+  readonly lastRefuge?: Pick<Exempt, 'tied'> & { readonly of: readonly string[] }
   /** The node has been out of its load balancers for `drain.loadBalancerSettle`. */
   readonly hasSettled?: true
   /** Set if the machine will be deleted. All other workloads must first have a Ready pod. */

@@ -67,20 +67,20 @@ export interface RescueJob extends WithSpec, Pick<RecoveryJob, 'workloads' | 'ch
   readonly successors: readonly NotedPod[]
 }
 
-export interface TrialJob extends WithSpec, Pick<RecoveryJob, 'changes'> {
+interface TrialJob extends WithSpec, Pick<RecoveryJob, 'changes'> {
   readonly pool: string
   readonly passed: readonly WorkloadId[]
 }
 
 /** Without `ids`, the pool owes no further trial. */
-export type Tried =
+type Tried =
   | Broken
   | { readonly kind: 'passed'; readonly ids: readonly WorkloadId[]; readonly warnings: readonly string[] }
 
 export interface WorkloadActivities {
   /** Moves the pods that fail on changed nodes to unchanged ones, and waits until they run. */
   moveBack(input: RescueJob): Promise<{ readonly warnings: readonly string[] }>
-  /** Moves a pod of the next failed workloads to the node of their failure, and waits until it has proven itself. */
+  /** Only for a retry that version 0.10.0 has begun. */
   tryWorkloads(input: TrialJob): Promise<Tried>
   /** Waits until further workloads fail and are down. Returns none after `forSeconds`. */
   awaitOutage(input: {

@@ -12,6 +12,8 @@ export interface PodMoves {
   patchPod(pod: PodRecord, change: PodChange | 'dryRun', signal: Deadline): Promise<void>
   /** Lets the kubelet end this pod, if it still exists. No budget is asked, and the object of the pod stays. */
   stopPod(pod: PodRecord, mode: 'now' | 'dryRun', signal: Deadline): Promise<void>
+  /** Returns the reason of a recent event that says why no container starts, such as `FailedMount`. */
+  startFaultOf(pod: PodRecord, signal: Deadline): Promise<string | null>
   /** False also for a ReplicaSet that is being deleted, because it adopts no pods. */
   replicaSetExists(namespace: string, name: string, signal: Deadline): Promise<boolean>
   /** Returns the Deployment that has created this ReplicaSet, or null. The ReplicaSet itself may no longer exist. */

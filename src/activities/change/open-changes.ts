@@ -14,7 +14,6 @@ import { commandOf } from '../../core/remedies/again.js'
 import { bounded } from '../../core/text/lists.js'
 import { readFacts } from '../cluster/facts.js'
 import { refuseIfAny } from '../cluster/this-cluster.js'
-import { avoidOnlyFor } from '../node/avoid-nodes.js'
 import { defineStep, leaseLost } from '../run/define-step.js'
 import { updateRecord } from '../run/update-record.js'
 import { openBaseline } from './open-baseline.js'
@@ -53,9 +52,6 @@ export const openChanges = defineStep<'openChanges', 'needsLease'>(
     })
     const ofBaseline = await openBaseline(step, spec, facts, { ...stored, rollout: holder })
     const own = (stored.changes ?? []).filter((change) => isOwn(change, holder))
-    const others = (stored.changes ?? []).filter((change) => !own.includes(change))
-    // An undo must not send pods to such a node before it has reached it.
-    if (own.length > 0 && !job.undo) await avoidOnlyFor(step, others, facts.nodes)
     const steering = inheritedRules(own, spec)
     return {
       spec: { only: spec.only, ...(steering && { steering }) },

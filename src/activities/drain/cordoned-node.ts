@@ -1,5 +1,7 @@
 import type { PodsLeft } from '../../core/drain/filters.js'
+import { stayingChange } from '../../core/marks/last-evictions.js'
 import type { NodeChange, NodeRecord } from '../../core/model/node.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import type { Watching } from '../../ports/watching.js'
 import { changeNode, nodeDeleted, unlessRefused } from '../node/change-node.js'
 import type { Step } from '../run/define-step.js'
@@ -73,6 +75,14 @@ export class CordonedNode {
     const changed = await changeNode(this.#step, this.#node.name, decide, this.#node)
     if (changed === null) throw nodeDeleted(this.#node.name)
     this.#node = changed.node
+  }
+
+  /** The last check before the stop reads this mark, too. */
+  async recordStaying(pods: readonly PodRecord[], token: string): Promise<void> {
+    const changed = await changeNode(this.#step, this.#node.name, (now) => ({
+      change: stayingChange(now, token, pods),
+    }))
+    this.#node = changed?.node ?? this.#node
   }
 
   async recordReturning(left: PodsLeft): Promise<void> {

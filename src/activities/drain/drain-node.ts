@@ -12,6 +12,7 @@ import { isBeingDeleted } from '../../core/model/machine.js'
 import type { ClusterRecord } from '../../core/model/record.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import { baselineOf } from '../../core/workloads/baseline.js'
+import { stopAvoidingBeforeDrain } from '../node/avoid-nodes.js'
 import { changeNode } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
@@ -46,6 +47,7 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
     try {
       const node = await myNode(step, input)
       if (node === null) return NOTHING
+      await stopAvoidingBeforeDrain(step)
       const pace = input.pace && paceIn(await noteNewcomers(step, node.name), input.pace)
       const job = { ...input, ...(pace && { pace }) }
       return await drain(step, job, node, batchOwner(step, job))

@@ -3,6 +3,7 @@ import { phaseOf } from '../../core/drain/phase.js'
 import { sayWaits } from '../../core/drain/standing.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { isToDelete } from '../../core/strategies/rules.js'
+import { byWorkload } from '../../core/workloads/workload.js'
 import type { Step } from '../run/define-step.js'
 import { type Seen, waitFor } from '../run/wait.js'
 import { Balancers } from './balancers.js'
@@ -10,6 +11,7 @@ import { CordonedNode } from './cordoned-node.js'
 import type { DrainContext, DrainInput } from './drain-context.js'
 import type { DrainOwner } from './drain-owner.js'
 import { Evictor } from './evictor.js'
+import { readLastRefuge } from './last-refuge.js'
 import { NodePods } from './node-pods.js'
 import { SUCCESSOR_CHECK_MS } from './successors.js'
 import { withOutages } from './with-outages.js'
@@ -90,7 +92,10 @@ async function advance(parts: Drain): Promise<Seen<Drained>> {
   const hasTiedPods = phase.kept.length > 0 || (tiedPods === 'later' && balancers.needsNode)
   const settling = hasTiedPods ? [] : await balancers.leave()
   if (settling.length > 0) return { why: settling }
-  return { done: { ...(await resultOf(parts, await pods.warnOfStaying(left))), ...(hasTiedPods && { hasTiedPods }) } }
+  const of = await readLastRefuge(parts, pods.gone, evictor.proofs, pods.last.volumes)
+  const refuge = of.length > 0 && { lastRefuge: { of, tied: [...byWorkload(phase.kept).keys()] } }
+  const result = await resultOf(parts, await pods.warnOfStaying(left))
+  return { done: { ...result, ...refuge, ...(hasTiedPods && { hasTiedPods }) } }
 }
 
 async function resultOf({ input, pods, balancers, evictor }: Drain, warnings: readonly string[]): Promise<Drained> {

@@ -19,7 +19,7 @@ const READ_AGAIN_MS = 1_500
 /** Knows where the pods of one drain can come back. Those that are tied to their node go last. */
 export class LastPods {
   readonly #context: DrainContext
-  readonly #volumes: VolumeReader
+  readonly volumes: VolumeReader
   readonly #freed = new Set<string>()
   #pods: readonly PodRecord[] = []
   #found: Comebacks = { byUid: new Map(), unsure: [], isScarce: false }
@@ -31,11 +31,11 @@ export class LastPods {
 
   constructor(context: DrainContext) {
     this.#context = context
-    this.#volumes = volumeReader(context.step)
+    this.volumes = volumeReader(context.step)
   }
 
   get warnings(): string[] {
-    return this.#volumes.unchecked.map(sayFinding)
+    return this.volumes.unchecked.map(sayFinding)
   }
 
   /** True right after a pod has left for scarce room. That room looks free until its successor has a node. */
@@ -49,7 +49,7 @@ export class LastPods {
     const pods = node.ready === 'ready' && leaving.some(mayBeTied) ? leaving : []
     if (!this.#mustReadAgain(pods)) return
     const nodes = pods.length === 0 ? [] : await step.connections.cluster.recentNodes(step.attempt.signal)
-    this.#pods = await this.#volumes.addTo(pods)
+    this.#pods = await this.volumes.addTo(pods)
     this.#found = await readComebacks(new WorkloadReader(step), this.#pods, {
       nodes,
       free: pods.length === 0 ? undefined : await this.#readFree(node, nodes),

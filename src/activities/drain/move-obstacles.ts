@@ -8,7 +8,7 @@ import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
-import { deploymentOf, sayRefusal, whyEvictedFirst } from './successors.js'
+import { deploymentOf, isOfWebhook, sayRefusal, whyEvictedFirst } from './successors.js'
 
 /** Finds out for a plan why `drain.startFirst` could not move these workloads, also if the spec lacks it. Changes nothing. */
 export async function moveObstacles(
@@ -21,7 +21,9 @@ export async function moveObstacles(
   const byNamespace = new Map<string, Promise<QuotaRoom[]>>()
   const mayEndFirst = new Set<WorkloadId>()
   const found = await inParallel(workloads, READS_AT_ONCE, async ({ id, pod }) => {
-    const why = await obstacleOf(id, pod).catch(sayRefusal)
+    const why = await obstacleOf(id, pod).catch((error: unknown) =>
+      isOfWebhook(error) ? error.message : sayRefusal(error),
+    )
     return why === null ? [] : [[id, why] as const]
   })
   return { obstacles: new Map(found.flat()), mayEndFirst }
@@ -38,7 +40,8 @@ export async function moveObstacles(
 
   /** Also tries the permission, because an administrator can grant the role for single namespaces. */
   async function checkNamespace(pod: PodRecord): Promise<QuotaRoom[]> {
-    if (policy.startFirst === 'auto') await cluster.patchPod(pod, 'dryRun', signal)
+    if (policy.startFirst === 'auto' || (step.spec?.job?.undo && startsFirst(pod, policy)))
+      await cluster.patchPod(pod, 'dryRun', signal)
     return cluster.quotaRooms(pod.namespace, signal).catch(withoutQuotas)
   }
 }

@@ -3,6 +3,7 @@ import { type Exempt, exemptOf } from '../../core/drain/evicted.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
 import { podsToLeave, whyDrainIsRefused } from '../../core/drain/phase.js'
 import { sayReturning } from '../../core/drain/returning.js'
+import { sayStaying } from '../../core/drain/staying-pods.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import type { Cluster } from '../../ports/cluster.js'
@@ -23,6 +24,7 @@ export class NodePods {
   #all: readonly PodRecord[] = []
   #leavingCount = 0
   #exempt: Exempt | undefined
+  #found: readonly PodRecord[] | undefined
 
   constructor(context: DrainContext) {
     const { step, input, node, wake } = context
@@ -54,6 +56,11 @@ export class NodePods {
     return this.#exempt
   }
 
+  /** The pods that have left since the first read. */
+  get gone(): PodRecord[] {
+    return this.#found?.filter(({ uid }) => !this.#all.some((pod) => pod.uid === uid)) ?? []
+  }
+
   /** Throws `DrainRefused` if the drain settings forbid the eviction of a pod. */
   async read(): Promise<PodsLeft> {
     const { step, input, owner, node } = this.#context
@@ -62,6 +69,7 @@ export class NodePods {
     const left = await this.#sort(this.#all, node.current, signal, owner.returningOf(node.current))
     const leaving = podsToLeave(left)
     this.#leavingCount = leaving.length
+    this.#found ??= leaving
     const why = whyDrainIsRefused(left, owner.unavoidable !== undefined)
     if (why !== null) throw failure('DrainRefused', why)
     await this.#volumes?.mustBeReadable(signal)
@@ -97,6 +105,8 @@ export class NodePods {
       ({ pod, why }) => `noderoll did not wait for pod ${podName(pod)} on ${node.name} to terminate: ${why}`,
     )
     for (const warning of warnings) await step.connections.cluster.nodeEvent(node, 'Warning', 'NotWaitedFor', warning)
+    const staying = this.#all.filter(({ uid }) => node.marks.attempt?.staying?.includes(uid))
+    if (staying.length > 0) warnings.push(sayStaying(staying, node.name))
     return [...warnings, ...Object.keys(owner.returningOf(node) ?? {}).map((one) => sayReturning(one, node.name))]
   }
 }

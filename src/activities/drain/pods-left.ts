@@ -36,6 +36,7 @@ export function podSorter(cluster: Cluster, policy: DrainPolicy) {
     }
     await Promise.all([...owners].filter((full) => !exists.has(full)).map(read))
     const daemonSets = new Set([...owners].filter((full) => exists.get(full)))
-    return sortPods(pods, policy, { daemonSets, returning, silentSeconds: silentSeconds(node, Date.now()) })
+    const staying = node.marks?.attempt?.staying
+    return sortPods(pods, policy, { daemonSets, returning, staying, silentSeconds: silentSeconds(node, Date.now()) })
   }
 }

@@ -1,26 +1,66 @@
+import { isOwn } from '../../core/change/events.js'
 import { avoidedAmong } from '../../core/marks/avoid.js'
 import type { Change } from '../../core/model/change.js'
 import type { NodeRecord } from '../../core/model/node.js'
-import { nodesOfFailedPods } from '../../core/rescue/noted-pods.js'
+import { nodesToAvoid } from '../../core/rescue/noted-pods.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import type { Step } from '../run/define-step.js'
+import { pause } from '../run/wait.js'
 import { changeNode } from './change-node.js'
 
 const WRITES_AT_ONCE = 10
+/** The scheduler learns of a taint through its own watch. */
+const SCHEDULER_MS = 1_000
 
 /** Sets or removes the taint `noderoll.io/avoid`, and no other. */
-export async function setAvoided(step: Step, names: readonly string[], isAvoided: boolean): Promise<void> {
+async function setAvoided(step: Step, names: readonly string[], isAvoided: boolean): Promise<void> {
   await inParallel(names, WRITES_AT_ONCE, (name) =>
     changeNode(step, name, (node) => ({ change: Boolean(node.isAvoided) === isAvoided ? null : { isAvoided } })),
   )
 }
 
-/** Removes the taint from each node on which no pod of these changes has failed. */
+/** Removes the taint from each node that these changes do not avoid. */
 export function avoidOnlyFor(step: Step, changes: readonly Change[], nodes: readonly NodeRecord[]): Promise<void> {
-  const kept = nodesOfFailedPods(changes)
+  const kept = nodesToAvoid(changes)
   return setAvoided(
     step,
     avoidedAmong(nodes).filter((name) => !kept.includes(name)),
     false,
   )
+}
+
+/** Like `setAvoided`, for a step that evicts pods next. */
+export async function steerPods(step: Step, names: readonly string[], isAvoided: boolean): Promise<void> {
+  if (names.length === 0) return
+  await setAvoided(step, names, isAvoided)
+  await pause(SCHEDULER_MS, step.attempt.signal)
+}
+
+/** The evicted pods of a retry test the repair. An undo must not send pods to such a node before it has reached it. */
+export async function stopAvoidingBeforeDrain(step: Step): Promise<void> {
+  const avoided = avoidedAmong(await step.connections.cluster.recentNodes(step.attempt.signal))
+  if (avoided.length === 0) return
+  const { changes = [] } = (await step.connections.records.read(step.attempt.signal)).value
+  const own = changes.filter((change) => isOwn(change, step.holder))
+  // A node that needs a second turn must not send its pods to the others that still fail.
+  const isRepairing = own.some(({ isUndone, failure }) => isUndone || (failure && failure.soakSeconds === null))
+  if (own.length === 0 || isRepairing) return
+  const kept = nodesToAvoid(changes.filter((change) => !own.includes(change)))
+  await steerPods(
+    step,
+    avoided.filter((name) => !kept.includes(name)),
+    false,
+  )
+}
+
+/** A retry that ends early gives its nodes the taint again, until their workloads have shown a repair. */
+export async function avoidAfterRollout(
+  step: Step,
+  changes: readonly Change[],
+  nodes: readonly NodeRecord[],
+  isDone: boolean,
+): Promise<void> {
+  const open = changes.filter((change) => !(isDone && isOwn(change, step.holder)))
+  await avoidOnlyFor(step, open, nodes)
+  await setAvoided(step, nodesToAvoid(open.filter((change) => isOwn(change, step.holder))), true)
 }

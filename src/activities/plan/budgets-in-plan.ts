@@ -57,14 +57,15 @@ export async function budgetsInPlan({
   ])
 }
 
-/** After a failure and in an undo, the drain deletes a broken pod whose budget needs none, if it may. */
+/** No broken pod blocks an undo. After a failure, the drain deletes one whose budget needs none, if it may. */
 async function asInRepair(
   budgets: readonly BudgetRecord[],
   { step, spec, facts }: Pick<PlanInput, 'step' | 'spec' | 'facts'>,
 ): Promise<readonly BudgetRecord[]> {
-  if (workloadPolicy(spec).recovery !== 'wait' || !budgets.some((one) => needsNoPod(one) && keepsUnhealthy(one)))
-    return budgets
-  const isRepair = plannedChanges(spec, facts).some(({ isUndone, failure }) => isUndone || failure !== null)
+  if (workloadPolicy(spec).recovery !== 'wait' || !budgets.some(keepsUnhealthy)) return budgets
+  const changes = plannedChanges(spec, facts)
+  if (changes.some(({ isUndone }) => isUndone)) return budgets.map((one) => ({ ...one, allowsUnhealthy: true }))
+  const isRepair = changes.some(({ failure }) => failure !== null) && budgets.some(needsNoPod)
   if (!isRepair || (await step.connections.cluster.isAllowed(DELETE_PODS, step.attempt.signal)) === false)
     return budgets
   return budgets.map((one) => (needsNoPod(one) ? { ...one, allowsUnhealthy: true } : one))

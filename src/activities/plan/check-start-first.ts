@@ -12,14 +12,14 @@ import { isServing } from '../../core/workloads/pod-health.js'
 import { isFinished } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import { BIND_THE_ROLE, deploymentOf, whyEvictedFirst } from '../drain/successors.js'
+import { BIND_THE_ROLE, deploymentOf, isOfWebhook, whyEvictedFirst } from '../drain/successors.js'
 import type { Step } from '../run/define-step.js'
 import type { CheckInput, PlanInput } from './check-input.js'
 
 const REQUESTS_AT_ONCE = 10
 
 /** Tries the permissions for `drain.startFirst` in each namespace with a selected pod. Changes nothing. */
-export async function startFirstRefusals({ step, spec: { rollout, drain } }: CheckInput): Promise<Finding[]> {
+export async function startFirstRefusals({ step, spec: { rollout, drain, job } }: CheckInput): Promise<Finding[]> {
   if (!rollout) return []
   const pods = (await podsBySelector(step, drain)).flat().filter((pod) => replicaSetOf(pod) !== null)
   try {
@@ -29,6 +29,8 @@ export async function startFirstRefusals({ step, spec: { rollout, drain } }: Che
     }
     return []
   } catch (error) {
+    // The change may have broken that webhook. The drain of an undo works without it.
+    if (job?.undo && isOfWebhook(error)) return []
     return [forbidden(refusal, error)]
   }
 }

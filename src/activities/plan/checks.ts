@@ -1,6 +1,5 @@
 import { smallNodeWarnings } from '../../core/account/small-nodes.js'
 import { smallerNodes } from '../../core/capacity/smaller-nodes.js'
-import { plannedChanges } from '../../core/change/planned.js'
 import { alreadyUnavailable } from '../../core/choice/already-unavailable.js'
 import { cordonWarnings } from '../../core/choice/foreign-cordon.js'
 import { drainedNodes, ONLY_STORED } from '../../core/choice/plan.js'
@@ -13,7 +12,6 @@ import { cannotProve } from '../../core/goals/check-settings.js'
 import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
 import { unknownGroupWarnings } from '../../core/hosts/inventory.js'
 import { scopeRefusals } from '../../core/pools/pool-scope.js'
-import { earlierFailuresInPlan } from '../../core/rescue/trials.js'
 import { lastWorkingInPlan } from '../../core/safety/first-preflight.js'
 import { kuredWarnings } from '../../core/safety/kured.js'
 import { managedNodeWarnings } from '../../core/safety/managed-nodes.js'
@@ -40,6 +38,7 @@ import { lockRefusals } from './lease-in-plan.js'
 import { lockOutRefusals, lockOutWarnings, ownMachineInPlan } from './lock-out-in-plan.js'
 import { planObjectGates } from './plan-object-gates.js'
 import { preflightInPlan } from './preflight-in-plan.js'
+import { retryInPlan } from './retry-in-plan.js'
 import { selfHostingRefusals } from './self-hosting-in-plan.js'
 import { strandedInPlan } from './stranded-in-plan.js'
 import { autoscalerRefusals, autoscalerWarnings } from './strategies/check-autoscalers.js'
@@ -103,7 +102,7 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', ({ facts, works }) => datastoreNotes(facts, works)),
   at('plan', ({ works, rollout }) => lastWorkingInPlan(works, rollout)),
   at('plan', strandedInPlan),
-  at('plan', ({ spec, facts }) => (facts.changes.length > 0 ? earlierFailuresInPlan(plannedChanges(spec, facts)) : [])),
+  at('plan', retryInPlan),
   at('plan', ({ workloads }) => workloads.findings),
   at('plan', keptPodsInPlan),
   at('plan', ({ workloads, spec }) => (workloads.disturbed.length > 0 ? shortTimeout(workloadPolicy(spec)) : [])),

@@ -27,7 +27,7 @@ import { anotherCluster, refuseIfAny } from '../cluster/this-cluster.js'
 import { detachedPods, reattachAll } from '../drain/reattach-pods.js'
 import { removeStoppedPods } from '../drain/stopped-pods.js'
 import { noteLastPatch } from '../monitoring/note-last-patch.js'
-import { avoidOnlyFor } from '../node/avoid-nodes.js'
+import { avoidAfterRollout } from '../node/avoid-nodes.js'
 import { allEnded, changeNode } from '../node/change-node.js'
 import { readApplications } from '../rescue/read-applications.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -69,7 +69,8 @@ export const release = defineStep<'release', 'needsLease'>(
     )
     const left = union(uncordoned, avoidedAmong(found.nodes))
     const ofPods = [...(await reattachAll(step)), ...(await removeStoppedPods(step, left))]
-    await avoidOnlyFor(step, input.outcome === null ? [] : (found.record.value.changes ?? []), found.nodes)
+    const changes = input.outcome === null ? [] : (found.record.value.changes ?? [])
+    await avoidAfterRollout(step, changes, found.nodes, input.outcome?.clearLastError === true)
     const surplus = [...withdrawn, ...bounded(ofPods), ...(await releaseStrategies(step))]
     const { facts, ended, report } = await look(step, input)
     const applications = await readApplications(step, input, facts)

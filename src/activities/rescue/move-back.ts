@@ -3,30 +3,25 @@ import type { NotedPod } from '../../core/model/applications.js'
 import { type ChangeFailure, failureIdOf, union } from '../../core/model/change.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
-import {
-  failingOnChanged,
-  failingOnUnchanged,
-  isUndecided,
-  mayEvict,
-  mayStillFail,
-} from '../../core/rescue/failing-pods.js'
+import { cureOf, type Moves } from '../../core/rescue/cure.js'
+import { failingOnChanged, failingOnUnchanged, isUndecided, mayStillFail } from '../../core/rescue/failing-pods.js'
+import { type PodFate, podsWith } from '../../core/rescue/fates.js'
 import { notedIn, noteOf } from '../../core/rescue/noted-pods.js'
 import { bounded, sayNames } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
-import { isCreatedSince, isServing } from '../../core/workloads/pod-health.js'
-import type { Surroundings } from '../../core/workloads/surroundings.js'
-import { byWorkload, isFinished, workloadOf, workloadPolicy } from '../../core/workloads/workload.js'
+import { isServing } from '../../core/workloads/pod-health.js'
+import { byWorkload, isFinished, workloadPolicy } from '../../core/workloads/workload.js'
 import { inParallel } from '../../ports/in-parallel.js'
 import { defineStep, type LeaseStep } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
 import { type ChangedFacts, readChanged, surveyChange } from '../workloads/changed-facts.js'
-import { readMovable } from '../workloads/read-movable.js'
+import { readFates } from '../workloads/read-fates.js'
 import { waitForPods } from '../workloads/wait-for-pods.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import { PodMover } from './pod-mover.js'
 import { storeNotes } from './store-notes.js'
 
-/** Evicts each pod that fails on a changed node once, and waits until its successor runs (docs/adr/0051). */
+/** Evicts one pod of each workload that fails on changed nodes, and the others if that cures it (docs/adr/0051). */
 export const moveBack = defineStep<'moveBack', 'needsLease'>(
   { does: 'move the failing pods of', refusedAs: 'WorkloadsUnhealthy' },
   async (job, step) => {
@@ -36,12 +31,13 @@ export const moveBack = defineStep<'moveBack', 'needsLease'>(
     if (!failure || !facts.areChecked || facts.changed.length === 0) return { warnings: [] }
     const move = new Move(job, step, facts, failure)
     await waitForPods(step, job.spec, () => move.advance())
-    return { warnings: bounded(move.mover.warnings) }
+    return { warnings: bounded([...move.mover.warnings, ...move.warnings]) }
   },
 )
 
 class Move {
   readonly mover: PodMover
+  readonly warnings = new Set<string>()
   readonly #job: RescueJob
   readonly #step: LeaseStep
   readonly #facts: ChangedFacts
@@ -66,42 +62,47 @@ class Move {
   async advance(): Promise<Seen<null>> {
     const [{ spec, workloads: open }, step] = [this.#job, this.#step]
     const survey = await surveyChange(step, this.#facts, { spec, open, inProgress: [], isEnd: true })
-    const { around } = survey
     const judged = await survey.withTroubled(this.#movedWorkloads())
-    const failing = judged.flatMap((one) => failingOnChanged(one, spec.drain))
+    const fatesAmong = (find: typeof failingOnChanged): Promise<PodFate[]> => {
+      const pods = judged.flatMap((one) => find(one, spec.drain)).filter(({ uid }) => !this.#evicted.has(uid))
+      return readFates(pods, survey, spec.drain, this.#moves)
+    }
+    const fates = await fatesAmong(failingOnChanged)
     const isOn = workloadPolicy(spec).moveBack !== false
-    const movable = isOn
-      ? await readMovable(
-          failing.filter((pod) => this.#mayMove(pod, around)),
-          survey,
-        )
-      : []
     // A pod that is Ready between its crashes goes at the next one, so that no working pod is lost.
-    const due = movable.filter((pod) => !isServing(pod))
+    const due = isOn ? podsWith(fates, 'moves').filter((pod) => !isServing(pod)) : []
 
-    const hasNews = await this.#note(judged, failing, due)
-    if (due.length > 0) await this.mover.avoid([...around.changed.keys()])
+    const hasNews = await this.#note(judged, fates, due)
+    if (due.length > 0) await this.mover.avoid([...survey.around.changed.keys()])
     await inParallel(due, READS_AT_ONCE, async (pod) => (await this.mover.evict(pod)) && this.#evicted.add(pod.uid))
     await this.mover.removeStopped(judged)
     const moving = judged.filter((one) => this.#isMoving(one))
     if (hasNews || moving.length > 0) this.#movedAtMs = Date.now()
 
-    const hasTime = step.attempt.sinceScheduledMs() < around.timeoutSeconds * 1000
-    if (!isOn || !hasTime) return { done: null }
-    const undecided = judged.flatMap(mayStillFail).filter((pod) => this.#mayMove(pod, around))
-    const following = [...movable.filter(isServing), ...(await readMovable(undecided, survey))]
+    const undecided = podsWith(await fatesAmong(mayStillFail), 'moves')
+    const following = [...podsWith(fates, 'moves').filter(isServing), ...undecided]
     const recovering = [...moving, ...judged.filter((one) => this.#mayRecover(one))].map(({ id }) => id)
     const awaited = union(recovering, [...byWorkload(following).keys()])
-    if (awaited.length === 0) return { done: null }
-    return { why: [`the rollout has failed, and ${sayNames(awaited)} must run on unchanged nodes again`] }
+    for (const warning of survey.reader.warnings) this.warnings.add(warning)
+    const hasTime = step.attempt.sinceScheduledMs() < survey.around.timeoutSeconds * 1000
+    if (isOn && hasTime && awaited.length > 0)
+      return { why: [`the rollout has failed, and ${sayNames(awaited)} must run on unchanged nodes again`] }
+    await this.#noteUncured(judged)
+    return { done: null }
   }
 
-  /** A successor that has returned to a changed node stays there. So does a pod whose owner expects a long start. */
-  #mayMove(pod: PodRecord, around: Surroundings): boolean {
-    const isKnown = this.#noted.get(pod.uid)?.movedAfter === this.#failure.id
-    const followsMove = !isKnown && this.#movedWorkloads().includes(workloadOf(pod) ?? '')
-    const isSuccessor = followsMove && isCreatedSince(pod, Date.parse(this.#failure.at), around.nowMs)
-    return !isSuccessor && !pod.isInStartup && !this.#evicted.has(pod.uid) && mayEvict(pod, this.#job.spec.drain)
+  get #moves(): Moves {
+    return { notes: [...this.#noted.values()], failure: this.#failure, evicted: this.#evicted }
+  }
+
+  /** Only at the end, because a moved client also fails until its server is back. */
+  async #noteUncured(judged: readonly Judged[]): Promise<void> {
+    const moves = this.#moves
+    const notes = judged.flatMap((one) => {
+      const { uncured } = cureOf(one, moves)
+      return moves.notes.flatMap((note) => (uncured && note.workload === one.id ? { ...note, uncured } : []))
+    })
+    await storeNotes(this.#step, this.#facts, notes)
   }
 
   #movedWorkloads(): WorkloadId[] {
@@ -126,11 +127,13 @@ class Move {
   }
 
   /** Stores the evidence before an eviction removes it. Returns true if there was any new. */
-  async #note(judged: readonly Judged[], failing: readonly PodRecord[], due: readonly PodRecord[]): Promise<boolean> {
+  async #note(judged: readonly Judged[], fates: readonly PodFate[], due: readonly PodRecord[]): Promise<boolean> {
     const { id } = this.#failure
-    const notes = failing.flatMap((pod) => {
+    const notes = fates.flatMap(({ pod }) => {
       const [known, isDue] = [this.#noted.get(pod.uid), due.some(({ uid }) => uid === pod.uid)]
-      return known === undefined || (isDue && known.movedAfter !== id) ? noteOf(pod, isDue ? id : undefined) : []
+      return known === undefined || (isDue && known.movedAfter !== id)
+        ? noteOf(pod, Date.now(), isDue ? id : undefined)
+        : []
     })
     notes.push(...this.#job.successors.filter(({ uid }) => !this.#noted.has(uid)))
     const leaving = byWorkload(due)

@@ -3,17 +3,13 @@ import type { DrainPolicy } from '../../core/model/spec.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { PortError } from '../../ports/errors.js'
 import { type RemovalAnswer, Writers } from '../drain/writers.js'
-import { setAvoided } from '../node/avoid-nodes.js'
+import { steerPods } from '../node/avoid-nodes.js'
 import type { LeaseStep } from '../run/define-step.js'
-import { pause } from '../run/wait.js'
-
-/** The scheduler learns of a taint through its own watch. */
-const SCHEDULER_MS = 1_000
 
 /** Evicts single pods as a drain does: budgets hold, and a writer stops first. Taints steer their successors. */
 export class PodMover {
   /** By UID, why the last request for a pod has failed. */
-  readonly refusals = new Map<string, string>()
+  readonly #refusals = new Map<string, string>()
   readonly #step: LeaseStep
   readonly #policy: DrainPolicy
   readonly #writers = new Map<string, Writers>()
@@ -25,16 +21,15 @@ export class PodMover {
   }
 
   get warnings(): string[] {
-    return [...this.refusals.values(), ...[...this.#writers.values()].flatMap(({ warnings }) => [...warnings])]
+    return [...this.#refusals.values(), ...[...this.#writers.values()].flatMap(({ warnings }) => [...warnings])]
   }
 
   async avoid(nodes: readonly string[]): Promise<void> {
     const further = nodes.filter((name) => !this.#avoided.has(name))
     if (further.length === 0) return
     await this.#step.mustHoldLease()
-    await setAvoided(this.#step, further, true)
+    await steerPods(this.#step, further, true)
     for (const name of further) this.#avoided.add(name)
-    await pause(SCHEDULER_MS, this.#step.attempt.signal)
   }
 
   /** Returns true if the pod has begun to leave. One pod that cannot must not keep the others. */
@@ -43,10 +38,10 @@ export class PodMover {
       if (!(error instanceof PortError)) throw error
       return { kind: 'failed', why: error.message }
     })
-    this.refusals.delete(pod.uid)
+    this.#refusals.delete(pod.uid)
     if (!('why' in answer)) return true
     const why = answer.kind === 'blocked' ? `it is protected by ${answer.why}` : answer.why
-    this.refusals.set(pod.uid, `noderoll could not move pod ${podName(pod)}: ${why}`)
+    this.#refusals.set(pod.uid, `noderoll could not move pod ${podName(pod)}: ${why}`)
     return false
   }
 

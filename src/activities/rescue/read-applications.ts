@@ -1,20 +1,22 @@
 import type { Concluded, ReleaseInput } from '../../api/activities.js'
 import { avoidedAmong } from '../../core/marks/avoid.js'
 import type { Aftermath, FailedPod, NotedPod, PodFailure } from '../../core/model/applications.js'
-import { failureIdOf, hasWayBack, union } from '../../core/model/change.js'
+import { failureIdOf, union } from '../../core/model/change.js'
+import type { PodRecord } from '../../core/model/pods.js'
 import { rescueRemedies } from '../../core/rescue/advice.js'
 import { failingOnChanged } from '../../core/rescue/failing-pods.js'
 import { notedIn, noteOf } from '../../core/rescue/noted-pods.js'
 import { bounded } from '../../core/text/lists.js'
 import type { Judged } from '../../core/workloads/judgement.js'
-import { isCreatedSince } from '../../core/workloads/pod-health.js'
+import { isCreatedSince, mayBeSlow } from '../../core/workloads/pod-health.js'
+import type { Surroundings } from '../../core/workloads/surroundings.js'
 import { isFinished } from '../../core/workloads/workload.js'
 import { PortError } from '../../ports/errors.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import { inTime } from '../run/attempt.js'
 import type { Step } from '../run/define-step.js'
 import { changedFactsOf, surveyChange } from '../workloads/changed-facts.js'
-import { readMovable } from '../workloads/read-movable.js'
+import { readFates } from '../workloads/read-fates.js'
 import { readOutages } from '../workloads/read-outages.js'
 import { storeNotes } from './store-notes.js'
 
@@ -52,34 +54,30 @@ async function readAftermath(
 ): Promise<Aftermath> {
   const facts = changedFactsOf(cluster, { workloads }, latest)
   const { changes, changed, baseline } = facts
-  const moved = notedIn(changes).filter(({ movedAfter }) => movedAfter === failureId)
   if (baseline === null || changed.length === 0) return {}
+  const moves = {
+    notes: notedIn(changes),
+    failure: changes.find((one) => one.failure?.id === failureId)?.failure ?? undefined,
+  }
+  const sent = moves.notes.filter(({ movedAfter }) => movedAfter === failureId)
+  const moved = sent.map(({ workload }) => workload)
   const survey = await surveyChange(step, facts, { spec: { workloads }, open: [], inProgress: [], isEnd: true })
-  const judged = await survey.withTroubled(moved.map(({ workload }) => workload))
+  const { pods, around } = survey
+  const judged = await survey.withTroubled(moved)
   const failing = judged.flatMap((one) => failingOnChanged(one, drain))
+  const fates = await readFates(failing, survey, drain, moves)
   // A person who follows the advice removes this evidence, too.
-  const unnoted = failing.filter((pod) => !notedIn(changes).some(({ uid }) => uid === pod.uid))
-  await storeNotes(
-    step,
-    facts,
-    unnoted.map((pod) => noteOf(pod)),
-  )
-  const failedAtMs = Date.parse(changes.find(({ failure }) => failure?.id === failureId)?.failure?.at ?? '')
+  const isNoted = (pod: PodRecord): boolean => moves.notes.some(({ uid }) => uid === pod.uid)
+  const unnoted = fates.flatMap(({ pod }) => (isNoted(pod) ? [] : noteOf(pod, around.nowMs)))
+  await storeNotes(step, facts, unnoted)
 
   const failedPods = bounded([
-    ...moved.flatMap((note) => afterMove(note, judged, failedAtMs) ?? []),
-    ...failing.map((pod) => ({ ...failureIn(noteOf(pod)), runsAgain: false })),
+    ...sent.flatMap((note) => afterMove(note, judged, Date.parse(moves.failure?.at ?? '')) ?? []),
+    ...fates.map(({ pod }) => stillThere(pod, around)),
   ])
   const avoidedNodes = bounded(avoidedAmong(cluster.nodes))
-  const remedies = rescueRemedies({
-    failing,
-    movable: await readMovable(failing, survey),
-    judged,
-    moved: moved.map(({ workload }) => workload),
-    around: survey.around,
-    open: changed.flatMap(({ member: { node } }) => (node && !node.unschedulable ? node.name : [])),
-    canUndo: changes.some((change) => hasWayBack(change) && !change.isUndone),
-  })
+  const open = cluster.nodes.flatMap(({ name, unschedulable }) => (unschedulable ? [] : name))
+  const remedies = rescueRemedies({ fates, judged, moved, changes, pods, around, drain, open })
   return {
     ...(failedPods.length > 0 && { failedPods }),
     ...(avoidedNodes.length > 0 && { avoidedNodes }),
@@ -95,6 +93,11 @@ function afterMove(note: NotedPod, judged: readonly Judged[], sinceMs: number): 
   const successors = pods.filter((pod) => isCreatedSince(pod, sinceMs, own.around.nowMs))
   const movedTo = union(successors.flatMap(({ nodeName }) => nodeName ?? [])).slice(0, MOST_NODES)
   return { ...failureIn(note), movedTo, runsAgain: own.verdict === 'whole' && own.ready > 0 }
+}
+
+function stillThere(pod: PodRecord, around: Surroundings): FailedPod {
+  const isStarting = mayBeSlow(pod, around) && !pod.wasReady
+  return { ...failureIn(noteOf(pod, around.nowMs)), ...(isStarting && { isStarting }), runsAgain: false }
 }
 
 function failureIn({ workload, pod, node, reason, exitCode }: NotedPod): PodFailure {

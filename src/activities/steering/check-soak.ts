@@ -54,7 +54,10 @@ export const checkSoak = defineStep<'checkSoak'>(
     const needsDonor = donorSearch !== undefined && broken.length === 0 && (!isFilled || !!owed?.workloads.length)
     const donor = needsDonor ? await findDonor(step, spec, pool, donorSearch, rooms, owed?.workloads) : undefined
     const ofNodes = { brokenNodes: broken, hasPods: observed.pods > 0, observed, donor }
-    const lost = bounded([...(await lostOffers(reader, spec, facts)), ...(owed && !donor ? [owed.harm] : [])])
+    const lost = bounded([
+      ...(await lostOffers(reader, spec, facts)),
+      ...(owed && !donor && !owed.isTestedLater ? [owed.harm] : []),
+    ])
     if (!facts.areChecked) return { ...ofNodes, harmed: lost }
 
     // The soak has its own clock for each workload. So it asks what would fail at the time limit.

@@ -3,8 +3,8 @@ import type { Harm } from '../../core/model/steering-state.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { labelsOf, selectsNode } from '../../core/offer/placement.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
-import { sayMoveByHand } from '../../core/rescue/trials.js'
-import { isCarried } from '../../core/steering/donor.js'
+import { notedIn } from '../../core/rescue/noted-pods.js'
+import { isCarried, sayMoveByHand } from '../../core/steering/donor.js'
 import { sayNames } from '../../core/text/lists.js'
 import { sinceByName } from '../../core/workloads/changed-nodes.js'
 import { isServing } from '../../core/workloads/pod-health.js'
@@ -21,6 +21,8 @@ export interface OwedPods {
   /** Empty if the pod of any workload will do. */
   readonly workloads: readonly WorkloadId[]
   readonly harm: Harm
+  /** True for workloads that noderoll has moved away. If the scheduler avoids the canary, the next drains test them. */
+  readonly isTestedLater: boolean
 }
 
 /** A soak that has failed under pods passes only under pods. Returns null if the changed nodes have them. */
@@ -54,6 +56,13 @@ export async function owedPods(
   const why = `the last soak failed under pods, so this one needs them too, but no ${what} runs on ${where}`
   const how = sayMoveByHand(workloads.flatMap((id) => all.of(id)))
   const move = { kind: 'repair', text: `start a ${what} on ${where} (${how})` } as const
+  const moved = notedIn(changes).flatMap(({ workload, movedAfter }) => (movedAfter ? workload : []))
+  const takesPods = nodes.some(({ unschedulable }) => !unschedulable)
+  const isTestedLater = takesPods && workloads.length > 0 && workloads.every((id) => moved.includes(id))
   // With the id of the workload, a pod that arrives after the end of the soak's time must still become Ready.
-  return { workloads, harm: { id: workloads[0] ?? 'owed pods', why, remedies: [...uncordon(nodes), move] } }
+  return {
+    workloads,
+    isTestedLater,
+    harm: { id: workloads[0] ?? 'owed pods', why, remedies: [...uncordon(nodes), move] },
+  }
 }

@@ -1,7 +1,7 @@
 import type { Recovery, RecoveryJob } from '../../api/workloads.js'
 import { union } from '../../core/model/change.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
-import { failingSuccessors } from '../../core/rescue/noted-pods.js'
+import { awaitingRepair, failingSuccessors } from '../../core/rescue/noted-pods.js'
 import { brokenNodes } from '../../core/safety/health.js'
 import { bounded } from '../../core/text/lists.js'
 import { isFirstInPlace } from '../../core/workloads/changed-nodes.js'
@@ -23,6 +23,7 @@ import {
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
+import { lookAtRepair } from './await-repair.js'
 import {
   brokenNodesAfter,
   brokenWorkloads,
@@ -82,7 +83,8 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   const { around } = survey
   const pool = occasion.kind === 'beforeChange' ? occasion.pool : null
   looks.hasRunPods ||= pool !== null && runsNewPod(pool, looks.facts, survey)
-  const mayProve = looks.hasRunPods && !looks.facts.changes.some((one) => one.pool === pool && one.hasHarmed)
+  const hasHarmed = looks.facts.changes.some((one) => one.pool === pool && one.hasHarmed)
+  const mayProve = looks.hasRunPods && !hasHarmed && awaitingRepair(looks.facts.changes).length === 0
   // A slow start speeds up after this answer, so one good pod must not hide the others.
   const awaited = mayProve && !spec.slowStart ? [] : before.awaited
   const needsProof = looks.hasRunPods || provesWithoutDrain(job, looks.facts, survey)
@@ -99,10 +101,13 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
     return { done: { ...crashingWorkloads(hopeless), unfit: await unfitNodes(hopeless, looks.facts.changed, survey) } }
   }
   if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed, judged) }
+  const isLast = occasion.kind === 'atEnd' && !spec.settles
+  const repair = outcome.kind === 'passes' ? await lookAtRepair(looks.facts, survey, isLast) : { done: [] }
+  if (!('done' in repair)) return repair
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
-  const pools = occasion.kind === 'atEnd' && !spec.settles ? poolsByProof(looks.facts, survey.pods, around) : null
+  const pools = isLast ? poolsByProof(looks.facts, survey.pods, around) : null
   const unproven = pools && !spec.job?.undo ? pools.unproven.map(sayUnproven) : []
-  const warnings = bounded([...looks.warnings, ...unproven, ...warningsAfter(occasion, judged)])
+  const warnings = bounded([...looks.warnings, ...unproven, ...repair.done, ...warningsAfter(occasion, judged)])
   const kind = hasRunPods && mayProve ? 'proven' : 'recovered'
   const atEnd = occasion.kind === 'atEnd' && {
     triedPools: pools?.tried ?? [],
@@ -124,7 +129,7 @@ async function read(
   const waitedSeconds = step.attempt.sinceScheduledMs() / 1000
   const named = union(
     workloads.map(({ id }) => id),
-    (occasion.kind === 'beforeNode' && occasion.awaited) || [],
+    ('awaited' in occasion && occasion.awaited) || [],
   )
   const before = wait ?? newWait(named)
   const clockOf = (id: WorkloadId): number => waitedFor(id, before, waitedSeconds, mostSeconds)

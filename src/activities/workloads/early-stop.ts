@@ -6,8 +6,9 @@ import type { Pace } from '../../core/drain/pace.js'
 import type { PodRecord } from '../../core/model/pods.js'
 import type { DrainPolicy } from '../../core/model/spec.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
-import { calmSeconds, costlyLoops, hasLoopedLong, hasNeedyBudget } from '../../core/rescue/crash-loops.js'
-import { mayEvict } from '../../core/rescue/failing-pods.js'
+import { calmSeconds, costlyLoops, hasLoopedLong, isWithinBudget } from '../../core/rescue/crash-loops.js'
+import { podsWith } from '../../core/rescue/fates.js'
+import { notedIn } from '../../core/rescue/noted-pods.js'
 import type { Judged } from '../../core/workloads/judgement.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import { byWorkload, workloadPolicy } from '../../core/workloads/workload.js'
@@ -15,7 +16,7 @@ import { PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 import { crashingWorkloads } from './broken-recovery.js'
 import { type ChangedFacts, readChanged, surveyChange } from './changed-facts.js'
-import { readMovable } from './read-movable.js'
+import { readFates } from './read-fates.js'
 import type { Survey } from './survey.js'
 
 /** As a share of the time of a proof. */
@@ -38,13 +39,13 @@ export async function hopelessAmong(
     facts,
   )
   const budgets = await reader.budgetsFor(looping)
-  const free = looping.filter((pod) => mayEvict(pod, drain) && !hasNeedyBudget(pod, budgets))
-  const ids = byWorkload(await readMovable(free, survey))
+  const costly = looping.filter((pod) => !isWithinBudget(pod, budgets))
+  const ids = byWorkload(podsWith(await readFates(costly, survey, drain, { notes: notedIn(facts.changes) }), 'moves'))
   return judged.filter(({ id }) => ids.has(id))
 }
 
 /** Returns the pods that have crashed again while nothing else was down, and after any repair before this rollout. */
-export async function withoutExcuse(
+async function withoutExcuse(
   looping: readonly PodRecord[],
   survey: Survey,
   { changes }: ChangedFacts,

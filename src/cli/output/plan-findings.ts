@@ -28,7 +28,9 @@ const MOST_NAMES_BY_CODE: Readonly<Record<string, number>> = {
 }
 
 export function harmsOf(findings: readonly Finding[], paragraph: keyof typeof HARMS): Finding[] {
-  return HARMS[paragraph].flatMap((code) => findings.filter((one) => one.code === code && one.level !== 'refusal'))
+  return HARMS[paragraph].flatMap((code) =>
+    findings.filter((one) => one.code === code && one.level !== 'refusal' && one.fails !== 'workload'),
+  )
 }
 
 export function isHarm({ code }: Finding): boolean {

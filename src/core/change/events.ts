@@ -104,7 +104,7 @@ function withEvent(change: Change, event: ChangeEvent): Change {
         provenAt: null,
       }
     case 'settled':
-      return { ...change, failure: null, failedPods: undefined }
+      return { ...change, failure: null }
   }
 }
 

@@ -7,7 +7,7 @@ import { isMarked } from '../model/marks.js'
 import type { Member } from '../model/member.js'
 import type { PoolPosition, SteeringState } from '../model/steering-state.js'
 import type { WorkloadId } from '../model/workload-state.js'
-import { triedWorkloads } from '../rescue/trials.js'
+import { awaitingRepair } from '../rescue/noted-pods.js'
 import type { Ledger } from '../workloads/ledger.js'
 
 /** What a rollout must check before it takes a further machine. */
@@ -16,7 +16,7 @@ export interface Settling {
   /** The soaks and gates of the failure. */
   readonly soaks: readonly { readonly pool: string; readonly seconds: number }[]
   readonly gates: readonly Gate[]
-  /** The pools whose failed workloads must run on their nodes again, each with those that have. */
+  /** Only from 0.10.0: the pools whose failed workloads must run on their nodes again, each with those that have. */
   readonly trials?: readonly { readonly pool: string; readonly passed: readonly WorkloadId[] }[]
 }
 
@@ -31,9 +31,8 @@ export interface Inheritance {
 
 export function inheritanceOf(changes: readonly Change[], members: readonly Member[]): Inheritance {
   const failures = changes.flatMap(({ pool, failure }) => (failure === null ? [] : [{ pool, ...failure }]))
-  const trials = changes.flatMap((one) => (triedWorkloads(one).length > 0 ? { pool: one.pool, passed: [] } : []))
+  const isProven = ({ hasRunPod }: Change): boolean => hasRunPod && awaitingRepair(changes).length === 0
   const settling: Settling = {
-    ...(trials.length > 0 && { trials }),
     hasFailed: failures.length > 0,
     soaks: failures.flatMap(({ pool, soakSeconds: seconds }) => (seconds === null ? [] : [{ pool, seconds }])),
     gates: [...new Map(failures.flatMap(({ gates }) => gates).map((gate) => [gate.name, gate])).values()],
@@ -54,7 +53,7 @@ export function inheritanceOf(changes: readonly Change[], members: readonly Memb
       waivedGates: union(...changes.map(({ accepted }) => accepted.gates)),
     },
     accepted: [...new Map(changes.flatMap(({ accepted }) => accepted.failures).map((one) => [one.id, one])).values()],
-    pods: Object.fromEntries(withNodes.map(({ pool, hasRunPod }) => [pool, hasRunPod ? 'proven' : 'changed'])),
+    pods: Object.fromEntries(withNodes.map((one) => [one.pool, isProven(one) ? 'proven' : 'changed'])),
   }
 }
 

@@ -107,6 +107,7 @@ const LIFECYCLE: { readonly [Field in keyof Required<Change>]: Rules<Change[Fiel
   failedPods: {
     ...joined((own, other) => (other.failedPods ? withNotes(other.failedPods, own.failedPods) : own.failedPods)),
     newAim: ({ isUndone, failedPods }) => (isUndone ? undefined : failedPods),
+    newRound: ({ failedPods, provenAt }) => (provenAt === null ? failedPods : undefined),
   },
   accepted: {
     ...joined(acceptedByBoth),

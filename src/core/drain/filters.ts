@@ -22,6 +22,8 @@ export interface DrainFacts {
   /** Seconds since the kubelet stopped reporting, or 0 if it still reports. */
   readonly silentSeconds: number
   readonly returning?: Returning
+  /** The UIDs of the pods that an undo leaves on the node. */
+  readonly staying?: readonly string[] | undefined
 }
 
 /** The pods of a node, grouped by what the drain does with them. */
@@ -70,6 +72,9 @@ export function podVerdict(pod: PodRecord, policy: DrainPolicy, facts: DrainFact
     return { kind: 'wait', why: `is protected by the annotation ${annotation} (drain.doNotDisrupt)` }
   if (pod.emptyDir && policy.emptyDir === 'refuse')
     return { kind: 'refuse', why: 'stores data in an emptyDir volume, and drain.emptyDir is "refuse"' }
+  // A pod that has recovered gets the protection of its budget again. A writer had its consent.
+  if (facts.staying?.includes(pod.uid) && (!pod.ready || (pod.writesTo && controller?.kind === 'ReplicaSet')))
+    return { kind: 'skip' }
   if (hasReturned(pod, facts.returning)) return { kind: 'skip', hasReturned: true }
   if (controller !== null || isDetached(pod) || policy.barePods === 'evict') return { kind: 'evict' }
   if (isAwaitedJob(pod, policy))

@@ -14,7 +14,14 @@ export interface FindingLists {
   readonly predictedFailures: readonly PredictedFailure[]
 }
 
-const FAILURE_ORDER: readonly PredictedFailure['kind'][] = ['preflight', 'budget', 'drain', 'placement', 'gate']
+const FAILURE_ORDER: readonly PredictedFailure['kind'][] = [
+  'preflight',
+  'budget',
+  'drain',
+  'placement',
+  'gate',
+  'workload',
+]
 
 export function listsOf(all: readonly Finding[]): FindingLists {
   const findings = firstOfEachLevel(firstOfEachReason(all))

@@ -13,7 +13,20 @@ export function lastEvictionsChange(
   pods: readonly PodRecord[],
 ): NodeChange | null {
   if (attempt?.token !== token) return null
-  const next: MarkAfterDrain = { ...attempt, returning: withLastEvictions(returningOf(attempt), pods) }
+  return changeTo({ ...attempt, returning: withLastEvictions(returningOf(attempt), pods) })
+}
+
+/** Records that an undo leaves these pods on the node. */
+export function stayingChange(
+  { marks: { attempt } }: NodeRecord,
+  token: string,
+  pods: readonly PodRecord[],
+): NodeChange | null {
+  if (attempt?.token !== token) return null
+  return changeTo({ ...attempt, staying: [...new Set([...(attempt.staying ?? []), ...pods.map(({ uid }) => uid)])] })
+}
+
+function changeTo(next: MarkAfterDrain): NodeChange | null {
   const mark = attemptAnnotation(next)
   return mark.length > LONGEST_MARK ? null : { annotations: { [MARK_KEYS.attempt]: mark } }
 }

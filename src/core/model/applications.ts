@@ -47,6 +47,8 @@ export interface PodFailure {
 export interface FailedPod extends PodFailure {
   /** The nodes of its workload's new pods. Missing if noderoll has not evicted it. */
   readonly movedTo?: readonly string[]
+  /** Set if it has never been Ready, but shows no fault. noderoll has left it, because it may only be slow. */
+  readonly isStarting?: true
   /** True if its workload has all its pods again. */
   readonly runsAgain: boolean
 }
@@ -58,4 +60,8 @@ export interface NotedPod extends PodFailure {
   readonly movedAfter?: string | undefined
   /** How long it ran before it failed. */
   readonly ranSeconds: number
+  /** When noderoll noted it. Version 0.10.0 does not store this field. */
+  readonly atMs?: number | undefined
+  /** Set if the move has not cured its workload, which then moves no more. */
+  readonly uncured?: 'returned' | 'failedElsewhere' | undefined
 }

@@ -33,6 +33,8 @@ export interface AttemptMark {
   readonly foundMarked?: boolean | undefined
   /** The time of the first cordon, if an earlier attempt has left the node cordoned. */
   readonly outSince?: string | undefined
+  /** The UIDs of the pods that an undo leaves on the node. */
+  readonly staying?: readonly string[] | undefined
 }
 
 export interface Added {

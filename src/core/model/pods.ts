@@ -7,6 +7,8 @@ export const MIRROR = 'kubernetes.io/config.mirror'
 /** `kubectl rollout restart` writes this annotation into the pod template, and changes nothing else. */
 export const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt'
 
+const SEALING_CHARTS: readonly unknown[] = ['vault', 'openbao']
+
 /** A pod with the data that a drain needs. All times are by the API server's clock. */
 export interface PodRecord {
   readonly namespace: string
@@ -84,6 +86,8 @@ export interface PodRecord {
   readonly avoids: readonly LabelSelector[]
   /** The required anti-affinity for groups of nodes, such as zones. `topologyKey` is the label that names the group. */
   readonly avoidsNearby?: readonly { readonly topologyKey: string; readonly selector: LabelSelector }[]
+  /** Set for a topology spread with `DoNotSchedule`. */
+  readonly hasHardSpread?: true
   /** The ports that the pod takes on its node, each as `address:port/protocol`. */
   readonly hostPorts?: readonly string[]
 }
@@ -153,10 +157,16 @@ export function podName(pod: Pick<PodRecord, 'namespace' | 'name'>): string {
   return `${pod.namespace}/${pod.name}`
 }
 
-/** In HA mode, Vault and OpenBao label their own pods. Undefined for any other pod. */
-export function isSealed({ labels }: PodRecord): boolean | undefined {
+export function hasVolume({ claims, writesTo }: PodRecord): boolean {
+  return claims.length > 0 || writesTo !== undefined
+}
+
+/** In HA mode, Vault and OpenBao label their own pods. A standalone server fails its probe. Undefined for any other pod. */
+export function isSealed({ labels, phase, ready, crash }: PodRecord): boolean | undefined {
   const label = labels['openbao-sealed'] ?? labels['vault-sealed']
-  return label === undefined ? undefined : label === 'true'
+  if (label !== undefined) return label === 'true'
+  const isServerOfChart = labels.component === 'server' && SEALING_CHARTS.includes(labels['app.kubernetes.io/name'])
+  return isServerOfChart ? phase === 'Running' && !ready && crash === undefined : undefined
 }
 
 /** The label also outlasts a container that has ended. */

@@ -12,6 +12,8 @@ export interface WorkloadState extends Replicas {
   readonly atMs: number
   /** The template of the pods that the rollout was about to evict. */
   readonly template?: string | undefined
+  /** The node of a single replica. */
+  readonly node?: string | undefined
   /** Only version 0.5.0 sets these two fields, and its workers need them. */
   readonly brokenAt?: readonly string[] | undefined
   readonly cameLater?: true | undefined

@@ -32,6 +32,8 @@ export function sayDownTime({ seconds }: WorkloadOutage, { isPartial }: Outages)
 /** A new pod also cures other faults, so this does not say that the change was the cause. */
 function sayFailedPod(pod: FailedPod): string {
   const { workload, node, exitCode, movedTo, runsAgain } = pod
+  if (pod.isStarting)
+    return `${withoutKind(workload)} is still starting on ${node}, or hangs. noderoll has not moved it`
   const verb = exitCode === undefined ? 'failed' : 'crashed'
   const failed = `${withoutKind(workload)} ${verb} on ${node} (${sayPodFault(pod)})`
   if (movedTo === undefined) return `${failed}, and its pod is still there`

@@ -1,84 +1,147 @@
-// The steps with which a person brings back what noderoll has left broken.
+// The steps with which a person brings back what noderoll has left broken. No command ends a pod that it has spared.
 
 import { unseal } from '../drain/no-comeback.js'
+import { toleratesCordon } from '../drain/returning.js'
 import { mayStopFirst } from '../drain/way-to-move.js'
 import type { Remedy } from '../findings/remedy.js'
-import { union } from '../model/change.js'
-import type { PodRecord } from '../model/pods.js'
-import { awaitsUnseal } from '../model/pods.js'
+import { type Change, hasWayBack, union } from '../model/change.js'
+import { awaitsUnseal, type PodRecord } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { UNDO } from '../remedies/for-changes.js'
-import { bounded, sayNames } from '../text/lists.js'
+import { bounded, MOST_NAMES, sayNames } from '../text/lists.js'
 import { onlyOthersRun } from '../workloads/blame.js'
 import type { Judged } from '../workloads/judgement.js'
-import { isServing } from '../workloads/pod-health.js'
+import { isAvailable, isServing, mayBeSlow } from '../workloads/pod-health.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
+import { belongsToNode } from '../workloads/room.js'
 import type { Surroundings } from '../workloads/surroundings.js'
-import { byWorkload, withoutKind } from '../workloads/workload.js'
-import { failingOnUnchanged } from './failing-pods.js'
+import { byWorkload, templateOf, withoutKind, workloadOf } from '../workloads/workload.js'
+import { failingOnUnchanged, isAlive } from './failing-pods.js'
+import { type Fate, mayEvict, type PodFate, podsWith } from './fates.js'
 
 const MOST_PODS = 20
 const STOP = '{"spec":{"activeDeadlineSeconds":1}}'
+const FAILED_PULL = /^(ImagePullBackOff|ErrImagePull|ErrImageNeverPull)/
+const WHY_IT_STAYS: Partial<Record<Fate, string>> = {
+  noRefuge: 'no unchanged node can take those pods',
+  budget: 'a PodDisruptionBudget keeps those pods',
+  settings: 'the drain settings of the spec keep those pods',
+  lastCopies: 'a move could erase the last copy of the data in an emptyDir',
+  noComeback: 'the controller would not create those pods again',
+}
 
-export interface LeftBroken {
-  /** They fail on changed nodes. */
-  readonly failing: readonly PodRecord[]
-  /** Those of them that an unchanged node could run. */
-  readonly movable: readonly PodRecord[]
+interface LeftBroken {
+  readonly fates: readonly PodFate[]
   readonly judged: readonly Judged[]
   readonly moved: readonly WorkloadId[]
+  readonly changes: readonly Change[]
+  readonly pods: PodLookup
   readonly around: Surroundings
-  /** The changed nodes that take new pods. */
+  readonly drain: DrainPolicy
+  /** The nodes that take new pods. */
   readonly open: readonly string[]
-  readonly canUndo: boolean
 }
 
 export function rescueRemedies(left: LeftBroken): Remedy[] {
-  const { failing, movable, judged, moved } = left
+  const { judged, moved, around } = left
   const sealed = judged.flatMap(({ id, pods }) => (moved.includes(id) ? pods.filter(awaitsUnseal) : []))
-  const staying = failing.filter(({ uid }) => !movable.some((pod) => pod.uid === uid))
+  const fates = left.fates.map((one): PodFate => (escapesCordon(one) ? { ...one, fate: 'noRefuge' } : one))
+  const movable = byWorkload(podsWith(fates, 'moves', 'returned'))
+  const staying = fates.filter(({ pod, fate }) => fate in WHY_IT_STAYS && !movable.has(workloadOf(pod) ?? ''))
   return [
     ...(sealed.length > 0 ? [unseal(sealed)] : []),
-    ...byHand(movable.slice(0, MOST_PODS), left),
-    ...withoutRefuge(staying, left),
-    ...(failing.length + sealed.length === 0 ? forClients(left) : []),
+    ...toUnchanged(
+      [...movable.values()].flatMap(([first]) => first ?? []),
+      left,
+    ),
+    ...judged.flatMap((one) => toItsImage(one, left)).slice(0, 1),
+    ...whileStarting(fates.filter(({ pod }) => mayBeSlow(pod, around))),
+    ...takeBack(staying, left),
+    ...(fates.length + sealed.length === 0 ? forClients(left) : []),
   ]
 }
 
-function byHand(pods: readonly PodRecord[], { open }: LeftBroken): Remedy[] {
-  const cordon = ['kubectl', 'cordon', ...bounded(open)]
-  const [command, ...further] = [...(open.length > 0 ? [cordon] : []), ...pods.map(commandToEnd)]
+/** A cordoned node still counts for a topology spread, so the new pod would be Pending. */
+function escapesCordon({ pod, fate }: PodFate): boolean {
+  if (fate === 'returned' && pod.hasHardSpread) return true
+  return (fate === 'returned' || fate === 'moves') && toleratesCordon(pod)
+}
+
+function toUnchanged(firsts: readonly PodRecord[], { open, around, fates }: LeftBroken): Remedy[] {
+  const pods = firsts.slice(0, MOST_PODS)
+  const hasMore = fates.filter(({ pod }) => pods.map(workloadOf).includes(workloadOf(pod))).length > pods.length
+  const next = hasMore ? '. Only if a new pod runs, move the next failing pod in the same way' : ''
+  const changed = open.filter((name) => around.changed.has(name))
+  return byHand(`bring ${sayWorkloads(pods)} back on unchanged nodes${next}`, bounded(changed), pods)
+}
+
+/** An image can have left its registry. */
+function toItsImage({ id, pods, ready }: Judged, { changes, open, drain }: LeftBroken): Remedy[] {
+  const { node = '', template } = changes.flatMap(({ workloads }) => workloads).find((one) => one.id === id) ?? {}
+  const lacksOldImage = (pod: PodRecord): boolean =>
+    FAILED_PULL.test(pod.whyNotReady ?? '') && templateOf(pod) === template && pod.nodeName !== node
+  const pod = pods.find((one) => isAlive(one) && lacksOldImage(one) && mayEvict(one, drain))
+  if (pod === undefined || ready > 0 || !open.includes(node)) return []
+  const text = `bring ${withoutKind(id)} back on ${node}, which may still have its image`
+  const others = open.filter((name) => name !== node)
+  return others.length > MOST_NAMES ? [{ kind: 'repair', text }] : byHand(text, others, [pod])
+}
+
+function byHand(text: string, closed: readonly string[], pods: readonly PodRecord[]): Remedy[] {
+  const [command, ...further] = [...(closed.length > 0 ? [['kubectl', 'cordon', ...closed]] : []), ...pods.map(toEnd)]
   if (pods.length === 0 || command === undefined) return []
-  const afterwards = open.length > 0 ? ' (afterwards, uncordon the nodes)' : ''
-  const text = `bring ${sayWorkloads(pods)} back on unchanged nodes${afterwards}`
-  return [{ kind: 'repair', text, command, ...(further.length > 0 && { further }) }]
+  const afterwards = closed.length > 0 ? ' (afterwards, uncordon the nodes)' : ''
+  return [{ kind: 'repair', text: `${text}${afterwards}`, command, ...(further.length > 0 && { further }) }]
 }
 
 /** After a deletion, a ReplicaSet would start a second writer beside the first. */
-function commandToEnd(pod: PodRecord): string[] {
+function toEnd(pod: PodRecord): string[] {
   const named = ['pod', pod.name, '-n', pod.namespace]
   return mayStopFirst(pod) ? ['kubectl', 'patch', ...named, '-p', STOP] : ['kubectl', 'delete', ...named]
 }
 
-function withoutRefuge(pods: readonly PodRecord[], { canUndo }: LeftBroken): Remedy[] {
-  if (pods.length === 0) return []
-  const why = `if the change has broken ${sayWorkloads(pods)} (no unchanged node can take those pods)`
-  if (canUndo) return [{ ...UNDO, text: `${UNDO.text}, ${why}` }]
-  const nodes = sayNames(union(pods.flatMap(({ nodeName }) => nodeName ?? [])))
-  return [{ kind: 'repair', text: `take the change back on ${nodes} by hand, ${why}` }]
+/** noderoll cannot tell a slow pod from one that hangs. */
+function whileStarting(slow: readonly PodFate[]): Remedy[] {
+  if (slow.length === 0) return []
+  const movable = podsWith(slow, 'slow')
+  const wait = `read the log and the events of ${sayWorkloads(slow.map(({ pod }) => pod))}, and wait if they show progress`
+  const move = `move ${sayWorkloads(movable)} to an unchanged node, if it hangs (docs/failures.md#move-a-pod-by-hand)`
+  return [{ kind: 'wait', text: wait }, ...(movable.length > 0 ? [{ kind: 'repair', text: move } as const] : [])]
 }
 
-/** noderoll moves no working server on a guess. */
-function forClients({ judged, around, canUndo }: LeftBroken): Remedy[] {
+function takeBack(staying: readonly PodFate[], left: LeftBroken): Remedy[] {
+  if (staying.length === 0) return []
+  const pods = staying.map(({ pod }) => pod)
+  const why = union(staying.flatMap(({ fate }) => WHY_IT_STAYS[fate] ?? [])).join('; ')
+  const nodes = union(pods.flatMap(({ nodeName }) => nodeName ?? []))
+  return [wayBack(`if the change has broken ${sayWorkloads(pods)} (${why})`, nodes, left)]
+}
+
+function wayBack(when: string, nodes: readonly string[], { changes }: LeftBroken): Remedy {
+  if (changes.some((change) => hasWayBack(change) && !change.isUndone))
+    return { ...UNDO, text: `${UNDO.text}, ${when}` }
+  return { kind: 'repair', text: `take the change back on ${sayNames(nodes)} by hand, ${when}` }
+}
+
+/** noderoll moves no working server on a guess. `kubectl drain` has no pace, so it gets only one node. */
+function forClients(left: LeftBroken): Remedy[] {
+  const { judged, moved, around, pods, drain } = left
   const mayLackServer = (one: Judged): PodRecord[] =>
     failingOnUnchanged(one).filter((pod) => pod.hasStarted && !isServing(pod) && !onlyOthersRun(one.available, pod))
-  const clients = judged.filter(({ verdict }) => verdict === 'harmed').flatMap(mayLackServer)
-  if (clients.length === 0) return []
+  const clients = judged.filter(({ id, verdict }) => verdict === 'harmed' && !moved.includes(id)).flatMap(mayLackServer)
+  if (clients.length === 0 || left.changes.every(({ isUndone }) => isUndone)) return []
   const when = `if ${sayWorkloads(clients)} needs a server that runs on a changed node`
-  if (canUndo) return [{ ...UNDO, text: `${UNDO.text}, ${when}` }]
-  // The unchanged nodes may lack the room for more.
-  const latest = bounded([...around.changed.keys()].reverse().slice(0, around.unchanged.size))
-  const command = ['kubectl', 'drain', ...latest, '--ignore-daemonsets']
-  return [{ kind: 'repair', text: `drain the nodes that changed last, ${when}`, command }]
+  const back = wayBack(when, [...around.changed.keys()], left)
+  const mayDrain = (name: string): boolean => {
+    const own = pods.on(name).filter((pod) => !belongsToNode(pod) && !pod.terminating)
+    return own.length > 0 && own.every((pod) => isAvailable(pod, around) && mayEvict(pod, drain))
+  }
+  const node = [...around.changed.keys()].findLast(mayDrain)
+  if (back.kind === 'undo' || node === undefined) return [back]
+  const erases = pods.on(node).some((pod) => pod.emptyDir && !belongsToNode(pod))
+  const command = ['kubectl', 'drain', node, '--ignore-daemonsets', ...(erases ? ['--delete-emptydir-data'] : [])]
+  return [{ kind: 'repair', text: `drain the changed nodes one at a time, ${when}`, command }]
 }
 
 function sayWorkloads(pods: readonly PodRecord[]): string {

@@ -1,13 +1,13 @@
 // When a longer wait for a crashing pod would only prolong an outage.
 
 import { isDetached } from '../drain/detached.js'
-import { keepsUnhealthy, needsNoPod, selectsPod } from '../drain/disruption-budgets.js'
+import { needsNoPod, selectsPod } from '../drain/disruption-budgets.js'
 import { servedWorkload } from '../drain/left-down.js'
 import type { BudgetRecord, PodRecord } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { gapsWith, has, type Judged } from '../workloads/judgement.js'
 import type { Timing } from '../workloads/pod-health.js'
-import { isAvailable, isLooping, isServing } from '../workloads/pod-health.js'
+import { failingSeconds, isAvailable, isLooping, isServing } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isOnChanged } from '../workloads/surroundings.js'
 import { podsAtOnce } from '../workloads/workload.js'
@@ -18,14 +18,24 @@ const PATIENCE = 0.2
 const FEWEST_CRASHES = 3
 /** A kubelet restarts a container at once, and then doubles this pause. */
 const BACK_OFF_SECONDS = 10
+const LONGEST_BACK_OFF_SECONDS = 300
+/** For the pull of its image, and for restarts that come late. */
+const SLACK_SECONDS = 60
 
-/** A pod does not report when its loop began, so the time comes from its restarts. */
+/** True if the pod has crashed from its start, for long. It does not report when its loop began, but its restarts do. */
 export function hasLoopedLong(pod: PodRecord, timing: Timing): boolean {
   if (pod.crash === undefined || pod.terminating || isServing(pod) || !isLooping(pod, timing)) return false
   const { count, ranSeconds, beganSeconds = 0 } = pod.crash
-  const fromFirstCrash = (count - 1) * ranSeconds + BACK_OFF_SECONDS * (2 ** (count - 2) - 1)
-  const ageAtLastCrash = (pod.ageSeconds ?? 0) - beganSeconds + ranSeconds
-  return count >= FEWEST_CRASHES && Math.min(fromFirstCrash, ageAtLastCrash) >= PATIENCE * timing.timeoutSeconds
+  const pauses = Math.min(BACK_OFF_SECONDS * (2 ** (count - 2) - 1), (count - 2) * LONGEST_BACK_OFF_SECONDS)
+  const fromFirstCrash = (count - 1) * ranSeconds + pauses
+  const onNodeSeconds = (pod.ageSeconds ?? 0) - (pod.pendingSeconds ?? 0)
+  const ageAtLastCrash = onNodeSeconds - beganSeconds + ranSeconds
+  const mayHaveWorkedSeconds = Math.min(
+    onNodeSeconds - failingSeconds(pod),
+    ageAtLastCrash - fromFirstCrash - ranSeconds,
+  )
+  const isLong = count >= FEWEST_CRASHES && Math.min(fromFirstCrash, ageAtLastCrash) >= PATIENCE * timing.timeoutSeconds
+  return isLong && mayHaveWorkedSeconds <= SLACK_SECONDS
 }
 
 /** Returns its pods in such a loop, if it fails only on changed nodes, and has no working pod or is past its limit. */
@@ -43,10 +53,9 @@ export function costlyLoops(judged: Judged, all: PodLookup): PodRecord[] {
   return isDown || isPastLimit ? looping : []
 }
 
-/** A budget that needs pods is either still met, or keeps the failing pod where it is. */
-export function hasNeedyBudget(pod: PodRecord, budgets: readonly BudgetRecord[]): boolean {
-  const isMet = ({ currentHealthy, desiredHealthy }: BudgetRecord): boolean => currentHealthy >= desiredHealthy
-  return budgets.some((one) => selectsPod(one, pod) && !needsNoPod(one) && (isMet(one) || keepsUnhealthy(one)))
+/** Its owner has said that the workload can bear this loss. */
+export function isWithinBudget(pod: PodRecord, budgets: readonly BudgetRecord[]): boolean {
+  return budgets.some((one) => selectsPod(one, pod) && !needsNoPod(one) && one.currentHealthy >= one.desiredHealthy)
 }
 
 /**

@@ -14,7 +14,7 @@ import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isOnChanged } from '../workloads/surroundings.js'
 import { isDaemonSet, workloadOf } from '../workloads/workload.js'
 
-export function noteOf(pod: PodRecord, movedAfter?: string): NotedPod {
+export function noteOf(pod: PodRecord, atMs: number, movedAfter?: string): NotedPod {
   const { uid, crash, wasReady, ageSeconds } = pod
   return {
     workload: workloadOf(pod) ?? '',
@@ -23,6 +23,7 @@ export function noteOf(pod: PodRecord, movedAfter?: string): NotedPod {
     reason: crash?.reason ?? pod.whyNotReady?.split(':')[0] ?? pod.phase,
     exitCode: crash?.exitCode,
     uid,
+    atMs,
     movedAfter,
     ranSeconds: crash?.ranSeconds ?? (wasReady ? (ageSeconds ?? 0) - failingSeconds(pod) : 0),
   }
@@ -32,14 +33,18 @@ export function noteOf(pod: PodRecord, movedAfter?: string): NotedPod {
 export function failingSuccessors(judged: readonly Judged[], pods: PodLookup): readonly NotedPod[] {
   const detached = new Set(pods.where(isDetached).map(servedWorkload))
   const notesOf = (one: Judged): NotedPod[] =>
-    gapsWith(one, 'blamed').flatMap(({ pod }) => (pod && isOnChanged(pod, one.around) ? noteOf(pod) : []))
+    gapsWith(one, 'blamed').flatMap(({ pod }) =>
+      pod && isOnChanged(pod, one.around) ? noteOf(pod, one.around.nowMs) : [],
+    )
   return bounded(judged.filter(({ id }) => detached.has(id)).flatMap(notesOf))
 }
 
 /** The later note of a pod counts. A full list keeps one pod of as many workloads as it can. */
 export function withNotes(earlier: readonly NotedPod[] = [], later: readonly NotedPod[] = []): readonly NotedPod[] {
   const all = [...later, ...earlier.filter(({ uid }) => !later.some((one) => one.uid === uid))]
-  const firsts = new Map([...all].reverse().map((one) => [one.workload, one]))
+  const firsts = new Map(
+    [...all.toReversed(), ...all.filter(({ uncured }) => uncured)].map((one) => [one.workload, one]),
+  )
   const isFirst = (one: NotedPod): boolean => firsts.get(one.workload) === one
   return bounded(union(all.filter(isFirst), all))
 }
@@ -48,9 +53,18 @@ export function notedIn(changes: readonly Change[]): NotedPod[] {
   return changes.flatMap(({ failedPods = [] }) => failedPods)
 }
 
-/** A taint does nothing for a DaemonSet. */
-export function nodesOfFailedPods(changes: readonly Change[]): string[] {
-  return union(notedIn(changes).flatMap(({ workload, node }) => (isDaemonSet(workload) ? [] : node)))
+/** Returns the notes that still speak against the change. A DaemonSet has kept its own evidence. */
+export function awaitingRepair(changes: readonly Change[]): NotedPod[] {
+  const notes = notedIn(changes)
+  const cleared = notes.flatMap(({ workload, uncured }) => (uncured === 'failedElsewhere' ? workload : []))
+  return notes.filter(({ workload }) => !isDaemonSet(workload) && !cleared.includes(workload))
+}
+
+/** Returns the nodes on which a workload has failed, if its move has helped, or still may. */
+export function nodesToAvoid(changes: readonly Change[]): string[] {
+  const notes = notedIn(changes)
+  const helped = notes.flatMap(({ workload, movedAfter, uncured }) => (movedAfter && !uncured ? workload : []))
+  return union(notes.flatMap(({ workload, node }) => (helped.includes(workload) ? node : [])))
 }
 
 /** Returns the workloads that each further changed node would probably break. */

@@ -1,6 +1,7 @@
 import { toBatch } from '../choice/next-batch.js'
 import type { RolloutFacts, Work } from '../choice/work.js'
 import type { PodsLeft } from '../drain/filters.js'
+import { mayStopFirst } from '../drain/way-to-move.js'
 import type { BatchNode, Position } from '../model/batch.js'
 import { takesApplications } from '../model/member.js'
 import type { NodeRecord } from '../model/node.js'
@@ -10,7 +11,7 @@ import { isUnavailable } from '../pools/budget.js'
 import { rulesOf } from '../strategies/rules.js'
 import { isServing } from '../workloads/pod-health.js'
 import { belongsToNode, mayFit, type Room } from '../workloads/room.js'
-import { APPS_KINDS, isFinished, partsOf, workloadOf } from '../workloads/workload.js'
+import { APPS_KINDS, byWorkload, isFinished, partsOf, workloadOf } from '../workloads/workload.js'
 
 /** The scheduler decides where a pod goes, so one drain may leave the canary empty. */
 export const MOST_DONORS = 3
@@ -52,4 +53,14 @@ export function donationOf({ evict, wait, refused }: PodsLeft, canaries: readonl
     workloadOf(pod) !== null && isServing(pod) && canaries.some((room) => mayFit(pod, room))
   if (!running.some(mayMove)) return 'none'
   return running.some((pod) => workloadOf(pod) === null) ? 'alsoEndsWork' : 'movesPods'
+}
+
+/** A writer must end before its successor starts. */
+export function sayMoveByHand(pods: readonly PodRecord[]): string {
+  const running = byWorkload(pods.filter((pod) => !pod.terminating && !isFinished(pod)))
+  const hasOnlyWriter = [...running.values()].some((own) => own.length === 1 && own.some(mayStopFirst))
+  const move = hasOnlyWriter
+    ? 'scale the workload to 0, scale it up again when its pod is gone'
+    : 'delete one such pod that is no primary'
+  return `cordon the other nodes, ${move}, and uncordon them when it has moved`
 }

@@ -141,5 +141,6 @@ export function beforeEviction(count: Count): Disturbed {
   const { id, wanted, workload, available, around } = count
   const template = available[0] && { template: templateOf(available[0]) }
   const ready = count.had === null ? 0 : sizeAfter(count, gapsInLimit(count))
-  return { id, ready, wanted, revision: workload.revision, atMs: around.nowMs, ...template }
+  const node = wanted === 1 && available[0]?.nodeName
+  return { id, ready, wanted, revision: workload.revision, atMs: around.nowMs, ...template, ...(node && { node }) }
 }

@@ -5,8 +5,8 @@ import { lostPods } from './workload.js'
 /** Adds the present state of workloads. A note follows an update or a scaling, but never a loss of pods. */
 export function withEvictions(stored: readonly Disturbed[], seen: readonly Disturbed[]): Disturbed[] {
   const notes = new Map(stored.map((one) => [one.id, one]))
-  for (const { id, ready, wanted, revision, atMs, template, excused } of seen) {
-    const known = { ...(template !== undefined && { template }), ...(excused && { excused }) }
+  for (const { id, ready, wanted, revision, atMs, template, node, excused } of seen) {
+    const known = { ...(template !== undefined && { template }), ...(node && { node }), ...(excused && { excused }) }
     const [old, now] = [notes.get(id), { id, ready, wanted, revision, atMs, ...known }]
     if (old === undefined || lostPods(old, now) === 0) notes.set(id, now)
   }

@@ -5,8 +5,10 @@ import type { ChangedNode } from './changed-nodes.js'
 
 /** Returns the changed nodes of a change that has broken workloads, if another client keeps all pods away from them. */
 export function cordonsThatHideFailure(changes: readonly Change[], changed: readonly ChangedNode[]): NodeRecord[] {
-  return changes.flatMap(({ pool, failure, failedPods, isUndone }) => {
-    const hasBrokenPods = failure?.type === 'WorkloadsUnhealthy' || failedPods !== undefined
+  return changes.flatMap(({ pool, failure, failedPods, isUndone, provenAt }) => {
+    const hasBrokenPods =
+      failure?.type === 'WorkloadsUnhealthy' ||
+      (provenAt === null && failedPods?.some(({ uncured }) => uncured !== 'failedElsewhere'))
     if (!hasBrokenPods || isUndone) return []
     const nodes = changed.flatMap(({ member }) => (member.pool === pool ? (member.node ?? []) : []))
     return nodes.every(({ unschedulable, marks }) => unschedulable && !isMarked(marks)) ? nodes : []

@@ -1,4 +1,4 @@
-import { type Crash, isSealed, type PodRecord } from '../model/pods.js'
+import { type Crash, hasVolume, isSealed, type PodRecord } from '../model/pods.js'
 import type { Workload } from './workload.js'
 
 /**
@@ -59,6 +59,17 @@ export function isAtLeast(level: Health, pod: PodRecord, standard: Standard): bo
 
 export function isAvailable(pod: PodRecord, standard: Standard): boolean {
   return isAtLeast('available', pod, standard)
+}
+
+/** True if it is failing, and that is no hiccup. */
+export function keepsFailing(pod: PodRecord, standard: Standard): boolean {
+  return healthOf(pod, standard) === 'failing' && hasLasted(pod, standard)
+}
+
+/** For a failing pod: true if only time speaks against it, and a restart could cost it its progress. */
+export function mayBeSlow(pod: PodRecord, timing: Timing): boolean {
+  const hasReportedFault = isLooping(pod, timing) || (pod.hasFailed === true && !pod.wasReady)
+  return !hasReportedFault && (pod.isInStartup === true || hasVolume(pod))
 }
 
 /** The shortest proof. Without a probe, even a program that crashes at its start is Ready for a moment. */

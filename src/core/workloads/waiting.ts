@@ -35,8 +35,9 @@ export type Occasion =
       readonly kind: 'beforeDeletion'
       readonly tied: readonly WorkloadId[]
       readonly hasSpare: boolean
-      /** Set for the last unchanged node of a pool, with any strategy. After its change, no pod can move back. */
+      /** Set for the last unchanged node of a pool, or the last that can take `awaited` back, with any strategy. */
       readonly isLast?: boolean
+      readonly awaited?: readonly WorkloadId[]
     }
   /** Also checks the nodes of the open changes. `isProven`: this check has just passed, and no node has begun since. */
   | { readonly kind: 'atEnd'; readonly isProven?: boolean }
@@ -100,7 +101,8 @@ export function waitedFor(id: WorkloadId, { clocks }: Wait, nowSeconds: number, 
 }
 
 /** Each judged workload has the time of its own clock in its surroundings. */
-export function afterWaiting(before: Wait, look: Look): { readonly wait: Wait; readonly outcome: Outcome } {
+export function afterWaiting(before: Wait, seen: Look): { readonly wait: Wait; readonly outcome: Outcome } {
+  const look = { ...seen, judged: seen.judged.filter((one) => !failsInPlace(one, seen.occasion)) }
   const { occasion, judged } = look
   const isHurried = occasion.kind !== 'beforeNode' && judged.some(isDownForNode)
   const counted = judged.filter((one) => !(isHurried && mayLackOthers(one)))
@@ -266,6 +268,12 @@ export function isShaky(judged: Judged): boolean {
 function hasOnlyJustStarted({ available, around }: Judged): boolean {
   const mayStillCrash = (pod: PodRecord): boolean => isOnChanged(pod, around) && !hasSurvivedStart(pod, around)
   return available.length > 0 && available.every(mayStillCrash) && !isLate(around)
+}
+
+/** A tied pod that is still on its node does not wait for the change. It may lack the very server that needs this node. */
+function failsInPlace({ id, ready, gaps }: Judged, occasion: Occasion): boolean {
+  const isInPlace = ({ pod, cause }: Gap): boolean => cause === 'needsNode' && !!pod?.nodeName && !pod.terminating
+  return occasion.kind === 'beforeDeletion' && occasion.tied.includes(id) && ready === 0 && gaps.every(isInPlace)
 }
 
 function isDownForNode(judged: Judged): boolean {

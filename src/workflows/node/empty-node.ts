@@ -1,4 +1,6 @@
+import { patched } from '@temporalio/workflow'
 import type { Drained } from '../../api/activities.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
 import { noteTrial } from '../slow-start.js'
 import { awaitEvictedPods, waitFor } from '../workloads/recovery.js'
 import { drain, isLastOfPool } from './drain.js'
@@ -13,22 +15,27 @@ export async function emptyNode(node: RollingNode): Promise<void> {
   if (moved?.hasTiedPods) await drain(node, 'tied', moved.hasSettled)
 }
 
-/** After a deletion, or the change of the last node of a pool, a failing pod may have no node to go back to. */
-async function awaitReadyElsewhere(node: RollingNode, { beforeDeletion, beforeLastChange }: Drained): Promise<void> {
+/** After a deletion, or the change of the last node that suits it, a failing pod has no node to go back to. */
+async function awaitReadyElsewhere(node: RollingNode, drained: Drained): Promise<void> {
   const { name, job, rollout } = node
+  const { beforeDeletion, beforeLastChange } = drained
+  // During an upgrade, the workflow of an older worker can have ignored this field.
+  const lastRefuge = drained.lastRefuge && patched('last-refuge') ? drained.lastRefuge : undefined
   const exempt = beforeDeletion ?? beforeLastChange
-  if (exempt === undefined) return
-  const { tied, unready } = exempt
-  const served = rollout.workloads.evictedFrom(name).filter(({ id, ready }) => ready > 0 && !unready.includes(id))
+  const tied = exempt?.tied ?? lastRefuge?.tied
+  if (tied === undefined) return
+  const isAwaited = (id: WorkloadId): boolean => (exempt ? !exempt.unready.includes(id) : !!lastRefuge?.of.includes(id))
+  const served = rollout.workloads.evictedFrom(name).filter(({ id, ready }) => ready > 0 && isAwaited(id))
   // The pods of earlier nodes may need this one, too.
   const followsOtherPods =
     beforeLastChange !== undefined && rollout.change.known.ledger.pools[job.node.pool] === 'proven'
-  if (served.length === 0 && !followsOtherPods) return
+  if (served.length === 0 && !followsOtherPods && !lastRefuge) return
   const occasion = {
     kind: 'beforeDeletion',
     tied,
     hasSpare: Boolean(job.node.surge),
-    isLast: isLastOfPool(node),
+    isLast: isLastOfPool(node) || lastRefuge !== undefined,
+    ...(lastRefuge && { awaited: lastRefuge.of }),
   } as const
   await rollout.whileAdmitted('takeDown', () => waitFor(rollout, name, occasion, served))
 }

@@ -108,7 +108,7 @@ export async function waitFor(
   occasion: Occasion,
   disturbed: readonly Disturbed[],
 ): Promise<Exclude<Recovery, { readonly kind: 'broken' }>> {
-  const names = (occasion.kind === 'beforeNode' && occasion.awaited) || disturbed.map(({ id }) => id)
+  const names = ('awaited' in occasion && occasion.awaited) || disturbed.map(({ id }) => id)
   const summary = occasion.kind === 'atEnd' ? 'the changed nodes and all workloads' : sayNames(names, 1)
   const mostSeconds = MOST_TIMEOUTS * workloadPolicy(spec).timeoutSeconds
   const options = { summary, budgetSeconds: mostSeconds + SLACK_SECONDS }

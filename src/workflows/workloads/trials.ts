@@ -1,3 +1,5 @@
+// Only a retry that version 0.10.0 has begun owes trials. Its history needs these steps.
+
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { asStepOf, StepFailed } from '../node/step-failed.js'
 import type { Rollout } from '../rollout.js'

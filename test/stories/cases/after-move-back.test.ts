@@ -9,7 +9,7 @@ const CRASH = { apps: [app, other], bad }
 const STARTS_FIRST = { apps: [{ name: 'app', on: ['w-2'] }, other], spec: { drain: { startFirst: 'auto' } } }
 const FAULTS: [string, Partial<Story>][] = [
   ['a crash', {}],
-  ['a pod that is never Ready', { bad: { ...bad, symptom: 'unready' } }],
+  ['a pod that is never Ready', { apps: [{ ...app, volume: undefined }, other], bad: { ...bad, symptom: 'unready' } }],
   ['a late crash', { nodes: 9, bad: { ...bad, symptom: 120 } }],
   ['a crash of all apps', { bad: { symptom: 'crash' } }],
   ['a crash on one node', { apps: [{ ...app, on: ['w-3'], prefers: 'w-2' }, other], bad: { ...bad, on: 'w-2' } }],
@@ -27,17 +27,67 @@ describe('a retry', () => {
 
     expect(retry).toMatchObject({ type: stop?.type, stopped: [], ready: { app: 1, other: 4 } })
     expect(stop?.type).toMatch(/WorkloadsUnhealthy|SoakFailed/)
-    expect(retry?.tainted).toEqual(stop?.tainted)
+    expect(retry?.tainted).toEqual(expect.arrayContaining([...(stop?.tainted ?? [])]))
     expect(retry?.planBefore?.findings).toContainEqual(
       expect.objectContaining({ code: 'workloadTried', subject: expect.stringContaining('default/app') }),
     )
     expect(repaired).toMatchObject({ type: 'done', tainted: [] })
   })
 
-  it('tries the workload with the most pods alone, so that a single replica keeps running', async () => {
-    const [, retry] = await play({ ...CRASH, bad: { symptom: 'crash' }, runs: [{}, {}] })
+  it.each<[string, Partial<Story>, string[]]>([
+    ['a single replica', {}, ['workload']],
+    ['one that starts first', STARTS_FIRST, []],
+    ['one of several replicas', { apps: [{ ...other, name: 'app' }] }, []],
+  ])('is expected to fail only if it takes a workload down: %s', async (_, more, kinds) => {
+    const [, retry] = await play({ ...CRASH, ...more, runs: [{}, { plansFirst: true }] })
 
-    expect(retry?.fewest).toEqual({ app: 1, other: 3 })
+    expect(retry?.planBefore?.predictedFailures?.map(({ kind }) => kind)).toEqual(kinds)
+  })
+
+  it('begins with the node that has taken the pod', async () => {
+    const apps = [
+      { ...app, on: ['w-2'], onlyOn: ['w-1', 'w-2', 'w-5'] },
+      { ...other, on: ['w-2', 'w-3', 'w-4', 'w-5'] },
+    ]
+    const life = [{ what: 'cordon', on: 'w-2', before: 'moveBack', lasts: 60 }] as const
+    const [, retry] = await play({ nodes: 5, apps, bad, life, runs: [{}, { first: 'repair' }] })
+
+    expect(retry).toMatchObject({ type: 'done', stopped: ['w-5', 'w-2', 'w-3', 'w-4'] })
+  })
+
+  it('keeps the taint until its window opens', async () => {
+    const windows = [{ days: ['Mon'], start: '06:00', duration: '2h', timeZone: 'UTC' }]
+    const life = [{ what: 'restart', after: 'run 1 ends', at: 2_000 }] as const
+    const [, retry] = await play({
+      apps: [{ ...app, prefers: 'w-1' }, other],
+      bad,
+      life,
+      runs: [{}, { spec: { windows } }],
+    })
+
+    expect(retry?.downSeconds.app).toBeLessThan(300)
+  })
+
+  it.each([
+    ['before the pod has proven the repair', 445, ['w-1']],
+    ['after that', 520, []],
+  ])('restores the taint only if it is cancelled %s', async (_, at, tainted) => {
+    const life = [{ what: 'cancel now', after: 'run 1 ends', at }] as const
+    const [, retry] = await play({ ...CRASH, life, runs: [{}, { first: 'repair' }] })
+
+    expect(retry).toMatchObject({ type: 'cancelled', tainted })
+    expect(retry?.moves.map((move) => move.app)).toContain('app')
+  })
+
+  it('attracts no other pod to the node of the failure', async () => {
+    const apps = [
+      { name: 'other', replicas: 16 },
+      { ...app, on: ['w-7'], prefers: 'w-7' },
+    ]
+    const life = [{ what: 'deploy', app: 'app', after: 'run 1 ends', at: 500 }] as const
+    const [, retry] = await play({ nodes: 8, apps, bad: { symptom: 'unready' }, life, runs: [{}, {}] })
+
+    expect(retry?.downSeconds.app).toBeLessThan(60)
   })
 
   it('keeps the old pod of a single replica running, with drain.startFirst', async () => {
@@ -51,20 +101,6 @@ describe('a retry', () => {
     const [, retry] = await play({ ...CRASH, runs: [{}, { spec: { windows } }] })
 
     expect(retry?.moves[0]?.at).toBeGreaterThanOrEqual(12 * 3600)
-  })
-
-  it('asks for help if the scheduler sends the pod elsewhere, and passes once it runs there', async () => {
-    const life = [
-      { what: 'cordon', on: 'w-3', after: 'w-2 is cordoned', lasts: 30 },
-      ...['w-2', 'w-3'].map((on) => ({ what: 'cordon', on, after: 'run 2 ends', lasts: 60 }) as const),
-      { what: 'delete pods', on: 'w-3', after: 'run 2 ends', at: 5 },
-    ] as const
-    const apps = [{ ...app, prefers: 'w-3', ignoresTaints: true } as const, other]
-    const [, retry, next] = await play({ apps, bad, life, runs: [{}, { first: 'repair' }, {}] })
-
-    expect(retry?.said).toContain('the scheduler has chosen another node')
-    expect(retry?.remedies[0]?.text).toContain('cordon the other nodes, delete one such pod')
-    expect(next?.type).toBe('done')
   })
 
   it('changes no machine after a person has moved the pod that a cancel had left', async () => {
@@ -87,21 +123,15 @@ describe('a retry', () => {
   })
 
   it.each<[string, Partial<Story>]>([
-    ['a cancel', { life: [{ what: 'cancel', after: 'w-3 is tainted', at: 20 }] }],
+    ['a cancel', { life: [{ what: 'cancel', after: 'run 1 ends', at: 460 }] }],
     ['a very late crash', { bad: { ...bad, symptom: 400 }, spec: { stages: [{ nodes: 1, soak: '30m' }] } }],
-  ])('moves the pod of its trial back after %s', async (_, more) => {
+  ])('moves the pod back again after %s', async (_, more) => {
     const [, retry] = await play({ ...CRASH, ...more, runs: [{}, {}] })
 
     expect(retry?.result?.applications?.failedPods).toMatchObject([{ runsAgain: true }])
   })
 
-  it('gives a slow pod the time that it has needed elsewhere', async () => {
-    const ends = await play({ apps: [{ ...app, start: 780 }], runs: [{}, { pause: 800 }] })
-
-    expect(ends.map(({ type }) => type)).toEqual(['WorkloadsUnhealthy', 'done'])
-  })
-
-  it('asks for room soon if the node has filled up', async () => {
+  it('finishes with a warning if the node has filled up', async () => {
     const apps = [
       { ...app, prefers: 'w-1' },
       { name: 'filler', replicas: 2, pinnedTo: 'w-1' },
@@ -109,8 +139,8 @@ describe('a retry', () => {
     const life = [{ what: 'create', app: 'filler', after: 'run 1 ends' }] as const
     const [, retry] = await play({ room: 2, apps, bad, life, runs: [{}, { first: 'repair' }] })
 
-    expect(retry?.remedies[0]?.text).toContain('make room for a pod of StatefulSet default/app on w-1')
-    expect(retry?.seconds).toBeLessThan(60)
+    expect(retry).toMatchObject({ type: 'done', tainted: [] })
+    expect(retry?.said).toContain('StatefulSet default/app has not run on w-1 since it failed there')
   })
 
   it('does not stop early at a pod that only awaits its restart after the repair', async () => {
@@ -120,7 +150,7 @@ describe('a retry', () => {
   })
 })
 
-it('removes the taint in an undo, which owes no trial', async () => {
+it('removes the taint in an undo', async () => {
   const [, undo] = await play({ ...CRASH, runs: [{}, { spec: { undo: true } }] })
 
   expect(undo).toMatchObject({ type: 'done', tainted: [], fewest: { app: 1 } })

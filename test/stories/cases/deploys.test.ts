@@ -23,7 +23,7 @@ it('stops if a restart fails on the changed node, while the old pods run elsewhe
     spec: { nodes: ['w-1'] },
   })
 
-  expect(ends).toMatchObject([{ type: UNHEALTHY, ready: { web: 3 } }])
+  expect(ends).toMatchObject([{ type: UNHEALTHY, fewest: { web: 3 } }])
 })
 
 it('finishes if a bad deploy fails on the changed node, while the old pods run elsewhere', async () => {

@@ -26,11 +26,14 @@ describe('a pod that fails on a changed node', () => {
   })
 
   it.each<[string, Partial<Story>]>([
-    ['never becomes Ready', { bad: { ...bad, symptom: 'unready' } }],
+    [
+      'has no volume, and is never Ready',
+      { apps: [{ ...app, volume: undefined }, other], bad: { ...bad, symptom: 'unready' } },
+    ],
     ['crashes after two minutes', { nodes: 9, bad: { ...bad, symptom: 120 } }],
     ['prefers the changed node', { apps: [{ ...app, prefers: 'w-1' }, other] }],
     ['has a budget that needs no pod', { apps: [{ ...app, budget: true }, other] }],
-    ['is a writer', { apps: [writer, other], bad: { ...bad, symptom: 'unready' } }],
+    ['is a writer', { apps: [writer, other] }],
     ['is a writer with such a budget', { apps: [{ ...writer, budget: true }, other] }],
   ])('moves back if it %s', async (_, more) => {
     expect(await play({ ...CRASH, ...more })).toMatchObject([RUNS_AGAIN])
@@ -183,11 +186,26 @@ describe('the wait for a workload', () => {
   it('causes one notification after a minute of an outage, even while a machine restarts', async () => {
     const life = [{ what: 'change turns bad', after: 'w-2 stops' }] as const
     const [end] = await play({ ...CRASH, life, machineSeconds: 300, spec: { notify: ['team'] } })
-    const [alarm, failed] = end?.notifications.filter(({ event }) => event !== 'started') ?? []
+    const [alarm, failed] = [end?.notifications[1], end?.notifications.at(-1)]
 
     expect(alarm).toMatchObject({ event: 'blocked', text: expect.stringContaining('default/app has no working pod') })
     expect((failed?.at ?? 0) - (alarm?.at ?? 0)).toBeGreaterThan(150)
     expect(failed?.text).toContain('it runs again')
+  })
+
+  it('causes none while the rollout waits for its next window', async () => {
+    const windows = [{ days: ['Mon', 'Tue'], start: '00:30', duration: '30m', timeZone: 'UTC' }]
+    const life = [{ what: 'outage', symptom: 'crash', at: 5_000, lasts: 600 }] as const
+    const [end] = await play({
+      nodes: 4,
+      machineSeconds: 400,
+      apps: [app, other],
+      life,
+      spec: { windows, notify: ['team'] },
+    })
+
+    expect(end?.seconds).toBeGreaterThan(80_000)
+    expect(end?.notifications.map(({ event }) => event)).toEqual(['started', 'done'])
   })
 
   it('causes none for planned outages and old damage, which only the last one names', async () => {

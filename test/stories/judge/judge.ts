@@ -73,15 +73,7 @@ async function judgeStop({ type, said, result, counts, world, run }: Case): Prom
   if (counts.some(isStuck)) return right('stop at a bad DaemonSet')
   return {
     verdict: 'needless stop',
-    wrongs: [
-      {
-        kind: 'needless_stops',
-        what: said,
-        cause: /has not run on .* since its failure/.test(said)
-          ? 'trial without a pod'
-          : causeOfStop(named, world, type),
-      },
-    ],
+    wrongs: [{ kind: 'needless_stops', what: said, cause: causeOfStop(named, world, type) }],
   }
 }
 

@@ -33,9 +33,10 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   const hadBrokenSuccessor = ({ app }: Count): boolean => app.place !== undefined && app.hasShownOwnFault
   if (broken.length > 0 || named.some(hadBrokenSuccessor)) return 'fault beside the change'
   const hasCrashedTwice = ({ container }: RunningPod): boolean => container.report().restartCount > 1
-  if (named.some(({ app }) => app.given.uses && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
+  const hasLackedServer = ({ given, hasShownOwnFault }: RunningApp) => given.uses ?? hasShownOwnFault
+  if (named.some(({ app }) => hasLackedServer(app) && app.pods.some(hasCrashedTwice))) return 'client in a crash loop'
   if (named.some(({ app }) => app.pods.some(({ isSealed }) => isSealed))) return 'sealed pod'
-  if (named.some(({ app }) => (app.given.start ?? 0) > 2 * PATIENCE_SECONDS)) return 'slow start'
+  if (named.some(({ app }) => startsSlowly(app))) return 'slow start'
   if (named.some(({ app }) => app.given.lock)) return 'cannot run twice'
   const avoidsCanary = ({ app }: Count): boolean => !app.pods.some(({ machine }) => machine.isChanged)
   if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'
@@ -52,10 +53,11 @@ export function causeOfBlockedDrain(named: readonly Count[], { apps, faults }: W
     : undefined
 }
 
-export function causeOfLongOutage(app: RunningApp, world: World): StatedLimit | undefined {
-  if ((app.given.start ?? 0) > 2 * PATIENCE_SECONDS) return 'slow start'
-  const lacksRoomAfterReturn = world.story.room !== undefined && world.cordoned.length === 0 && app.pending.length > 0
-  return lacksRoomAfterReturn ? 'room taken' : undefined
+export function causeOfLongOutage(app: RunningApp, world: World, neededNode: boolean): StatedLimit | undefined {
+  const lacksRoomAfterReturn = world.cordoned.length === 0 && app.pending.length > 0
+  const hasGrown = ({ replicas, sizes: [first = 0] }: RunningApp): boolean => replicas > first
+  const hasLostRoom = lacksRoomAfterReturn || (neededNode && [...world.apps.values()].some(hasGrown))
+  return world.story.room !== undefined && hasLostRoom ? 'room taken' : undefined
 }
 
 export function causeOfBrokenLimit(app: RunningApp, world: World, isUndo: boolean): StatedLimit | undefined {
@@ -89,6 +91,10 @@ export function causeOfOutage(app: RunningApp, world: World, atPlan: Sizes): Sta
   const isUnforeseen =
     isNewInPool || (hasScaled(app) && app.replicas === 1) || (app.pending.length > 0 && hasRoomChanged)
   return isUnforeseen ? 'changed after the plan' : undefined
+}
+
+function startsSlowly({ given: { mount = 0, start = 0 } }: RunningApp): boolean {
+  return mount + start > 2 * PATIENCE_SECONDS
 }
 
 function failingSeconds({ failedAt }: RunningPod): number {

@@ -49,14 +49,17 @@ export class LongOutages {
 
   #end(app: RunningApp, { since, needsNode }: Outage): void {
     this.#open.delete(app)
-    const [{ stop = 1, start = 5 }, { machineSeconds = MACHINE_SECONDS }] = [app.given, this.#world.story]
-    const needed = stop + (needsNode ? machineSeconds : 0) + CREATING_SECONDS + start
+    const [{ stop = 1, start = 5, mount = CREATING_SECONDS }, { machineSeconds = MACHINE_SECONDS }] = [
+      app.given,
+      this.#world.story,
+    ]
+    const needed = stop + (needsNode ? machineSeconds : 0) + mount + start
     const down = Math.round(seconds() - since)
     if (down <= needed + SLACK_SECONDS) return
     this.#found.push({
       kind: 'needless_outages',
       what: `${app.name} was down for ${down} s, and needs ${needed} s`,
-      cause: causeOfLongOutage(app, this.#world),
+      cause: causeOfLongOutage(app, this.#world, needsNode),
     })
   }
 }

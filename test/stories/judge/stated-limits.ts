@@ -16,8 +16,7 @@ export const STATED_LIMITS = {
   'client in a crash loop': 'A client that crashes without its server',
   'sealed pod': 'A sealed pod does not count as working',
   'broken webhook': 'While such a webhook is down, the drain waits',
-  'slow start': 'a pod that was only slow moves too',
-  'trial without a pod': 'If no pod gets there, the retry stops',
+  'slow start': 'A start that takes longer than `workloads.timeout` can stop a good change',
   'empty canary': 'if the canary had pods at the failure, it needs pods again',
 } as const
 

@@ -24,6 +24,7 @@ const ATTEMPT = json(
     // Older noderoll versions do not write the next fields. Ignore invalid values.
     before: OFFER.optional().catch(undefined),
     returning: z.record(TEXT, z.array(TEXT)).optional(),
+    staying: z.array(TEXT).optional().catch(undefined),
     outSince: TEXT.optional().catch(undefined),
     foundMarked: z.boolean().optional().catch(undefined),
   }),

@@ -33,6 +33,7 @@ export const NEEDS = z.object({
   overhead: AMOUNTS,
   tolerations: z.array(z.object({ key: TEXT, operator: TEXT, value: TEXT, effect: TEXT })).nullish(),
   nodeSelector: z.record(z.string(), z.string()).nullish(),
+  topologySpreadConstraints: z.array(z.object({ whenUnsatisfiable: TEXT })).nullish(),
   affinity: z
     .object({
       nodeAffinity: required(z.object({ nodeSelectorTerms: NODE_TERMS })),
@@ -44,7 +45,14 @@ export const NEEDS = z.object({
 type Needs = z.infer<typeof NEEDS>
 type PodNeeds = Pick<
   PodRecord,
-  'requests' | 'extendedResources' | 'tolerations' | 'nodeTerms' | 'avoids' | 'avoidsNearby' | 'hostPorts'
+  | 'requests'
+  | 'extendedResources'
+  | 'tolerations'
+  | 'nodeTerms'
+  | 'avoids'
+  | 'avoidsNearby'
+  | 'hostPorts'
+  | 'hasHardSpread'
 >
 
 const HOSTNAME = 'kubernetes.io/hostname'
@@ -77,6 +85,9 @@ export function podNeeds(spec: Needs): PodNeeds {
     ),
     avoids: avoided.filter(({ topologyKey }) => topologyKey === HOSTNAME).map(({ selector }) => selector),
     ...(avoidsNearby.length > 0 && { avoidsNearby }),
+    ...(spec.topologySpreadConstraints?.some((one) => one.whenUnsatisfiable === 'DoNotSchedule') && {
+      hasHardSpread: true,
+    }),
     ...(hostPorts.length > 0 && { hostPorts }),
   }
 }

@@ -81,6 +81,7 @@ const WORKLOAD_STATE = z.object({
   revision: z.string(),
   atMs: z.number(),
   template: z.string().optional(),
+  node: z.string().optional(),
   brokenAt: TEXTS.optional(),
   cameLater: z.literal(true).optional(),
 })
@@ -105,6 +106,8 @@ const NOTED_POD = z.object({
   uid: z.string(),
   movedAfter: z.string().optional(),
   ranSeconds: z.number(),
+  atMs: z.number().optional(),
+  uncured: z.enum(['returned', 'failedElsewhere']).optional(),
 })
 const FAILURE = z.object({
   id: z.string(),

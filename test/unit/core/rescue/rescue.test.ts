@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest'
+import { podVerdict } from '../../../../src/core/drain/filters.js'
+import { staysInUndo } from '../../../../src/core/drain/staying-pods.js'
 import type { PodRecord } from '../../../../src/core/model/pods.js'
-import { costlyLoops } from '../../../../src/core/rescue/crash-loops.js'
-import { podsToTry, startThereByHand } from '../../../../src/core/rescue/trials.js'
+import { rescueRemedies } from '../../../../src/core/rescue/advice.js'
+import { costlyLoops, hasLoopedLong } from '../../../../src/core/rescue/crash-loops.js'
+import { sayMoveByHand } from '../../../../src/core/steering/donor.js'
 import type { Judged } from '../../../../src/core/workloads/judgement.js'
 import { timingOf } from '../../../../src/core/workloads/pod-health.js'
 import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
@@ -20,29 +23,13 @@ const judge = (pods: PodRecord[], more = {}) =>
     around,
     ...more,
   }) as unknown as Judged
-const instance = (role: string) =>
-  aPod({
-    uid: role,
-    claims: [role],
-    labels: { role },
-    controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: role },
-  })
-
-it.each([
-  ['spares a primary whose replica has its own StatefulSet', [instance('replica')], 0],
-  ['moves a database without a replica', [], 1],
-])('a trial %s', (_, others, count) => {
-  const primary = instance('master')
-
-  expect(podsToTry(judge([primary]), new ListedPods([primary, ...others]), DRAIN_POLICY)).toHaveLength(count)
-})
 
 it.each([
   ['the only writer', [aPod({ writesTo: 'data' })], 'scale the workload to 0'],
   ['one of two writers', [aPod({ writesTo: 'data' }), aPod({ writesTo: 'data' })], 'delete one such pod'],
   ['a pod without data', [aPod()], 'delete one such pod'],
 ])('says how to move %s by hand', (_, pods, advice) => {
-  expect(startThereByHand({ id: 'web', nodes: [], ranSeconds: 0 }, judge(pods)).text).toContain(advice)
+  expect(sayMoveByHand(pods)).toContain(advice)
 })
 
 it.each([
@@ -59,4 +46,74 @@ it.each([
   })
 
   expect(costlyLoops(judged, new ListedPods([pod]))).toHaveLength(count)
+})
+
+const CRASHING = { ready: false, hasFailed: true, crash: { count: 6, ranSeconds: 1, upSeconds: 0 } } as const
+
+it.each([
+  ['was Ready for a moment of each run', { ageSeconds: 165, unreadySeconds: 1 }, true],
+  ['was never Ready, after a long pull', { ageSeconds: 400, unreadySeconds: 400 }, true],
+  ['was Pending for long', { ageSeconds: 400, pendingSeconds: 235, unreadySeconds: 1 }, true],
+  ['has worked first', { ageSeconds: 400, unreadySeconds: 160 }, false],
+])('knows whether a pod that %s has crashed from its start', (_, more, isFromStart) => {
+  expect(hasLoopedLong(aPod({ ...CRASHING, ...more }), around)).toBe(isFromStart)
+})
+
+const MEMBER = { ...CRASHING, emptyDir: true, controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' } }
+const HELD = { kind: 'held', budget: 'db', why: '' } as const
+const WEBHOOK = { kind: 'later', why: 'failed calling webhook "policy"' } as const
+
+it.each([
+  ['a broken pod that a budget keeps', CRASHING, HELD, true, true],
+  ['a working one', {}, HELD, false, false],
+  ['one that is starting', { ready: false, ageSeconds: 60 }, HELD, false, false],
+  ['a member with its data in an emptyDir', MEMBER, HELD, false, true],
+  ['that member on a disk that is erased', MEMBER, HELD, true, false],
+  ['a writer whose webhook stays down', { writesTo: 'data', uid: 'stalled' }, WEBHOOK, false, true],
+  ['one whose webhook may only move', { writesTo: 'data' }, WEBHOOK, false, false],
+  ['one beside a busy API server', { writesTo: 'data', uid: 'stalled' }, { ...WEBHOOK, why: 'busy' }, false, false],
+])('knows whether an undo leaves %s', (_, pod, standing, erasesDisk, stays) => {
+  const facts = { ...around, erasesDisk, stalling: new Set(['stalled']) }
+
+  expect(staysInUndo({ pod: aPod(pod), standing }, facts)).toBe(stays)
+})
+
+it('asks the budget again for a pod that an undo has left, once it works', () => {
+  const facts = { daemonSets: new Set<string>(), silentSeconds: 0, staying: ['left'] }
+  const kinds = [false, true].map((ready) => podVerdict(aPod({ uid: 'left', ready }), DRAIN_POLICY, facts).kind)
+
+  expect(kinds).toEqual(['skip', 'evict'])
+})
+
+const onNodes = { ...around, changed: new Map([['w-1', 0]]), unchanged: new Set(['w-2']) }
+const LEFT = {
+  fates: [],
+  judged: [],
+  moved: [],
+  changes: [{ settings: null, models: {}, workloads: [] }] as never,
+  pods: new ListedPods([]),
+  around: onNodes,
+  drain: DRAIN_POLICY,
+  open: ['w-1'],
+}
+
+it.each([
+  ['an ordinary pod', [], 'cordon'],
+  ['one that tolerates the cordon', [{ key: '', operator: 'Exists', value: '', effect: '' }], undefined],
+])('advises a cordon only if that steers the pod: %s', (_, tolerations, verb) => {
+  const fates = [{ pod: aPod({ ...CRASHING, tolerations }), fate: 'returned' }] as const
+
+  expect(rescueRemedies({ ...LEFT, fates }).map(({ command }) => command?.[1])).toEqual([verb])
+})
+
+it.each([
+  ['working pods', {}, 'drain'],
+  ['a failing pod', CRASHING, undefined],
+  ['a pod without a controller', { controller: null }, undefined],
+])('advises only a drain that ends no spared pod: a node with %s', (_, more, verb) => {
+  const client = aPod({ ...CRASHING, nodeName: 'w-2' })
+  const judged = [judge([], { verdict: 'harmed', gaps: [{ cause: 'foreign', pod: client }], around: onNodes })]
+  const pods = new ListedPods([aPod(), aPod(more)])
+
+  expect(rescueRemedies({ ...LEFT, judged, pods }).map(({ command }) => command?.[1])).toEqual([verb])
 })

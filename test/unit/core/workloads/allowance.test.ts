@@ -192,5 +192,13 @@ it('notes the version and the time of an eviction, to recognize the successors',
   const count = judged([V2], { wanted: 1 })
   const [template] = count.pods.map(templateOf)
 
-  expect(beforeEviction(count)).toEqual({ id: WEB, ready: 1, wanted: 1, revision: 'a', template, atMs: AROUND.nowMs })
+  expect(beforeEviction(count)).toEqual({
+    id: WEB,
+    ready: 1,
+    wanted: 1,
+    revision: 'a',
+    template,
+    atMs: AROUND.nowMs,
+    node: count.pods[0]?.nodeName,
+  })
 })

@@ -21,3 +21,12 @@ it.each<[string, Pod, string[]]>([
 
   expect(poolsByProof(facts, pods, AROUND).tried).toEqual(pools)
 })
+
+it('misses no application on a control node that takes none', () => {
+  const pods = { on: () => podsOf([{ hostNetwork: true, nodeName: 'new-1' }]) } as unknown as PodLookup
+  const changes = [{ pool: 'worker', hasRunPod: false } as Change]
+  const unproven = (type: 'worker' | 'control') =>
+    poolsByProof({ changes, changed: [{ member: { ...aWorker('new-1'), type }, sinceMs: 0 }] }, pods, AROUND).unproven
+
+  expect([unproven('worker'), unproven('control')]).toEqual([['worker'], []])
+})

@@ -1,0 +1,40 @@
+import { workingAtBaseline } from '../../core/drain/last-pod.js'
+import { union } from '../../core/model/change.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import type { WorkloadId } from '../../core/model/workload-state.js'
+import { isAlive } from '../../core/rescue/failing-pods.js'
+import { withLastRefuge } from '../../core/rescue/refuge.js'
+import { bounded } from '../../core/text/lists.js'
+import { hasSurvivedStart } from '../../core/workloads/pod-health.js'
+import { byWorkload, isDaemonSet } from '../../core/workloads/workload.js'
+import type { VolumeReader } from '../cluster/read-volumes.js'
+import type { DrainContext } from './drain-context.js'
+import type { Proofs } from './proofs.js'
+
+/** Returns the workloads that are down, and that no other unchanged node could take back. */
+export async function readLastRefuge(
+  { step, input, owner, node }: DrainContext,
+  evicted: readonly PodRecord[],
+  proofs: Proofs,
+  volumes: VolumeReader,
+): Promise<readonly WorkloadId[]> {
+  const [{ cluster }, { signal }, change] = [step.connections, step.attempt, input.pace?.change]
+  if (input.tiedPods !== 'later' || owner.isRepair || !change?.hasMachines) return []
+  const [pods, nodes] = await Promise.all([cluster.allPods('recent', signal), cluster.recentNodes(signal)])
+  const proof = await proofs.read(nodes)
+  if (proof === undefined) return []
+
+  const former = byWorkload(evicted)
+  const troubled = pods.tallies().flatMap(({ id, isTroubled }) => (isTroubled ? id : []))
+  const down = union([...former.keys()], troubled).flatMap((id) => {
+    const alive = pods.of(id).filter((pod) => isAlive(pod) && !evicted.some(({ uid }) => uid === pod.uid))
+    const isAtRisk = (pod: PodRecord): boolean =>
+      (pod.nodeName === null || proof.changed.has(pod.nodeName)) && !hasSurvivedStart(pod, proof)
+    const isDown = !isDaemonSet(id) && workingAtBaseline(id, change.baseline) > 0 && alive.every(isAtRisk)
+    // Its controller may not have created the new pod yet.
+    return isDown ? (alive[0] ?? former.get(id)?.[0] ?? []) : []
+  })
+  if (down.length === 0) return []
+  const unchanged = nodes.filter(({ name }) => !proof.changed.has(name) && name !== node.current.name)
+  return bounded([...byWorkload(withLastRefuge(await volumes.addTo(down), node.current, unchanged, pods)).keys()])
+}

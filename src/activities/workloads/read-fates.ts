@@ -1,0 +1,64 @@
+import { GRANT_PERMISSION } from '../../core/access/permissions.js'
+import { type PodRecord, podName } from '../../core/model/pods.js'
+import type { DrainPolicy } from '../../core/model/spec.js'
+import type { Moves } from '../../core/rescue/cure.js'
+import { fatesOf, type PodFate } from '../../core/rescue/fates.js'
+import { withRefuge } from '../../core/rescue/refuge.js'
+import { mayBeSlow } from '../../core/workloads/pod-health.js'
+import { byWorkload } from '../../core/workloads/workload.js'
+import { PortError } from '../../ports/errors.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import { type VolumeReader, volumeReader } from '../cluster/read-volumes.js'
+import type { Survey } from './survey.js'
+import { READS_AT_ONCE } from './workload-reader.js'
+
+const EVENTS_AGAIN_MS = 30_000
+
+interface Reads {
+  readonly volumes: VolumeReader
+  /** By UID. */
+  readonly faults: Map<string, { readonly reason: string | null; readonly atMs: number }>
+}
+
+/** A wait asks with each look, and the volumes cost a list of the whole cluster. */
+const readsByStep = new WeakMap<Survey['step'], Reads>()
+
+/** Decides which of these pods on changed nodes may move back. */
+export async function readFates(
+  failing: readonly PodRecord[],
+  survey: Survey,
+  drain: DrainPolicy,
+  moves: Moves,
+): Promise<PodFate[]> {
+  if (failing.length === 0) return []
+  const { step, pods, around, reader } = survey
+  const reads = readsByStep.get(step) ?? { volumes: volumeReader(step), faults: new Map() }
+  readsByStep.set(step, reads)
+  const all = await reads.volumes.addTo(
+    await inParallel(failing, READS_AT_ONCE, (pod) => withFault(pod, survey, reads)),
+  )
+  const nodes = await step.connections.cluster.recentNodes(step.attempt.signal)
+  const placeable = new Set(withRefuge(all, nodes, pods, around))
+  const [facts, own] = [{ ...moves, drain, placeable, budgets: await reader.budgetsFor(all) }, byWorkload(all)]
+  return (await survey.of([...own.keys()])).flatMap((judged) => fatesOf(own.get(judged.id) ?? [], judged, facts))
+}
+
+/** A pod's status is the same for a failed mount and for a slow one. */
+async function withFault(pod: PodRecord, survey: Survey, { faults }: Reads): Promise<PodRecord> {
+  if (pod.hasStarted || !mayBeSlow(pod, survey.around)) return pod
+  if (Date.now() - (faults.get(pod.uid)?.atMs ?? 0) > EVENTS_AGAIN_MS)
+    faults.set(pod.uid, { reason: await readFault(pod, survey), atMs: Date.now() })
+  const reason = faults.get(pod.uid)?.reason
+  return reason ? { ...pod, hasFailed: true, whyNotReady: reason } : pod
+}
+
+async function readFault(pod: PodRecord, { step, reader }: Survey): Promise<string | null> {
+  try {
+    return await step.connections.cluster.startFaultOf(pod, step.attempt.signal)
+  } catch (error) {
+    if (!(error instanceof PortError && error.notAllowed)) throw error
+    const unknown = `noderoll cannot tell whether pod ${podName(pod)} is slow or broken`
+    reader.warnings.add(`${unknown}, because it may not list events; ${GRANT_PERMISSION}`)
+    return null
+  }
+}

@@ -1,0 +1,86 @@
+// The one list of what happens to each failing pod. The early stop, the move and the advice all read it.
+
+import { byName } from '../cluster/order.js'
+import { keepsUnhealthy, needsNoPod, selectsPod } from '../drain/disruption-budgets.js'
+import { podVerdict } from '../drain/filters.js'
+import { whyNoComeback } from '../drain/no-comeback.js'
+import { mayKeepCopy } from '../drain/staying-pods.js'
+import type { BudgetRecord, PodRecord } from '../model/pods.js'
+import type { DrainPolicy } from '../model/spec.js'
+import { runsAmong } from '../workloads/blame.js'
+import type { Judged } from '../workloads/judgement.js'
+import { failingSeconds, isServing, mayBeSlow, ROUNDING_SECONDS } from '../workloads/pod-health.js'
+import { isReplacedAtOnce, templateOf } from '../workloads/workload.js'
+import { cureOf, type Moves } from './cure.js'
+import { isAlive } from './failing-pods.js'
+
+type Obstacle = 'noRefuge' | 'budget' | 'settings' | 'lastCopies' | 'noComeback' | 'advancesUpdate'
+
+/**
+ * - `moves`: it is the turn of this pod. With each other fate, it stays.
+ * - `follows`: only if the move of another pod cures its workload.
+ * - `slow`: a restart could cost it its progress.
+ * - `returned`: the scheduler has ignored the taint.
+ */
+export type Fate = 'moves' | 'follows' | 'slow' | 'returned' | 'failedElsewhere' | Obstacle
+
+export interface PodFate {
+  readonly pod: PodRecord
+  readonly fate: Fate
+}
+
+interface FateFacts extends Moves {
+  readonly drain: DrainPolicy
+  readonly budgets: readonly BudgetRecord[]
+  /** The pods that unchanged nodes can take. */
+  readonly placeable: ReadonlySet<PodRecord>
+}
+
+/** For the failing pods of one workload. */
+export function fatesOf(failing: readonly PodRecord[], judged: Judged, facts: FateFacts): PodFate[] {
+  const { successors, uncured, mayGo } = cureOf(judged, facts)
+  const whyStays = (pod: PodRecord): Fate | null => {
+    if (uncured === 'failedElsewhere') return uncured
+    const obstacle = obstacleOf(pod, judged, facts)
+    if (obstacle !== null) return obstacle
+    if (mayBeSlow(pod, judged.around)) return 'slow'
+    const hasReturned = successors.length > 0 ? successors.some(({ uid }) => uid === pod.uid) : uncured === 'returned'
+    return hasReturned ? 'returned' : null
+  }
+  // The pod of a bad deploy would fail on any node, and spoil the result for the others.
+  const hasRun = (pod: PodRecord): boolean =>
+    runsAmong(judged.available, pod) || templateOf(pod) === judged.past.evicted?.template
+  const rankOf = (pod: PodRecord): number => (hasRun(pod) ? 0 : 2) + Number(isServing(pod))
+  const queue = [...failing].sort((a, b) => rankOf(a) - rankOf(b) || byName(a, b))
+  let turns = mayGo
+  return queue.map((pod) => ({ pod, fate: whyStays(pod) ?? (turns-- > 0 ? 'moves' : 'follows') }))
+}
+
+export function podsWith(fates: readonly PodFate[], ...wanted: readonly Fate[]): PodRecord[] {
+  return fates.flatMap(({ pod, fate }) => (wanted.includes(fate) ? pod : []))
+}
+
+/** The settings of the drain also hold here, such as `drain.skip` and `drain.emptyDir`. */
+export function mayEvict(pod: PodRecord, drain: DrainPolicy): boolean {
+  return podVerdict(pod, drain, { daemonSets: new Set(), silentSeconds: 0 }).kind === 'evict'
+}
+
+function obstacleOf(pod: PodRecord, judged: Judged, { placeable, budgets, drain }: FateFacts): Obstacle | null {
+  const keepsIt = (one: BudgetRecord): boolean => selectsPod(one, pod) && keepsUnhealthy(one) && !needsNoPod(one)
+  if (!placeable.has(pod)) return 'noRefuge'
+  if (!mayEvict(pod, drain)) return 'settings'
+  if (pod.phase !== 'Pending' && budgets.some(keepsIt)) return 'budget'
+  // A new member gets its data only from one that works.
+  if (mayKeepCopy(pod) && judged.wanted > 1 && judged.ready === 0) return 'lastCopies'
+  if (wouldAdvanceUpdate(pod, judged)) return 'advancesUpdate'
+  const code = whyNoComeback(pod, judged)?.code
+  return code === 'podsRefused' || code === 'earlierPodBroken' ? 'noComeback' : null
+}
+
+/** The new pod of a bad deploy would be Ready for a moment. Its Deployment would then delete a pod that works. */
+function wouldAdvanceUpdate(pod: PodRecord, { id, pods, available }: Judged): boolean {
+  if (pod.crash === undefined || !isReplacedAtOnce(id) || runsAmong(available, pod)) return false
+  const wasReadyBeforeCrash = pod.ready || failingSeconds(pod) <= (pod.crash.beganSeconds ?? 0) + ROUNDING_SECONDS
+  const hasOtherVersion = pods.some((other) => isAlive(other) && !other.crash && templateOf(other) !== templateOf(pod))
+  return wasReadyBeforeCrash && hasOtherVersion
+}

@@ -1,0 +1,49 @@
+// Whether unchanged nodes can take a pod back.
+
+import { pack } from '../capacity/packing.js'
+import { freeWithout } from '../drain/comeback.js'
+import { asReturned } from '../drain/ties.js'
+import type { NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../model/pods.js'
+import { isAvailable } from '../workloads/pod-health.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
+import { belongsToNode, isAllowedOn } from '../workloads/room.js'
+import type { Surroundings } from '../workloads/surroundings.js'
+import { byWorkload } from '../workloads/workload.js'
+
+/** Returns the pods for which the other nodes have room together. The first pod of each workload comes first. */
+export function withRefuge(
+  failing: readonly PodRecord[],
+  nodes: readonly NodeRecord[],
+  pods: PodLookup,
+  around: Surroundings,
+): PodRecord[] {
+  const open = nodes.map((node) => (around.inProgress.has(node.name) ? asReturned(node) : node))
+  const { rooms } = freeWithout([...around.changed.keys()], open, pods)
+  const ranked = [...byWorkload(failing.filter((pod) => !belongsToNode(pod)))].flatMap(([id, own]) => {
+    const working = pods.of(id).filter((pod) => isAvailable(pod, around)).length
+    return own.map((pod, at) => ({ pod, rank: working + at }))
+  })
+  const queue = ranked.sort((a, b) => a.rank - b.rank).map(({ pod }) => pod)
+  return [...pack(queue, rooms).keys()].filter((pod) => !sharesVolumeWithStaying(pod, failing, pods))
+}
+
+/** Returns the pods that the drained node could take back, and none of the other `unchanged` ones. */
+export function withLastRefuge(
+  down: readonly PodRecord[],
+  drained: NodeRecord,
+  unchanged: readonly NodeRecord[],
+  pods: PodLookup,
+): PodRecord[] {
+  const placed = pack(down, freeWithout([], unchanged, pods).rooms)
+  return down.filter((pod) => !placed.has(pod) && isAllowedOn(pod, asReturned(drained)))
+}
+
+/** A volume for one node cannot follow the pod while another pod uses it. */
+function sharesVolumeWithStaying(pod: PodRecord, leaving: readonly PodRecord[], pods: PodLookup): boolean {
+  if (pod.claims.length === 0 || pod.volumes?.every(({ servesManyNodes }) => servesManyNodes)) return false
+  const stays = (other: PodRecord): boolean => !other.terminating && !leaving.some(({ uid }) => uid === other.uid)
+  const shares = ({ namespace, claims }: PodRecord): boolean =>
+    namespace === pod.namespace && claims.some((claim) => pod.claims.includes(claim))
+  return pods.on(pod.nodeName ?? '').some((other) => stays(other) && shares(other))
+}
