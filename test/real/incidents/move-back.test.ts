@@ -57,7 +57,12 @@ describeRollout('an incident on the real control plane', { judgesItself: true },
     const { api } = bed.kube
     const failed = 'MountVolume.MountDevice failed for volume "data" : mount failed: exit status 32'
     const slow = 'MountVolume.SetUp failed for volume "data" : rpc error: code = DeadlineExceeded'
-    const messages = { broken: failed, slow, healed: failed }
+    const messages = {
+      broken: failed,
+      slow,
+      healed: failed,
+      unattached: 'AttachVolume.Attach failed : code = DeadlineExceeded',
+    }
     for (const app of Object.keys(messages))
       await scene.run('StatefulSet', app, ['w-2'], { volumes: await networkVolume(api, app, 'ReadWriteMany') })
     kubelets.script('w-1', { cannotStartPods: true })
@@ -68,7 +73,7 @@ describeRollout('an incident on the real control plane', { judgesItself: true },
         const { name, uid } = (await api.ok('GET', `${PODS}/${app}-0`)).metadata
         await api.ok('POST', '/api/v1/namespaces/default/events', {
           ...{ metadata: { name: uid }, involvedObject: { kind: 'Pod', namespace: 'default', name, uid } },
-          ...{ type: 'Warning', reason: 'FailedMount', message },
+          ...{ type: 'Warning', reason: app === 'unattached' ? 'FailedAttachVolume' : 'FailedMount', message },
           lastTimestamp: new Date(app === 'healed' ? beganMs : Date.now()).toISOString(),
         })
       }
@@ -76,7 +81,12 @@ describeRollout('an incident on the real control plane', { judgesItself: true },
 
     const said = sayEnd(await bed.roll(RESIZE))
 
-    expect(await Promise.all(Object.keys(messages).map((app) => scene.servesOn(app))), said).toEqual([['w-2'], [], []])
+    expect(await Promise.all(Object.keys(messages).map((app) => scene.servesOn(app))), said).toEqual([
+      ['w-2'],
+      [],
+      [],
+      ['w-2'],
+    ])
     expect(said).toContain('default/broken failed on w-1 (FailedMount)')
   })
 

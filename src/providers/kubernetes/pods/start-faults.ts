@@ -7,11 +7,16 @@ import { list } from '../client/objects.js'
 const TEXT = z.string().nullish()
 const EVENT = z.object({ reason: TEXT, message: TEXT, lastTimestamp: TEXT })
 
-/** From pkg/kubelet/events/event.go of Kubernetes. */
-const OF_VOLUMES: readonly unknown[] = ['FailedMount', 'FailedMapVolume', 'FailedAttachVolume']
-const OF_SANDBOX = 'FailedCreatePodSandBox'
-/** These also appear while a volume is busy, as with `fsGroup` (longhorn/longhorn#1221), or still leaves its old node. */
-const ONLY_LATE = /timed out|timeout|deadline ?exceeded|code = Aborted|Multi-Attach/i
+/** A mount also times out while the kubelet applies `fsGroup` to a large volume (longhorn/longhorn#1221). */
+const BUSY = /timed out|timeout|deadline ?exceeded|code = Aborted/i
+
+/** The reasons are from pkg/kubelet/events/event.go of Kubernetes. */
+function isFault({ reason, message }: z.infer<typeof EVENT>): boolean {
+  if (reason === 'FailedMount' || reason === 'FailedMapVolume') return !BUSY.test(message ?? '')
+  // A volume that its old node still holds attaches nowhere.
+  if (reason === 'FailedAttachVolume') return !message?.includes('Multi-Attach')
+  return reason === 'FailedCreatePodSandBox'
+}
 
 export async function startFaultOf(api: KubernetesApi, pod: PodRecord, signal: Deadline): Promise<string | null> {
   const path = `/api/v1/namespaces/${encodeURIComponent(pod.namespace)}/events`
@@ -20,10 +25,5 @@ export async function startFaultOf(api: KubernetesApi, pod: PodRecord, signal: D
   const { items, dateMs } = await list(api, call, (item) => EVENT.parse(item), signal)
   // The first attempts often fail, for example until a CSI driver has registered after the boot.
   const halfLifeMs = (dateMs ?? Date.now()) - ((pod.ageSeconds ?? 0) * 1000) / 2
-  const fault = items
-    .filter(({ lastTimestamp }) => Date.parse(lastTimestamp ?? '') >= halfLifeMs)
-    .find(
-      ({ reason, message }) => reason === OF_SANDBOX || (OF_VOLUMES.includes(reason) && !ONLY_LATE.test(message ?? '')),
-    )
-  return fault?.reason ?? null
+  return items.find((event) => Date.parse(event.lastTimestamp ?? '') >= halfLifeMs && isFault(event))?.reason ?? null
 }
