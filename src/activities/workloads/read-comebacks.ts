@@ -1,3 +1,4 @@
+import { zoneOf } from '../../core/cluster/zones.js'
 import { type ComebackFacts, type Comebacks, comebacksOf, freeWithout, podsToMove } from '../../core/drain/comeback.js'
 import { asReturned } from '../../core/drain/ties.js'
 import type { PodRecord } from '../../core/model/pods.js'
@@ -39,7 +40,9 @@ export async function drainTrials(
       workloads: workloadPolicy(spec),
     }
     const rough = comebacksOf(leaving, { ...facts, budgets: [] })
+    const openZones = new Set(facts.free.rooms.filter(({ node }) => !node.unschedulable).map(zoneOf))
+    const closesZone = nodes.some((node) => drained.includes(node.name) && !openZones.has(zoneOf({ node })))
     // The volumes cost a list of the whole cluster.
-    return rough.unsure.length === 0 ? rough : readComebacks(reader, await volumes.addTo(leaving), facts)
+    return rough.unsure.length === 0 && !closesZone ? rough : readComebacks(reader, await volumes.addTo(leaving), facts)
   }
 }
