@@ -62,7 +62,7 @@ export type Recovery =
 
 export type Broken = Extract<Recovery, { readonly kind: 'broken' }>
 
-export interface RescueJob extends WithSpec, Pick<RecoveryJob, 'workloads' | 'changes'> {
+export interface RescueJob extends WithSpec, Pick<RecoveryJob, 'workloads' | 'changes' | 'mostSeconds'> {
   /** These pods have failed beside their detached predecessors, and are gone. */
   readonly successors: readonly NotedPod[]
 }

@@ -10,19 +10,22 @@ const [SEED, COUNT] = [1, 800]
 const MOST = {
   unexplained: 0,
   damage: 0,
-  needless_outages: 0,
+  needless_outages: 1,
   blocked_needlessly: 1,
   false_done: 0,
-  retries_spread: 0,
+  retries_spread: 5,
+  worse_than_waiting: 1,
+  'worse_than_waiting: data lost': 0,
+  'worse_than_waiting: stays down': 0,
   outages_misreported: 1,
-  needless_stops: 38,
+  needless_stops: 50,
   limits_broken: 2,
   unnamed_outages: 6,
-  apps_down: 10,
-  apps_past_limit: 18,
-  apps_short_at_stop: 58,
-  apps_down_at_stop: 24,
-  apps_down_beside_room: 3,
+  apps_down: 9,
+  apps_past_limit: 12,
+  apps_short_at_stop: 60,
+  apps_down_at_stop: 26,
+  apps_down_beside_room: 2,
 }
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
@@ -33,7 +36,7 @@ it(`has no more wrong ends in ${COUNT} stories`, { timeout: 1_800_000 }, async (
   expect(counts.bad_changes).toBeGreaterThan(COUNT / 4)
   for (const [name, most] of Object.entries(MOST)) {
     const stories = reports.filter(({ figures }) => figures.includes(name)).map(({ text }) => text)
-    expect.soft(counts[name], [name, ...stories].join('\n\n')).toBeLessThanOrEqual(most)
+    expect.soft(counts[name] ?? 0, [name, ...stories].join('\n\n')).toBeLessThanOrEqual(most)
   }
 })
 

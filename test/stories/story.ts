@@ -18,6 +18,8 @@ export interface Story {
   readonly clock?: number
   readonly apps: readonly App[]
   readonly hasLonghorn?: true | undefined
+  /** As with the role of version 0.10.0. */
+  readonly mayNotListEvents?: true
   /** What the resize breaks. Missing for a good change. */
   readonly bad?: BadChange | undefined
   /** What happens beside the rollouts. */

@@ -77,12 +77,15 @@ export class CordonedNode {
     this.#node = changed.node
   }
 
-  /** The last check before the stop reads this mark, too. */
-  async recordStaying(pods: readonly PodRecord[], token: string): Promise<void> {
+  /** The last check before the stop reads this mark, too. Returns true if it has grown. */
+  async recordStaying(pods: readonly PodRecord[], token: string): Promise<boolean> {
+    const isListed = ({ uid }: PodRecord): boolean => this.#node.marks.attempt?.staying?.includes(uid) === true
+    if (pods.every(isListed)) return false
     const changed = await changeNode(this.#step, this.#node.name, (now) => ({
       change: stayingChange(now, token, pods),
     }))
     this.#node = changed?.node ?? this.#node
+    return pods.every(isListed)
   }
 
   async recordReturning(left: PodsLeft): Promise<void> {

@@ -10,8 +10,11 @@ import { batchNodeName } from '../../core/model/batch.js'
 import { acceptedWorkloads } from '../../core/model/change.js'
 import { isBeingDeleted } from '../../core/model/machine.js'
 import type { ClusterRecord } from '../../core/model/record.js'
+import { awaitingRepair } from '../../core/rescue/noted-pods.js'
+import { repairProofSeconds } from '../../core/rescue/retry.js'
 import { isToDelete } from '../../core/strategies/rules.js'
 import { baselineOf } from '../../core/workloads/baseline.js'
+import { timingOf } from '../../core/workloads/pod-health.js'
 import { stopAvoidingBeforeDrain } from '../node/avoid-nodes.js'
 import { changeNode } from '../node/change-node.js'
 import { AlreadyDone, myNode } from '../node/my-node.js'
@@ -60,7 +63,9 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
 
 function paceIn(record: ClusterRecord | null, pace: Pace): Pace {
   const changes = record?.changes?.filter((change) => isOwn(change, record.rollout ?? '')) ?? []
+  const evicted = awaitingRepair(changes).filter(({ workload }) => pace.baselines.some(({ id }) => id === workload))
   const change = {
+    proofSeconds: repairProofSeconds(evicted, timingOf(pace.policy)),
     baseline: record && baselineOf(record, changes),
     isUndo: changes.some(({ isUndone }) => isUndone),
     hasFailed: changes.some(({ failure }) => failure !== null),

@@ -1,3 +1,4 @@
+import { isInSkip } from '../../core/drain/filters.js'
 import { workingAtBaseline } from '../../core/drain/last-pod.js'
 import { union } from '../../core/model/change.js'
 import type { PodRecord } from '../../core/model/pods.js'
@@ -5,7 +6,7 @@ import type { WorkloadId } from '../../core/model/workload-state.js'
 import { isAlive } from '../../core/rescue/failing-pods.js'
 import { withLastRefuge } from '../../core/rescue/refuge.js'
 import { bounded } from '../../core/text/lists.js'
-import { hasSurvivedStart } from '../../core/workloads/pod-health.js'
+import { hasSurvivedStart, isUnschedulable } from '../../core/workloads/pod-health.js'
 import { byWorkload, isDaemonSet } from '../../core/workloads/workload.js'
 import type { VolumeReader } from '../cluster/read-volumes.js'
 import type { DrainContext } from './drain-context.js'
@@ -18,8 +19,9 @@ export async function readLastRefuge(
   proofs: Proofs,
   volumes: VolumeReader,
 ): Promise<readonly WorkloadId[]> {
-  const [{ cluster }, { signal }, change] = [step.connections, step.attempt, input.pace?.change]
-  if (input.tiedPods !== 'later' || owner.isRepair || !change?.hasMachines) return []
+  const [{ cluster }, { signal }] = [step.connections, step.attempt]
+  const { change, policy } = input.pace ?? {}
+  if (input.tiedPods !== 'later' || owner.isRepair || !policy || !change?.hasMachines) return []
   const [pods, nodes] = await Promise.all([cluster.allPods('recent', signal), cluster.recentNodes(signal)])
   const proof = await proofs.read(nodes)
   if (proof === undefined) return []
@@ -29,10 +31,11 @@ export async function readLastRefuge(
   const down = union([...former.keys()], troubled).flatMap((id) => {
     const alive = pods.of(id).filter((pod) => isAlive(pod) && !evicted.some(({ uid }) => uid === pod.uid))
     const isAtRisk = (pod: PodRecord): boolean =>
-      (pod.nodeName === null || proof.changed.has(pod.nodeName)) && !hasSurvivedStart(pod, proof)
-    const isDown = !isDaemonSet(id) && workingAtBaseline(id, change.baseline) > 0 && alive.every(isAtRisk)
+      (pod.nodeName === null ? !isUnschedulable(pod) : proof.changed.has(pod.nodeName)) && !hasSurvivedStart(pod, proof)
+    const isOwed = !isDaemonSet(id) && workingAtBaseline(id, change.baseline) > 0 && !change.accepted.includes(id)
     // Its controller may not have created the new pod yet.
-    return isDown ? (alive[0] ?? former.get(id)?.[0] ?? []) : []
+    const pod = alive[0] ?? former.get(id)?.[0]
+    return pod && isOwed && !isInSkip(pod, policy) && alive.every(isAtRisk) ? pod : []
   })
   if (down.length === 0) return []
   const unchanged = nodes.filter(({ name }) => !proof.changed.has(name) && name !== node.current.name)

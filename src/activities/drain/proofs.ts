@@ -38,7 +38,7 @@ export class Proofs {
     this.#byList.set(nodes, found)
     const timing = timingOf(pace.policy)
     const mostSeconds = limitSeconds / 3
-    const proofSeconds = Math.min(timing.proofSeconds, mostSeconds)
+    const proofSeconds = Math.min(pace.change.proofSeconds ?? timing.proofSeconds, mostSeconds)
     const isPoolProven = pace.change.provenPools.includes(node.pool)
     return { ...timing, ...found, proofSeconds, mostSeconds, isPoolProven, nowMs: Date.now() }
   }

@@ -1,8 +1,8 @@
 import { plannedChanges } from '../../core/change/planned.js'
 import { startsFirst } from '../../core/drain/start-first.js'
 import type { Finding } from '../../core/findings/finding.js'
+import { earlierFailuresInPlan } from '../../core/forecast/earlier-failures.js'
 import type { PodRecord } from '../../core/model/pods.js'
-import { earlierFailuresInPlan } from '../../core/rescue/retry.js'
 import { isServing } from '../../core/workloads/pod-health.js'
 import type { PlanInput } from './check-input.js'
 

@@ -49,6 +49,8 @@ class Move {
   readonly #alongside = new Set<WorkloadId>()
   /** When a pod was last on its way. */
   #movedAtMs = Date.now()
+  /** Each eviction gets the whole `workloads.timeout`. */
+  #sentAtSeconds = 0
 
   constructor(job: RescueJob, step: LeaseStep, facts: ChangedFacts, failure: ChangeFailure) {
     this.mover = new PodMover(step, job.spec.drain)
@@ -62,13 +64,13 @@ class Move {
   async advance(): Promise<Seen<null>> {
     const [{ spec, workloads: open }, step] = [this.#job, this.#step]
     const survey = await surveyChange(step, this.#facts, { spec, open, inProgress: [], isEnd: true })
-    const judged = await survey.withTroubled(this.#movedWorkloads())
+    const judged = await survey.withTroubled(union(this.#movedWorkloads(), this.#failure.workloads ?? []))
     const fatesAmong = (find: typeof failingOnChanged): Promise<PodFate[]> => {
       const pods = judged.flatMap((one) => find(one, spec.drain)).filter(({ uid }) => !this.#evicted.has(uid))
       return readFates(pods, survey, spec.drain, this.#moves)
     }
     const fates = await fatesAmong(failingOnChanged)
-    const isOn = workloadPolicy(spec).moveBack !== false
+    const { moveBack: isOn = true, timeoutSeconds } = workloadPolicy(spec)
     // A pod that is Ready between its crashes goes at the next one, so that no working pod is lost.
     const due = isOn ? podsWith(fates, 'moves').filter((pod) => !isServing(pod)) : []
 
@@ -84,7 +86,9 @@ class Move {
     const recovering = [...moving, ...judged.filter((one) => this.#mayRecover(one))].map(({ id }) => id)
     const awaited = union(recovering, [...byWorkload(following).keys()])
     for (const warning of survey.reader.warnings) this.warnings.add(warning)
-    const hasTime = step.attempt.sinceScheduledMs() < survey.around.timeoutSeconds * 1000
+    const seconds = step.attempt.sinceScheduledMs() / 1000
+    if (hasNews && due.length > 0) this.#sentAtSeconds = seconds
+    const hasTime = seconds < Math.min(this.#sentAtSeconds + timeoutSeconds, this.#job.mostSeconds ?? timeoutSeconds)
     if (isOn && hasTime && awaited.length > 0)
       return { why: [`the rollout has failed, and ${sayNames(awaited)} must run on unchanged nodes again`] }
     await this.#noteUncured(judged)
@@ -100,7 +104,9 @@ class Move {
     const moves = this.#moves
     const notes = judged.flatMap((one) => {
       const { uncured } = cureOf(one, moves)
-      return moves.notes.flatMap((note) => (uncured && note.workload === one.id ? { ...note, uncured } : []))
+      return moves.notes.flatMap((note) =>
+        note.workload === one.id && note.uncured !== uncured ? { ...note, uncured } : [],
+      )
     })
     await storeNotes(this.#step, this.#facts, notes)
   }

@@ -63,7 +63,7 @@ async function readAftermath(
   const moved = sent.map(({ workload }) => workload)
   const survey = await surveyChange(step, facts, { spec: { workloads }, open: [], inProgress: [], isEnd: true })
   const { pods, around } = survey
-  const judged = await survey.withTroubled(moved)
+  const judged = await survey.withTroubled(union(moved, moves.failure?.workloads ?? []))
   const failing = judged.flatMap((one) => failingOnChanged(one, drain))
   const fates = await readFates(failing, survey, drain, moves)
   // A person who follows the advice removes this evidence, too.

@@ -1,36 +1,43 @@
+import type { Broken } from '../../api/workloads.js'
 import { isOwn } from '../../core/change/events.js'
-import { awaitingRepair } from '../../core/rescue/noted-pods.js'
-import { repairTestsIn, sayUntested, withoutRepaired } from '../../core/rescue/retry.js'
+import type { Change } from '../../core/model/change.js'
+import { afterRepairTests, repairTestsIn } from '../../core/rescue/retry.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
+import { sayLack } from '../../core/workloads/judgement.js'
 import { isLate } from '../../core/workloads/surroundings.js'
 import { updateRecord } from '../run/update-record.js'
 import type { Seen } from '../run/wait.js'
+import { brokenWorkloads } from './broken-recovery.js'
 import type { ChangedFacts } from './changed-facts.js'
 import type { Survey } from './survey.js'
 
-/** Waits until the workloads of an earlier failure have proven themselves, and then forgets it. Returns warnings. */
-export async function lookAtRepair(
-  { changes }: ChangedFacts,
-  survey: Survey,
-  isLast: boolean,
-): Promise<Seen<string[]>> {
+/** Returns null once the workloads of an earlier failure have proven themselves, as far as they run on changed nodes. */
+export async function lookAtRepair({ changes }: ChangedFacts, survey: Survey): Promise<Seen<Broken> | null> {
   const { step, pods, around } = survey
   const tests = repairTestsIn(changes, pods, around)
-  const ids = tests.map(({ id }) => id)
-  const ending = awaitingRepair(changes).filter(({ workload }) => isLast || ids.includes(workload))
-  const done = sayUntested(ending, pods, around)
-  if (tests.length === 0) return { done }
-  const checked = isLate(around) ? [] : (await survey.of(ids)).map(({ id }) => id)
-  const why = tests
-    .filter(({ id, isProven }) => !isProven && checked.includes(id))
-    .map(
+  // Without a baseline, the rollout still repairs the machines of earlier attempts.
+  if (tests.length === 0 || survey.memory.baseline === null) return null
+  const judged = await survey.of(tests.map(({ id }) => id))
+  const open = tests.filter(({ id, result }) => result !== 'proven' && judged.some((one) => one.id === id))
+  if (open.length > 0 && !isLate(around)) {
+    const why = open.map(
       ({ id, seconds }) =>
-        `${id} has failed before, so it must stay Ready on a changed node for ${sayTimeSpan(seconds)}`,
+        `${id} has failed before, so it must stay Ready on a changed node for ${sayTimeSpan(Math.ceil(seconds))}`,
     )
-  if (why.length > 0) return { why }
-  await updateRecord(step, (record) => ({
-    ...record,
-    changes: (record.changes ?? []).map((one) => (isOwn(one, record.rollout ?? '') ? withoutRepaired(one, ids) : one)),
-  }))
-  return { done }
+    return { why }
+  }
+  // Old damage can hide such a pod from the count.
+  const failed = judged
+    .filter(({ id }) => open.some((test) => test.id === id && test.result === 'failed'))
+    .map((one) => ({ ...one, why: sayLack(one, [...one.gaps, ...one.oldGaps]) }))
+  if (failed.length > 0) {
+    const broken = brokenWorkloads(failed, around.timeoutSeconds, { kind: 'atEnd' })
+    return { done: { ...broken, failing: failed.map(({ id }) => id) } }
+  }
+  await updateRecord(step, (record) => {
+    const after = (one: Change): Change =>
+      isOwn(one, record.rollout ?? '') ? afterRepairTests(one, tests, around) : one
+    return { ...record, changes: record.changes?.map(after) ?? [] }
+  })
+  return null
 }

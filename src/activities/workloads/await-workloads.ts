@@ -2,6 +2,7 @@ import type { Recovery, RecoveryJob } from '../../api/workloads.js'
 import { union } from '../../core/model/change.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { awaitingRepair, failingSuccessors } from '../../core/rescue/noted-pods.js'
+import { sayUntested } from '../../core/rescue/retry.js'
 import { brokenNodes } from '../../core/safety/health.js'
 import { bounded } from '../../core/text/lists.js'
 import { isFirstInPlace } from '../../core/workloads/changed-nodes.js'
@@ -102,12 +103,13 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   }
   if (outcome.kind === 'fails') return { done: await failed(job, looks.facts, survey, outcome.harmed, judged) }
   const isLast = occasion.kind === 'atEnd' && !spec.settles
-  const repair = outcome.kind === 'passes' ? await lookAtRepair(looks.facts, survey, isLast) : { done: [] }
-  if (!('done' in repair)) return repair
+  const repair = outcome.kind === 'passes' ? await lookAtRepair(looks.facts, survey) : null
+  if (repair !== null) return repair
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
   const pools = isLast ? poolsByProof(looks.facts, survey.pods, around) : null
   const unproven = pools && !spec.job?.undo ? pools.unproven.map(sayUnproven) : []
-  const warnings = bounded([...looks.warnings, ...unproven, ...repair.done, ...warningsAfter(occasion, judged)])
+  const untested = isLast ? sayUntested(looks.facts.changes, survey.pods, around) : []
+  const warnings = bounded([...looks.warnings, ...unproven, ...untested, ...warningsAfter(occasion, judged)])
   const kind = hasRunPods && mayProve ? 'proven' : 'recovered'
   const atEnd = occasion.kind === 'atEnd' && {
     triedPools: pools?.tried ?? [],

@@ -52,6 +52,8 @@ export interface Pace {
     readonly provenPools: readonly string[]
     /** False if the change cannot have reached a machine yet. */
     readonly hasMachines: boolean
+    /** Longer than usual after pods have failed late. */
+    readonly proofSeconds?: number
   }
   /** A time before the first eviction. */
   readonly sinceMs: number

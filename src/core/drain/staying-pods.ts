@@ -2,7 +2,8 @@
 
 import { hasVolume, type PodRecord, podName } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
-import { isServing, keepsFailing, type Timing } from '../workloads/pod-health.js'
+import { isAvailable, isServing, keepsFailing, type Timing } from '../workloads/pod-health.js'
+import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
 import type { PodStanding } from './standing.js'
 import { mayStopFirst } from './way-to-move.js'
@@ -18,8 +19,21 @@ interface UndoFacts extends Timing {
 export function staysInUndo({ pod, standing }: PodStanding, facts: UndoFacts): boolean {
   if (standing.kind === 'later')
     return mayStopFirst(pod) && WEBHOOK_IS_DOWN.test(standing.why) && facts.stalling.has(pod.uid)
-  const wouldLoseCopy = facts.erasesDisk && mayKeepCopy(pod)
+  const wouldLoseCopy = mayKeepCopy(pod) && (facts.erasesDisk || !pod.emptyDirPaths?.length)
   return standing.kind === 'held' && !isServing(pod) && keepsFailing(pod, facts) && !wouldLoseCopy
+}
+
+/** While no member works, evictions would cost a store its data or its quorum. A restart in place costs neither. */
+export function isOfBrokenStore(pod: PodRecord, all: PodLookup, timing: Timing): boolean {
+  const id = workloadOf(pod) ?? ''
+  const isStore = !isReplacedAtOnce(id) && all.of(id).length > 1
+  return (
+    isStore &&
+    pod.hasStarted &&
+    !pod.ready &&
+    keepsFailing(pod, timing) &&
+    !all.of(id).some((one) => isAvailable(one, timing))
+  )
 }
 
 /** True for the member of a store that has its data in an emptyDir. */
@@ -28,5 +42,5 @@ export function mayKeepCopy(pod: PodRecord): boolean {
 }
 
 export function sayStaying(pods: readonly PodRecord[], node: string): string {
-  return `the undo left pod ${sayNames(pods.map(podName))} on ${node} until its machine stopped, because broken pods blocked the eviction`
+  return `the undo left pod ${sayNames(pods.map(podName))} on ${node} until its machine stopped, because no safe eviction was possible`
 }

@@ -62,6 +62,8 @@ export interface NotedPod extends PodFailure {
   readonly ranSeconds: number
   /** When noderoll noted it. Version 0.10.0 does not store this field. */
   readonly atMs?: number | undefined
+  /** Set once its workload has proven itself on another changed node. */
+  readonly ranElsewhere?: boolean | undefined
   /** Set if the move has not cured its workload, which then moves no more. */
   readonly uncured?: 'returned' | 'failedElsewhere' | undefined
 }

@@ -27,8 +27,9 @@ const WHY_IT_STAYS: Partial<Record<Fate, string>> = {
   noRefuge: 'no unchanged node can take those pods',
   budget: 'a PodDisruptionBudget keeps those pods',
   settings: 'the drain settings of the spec keep those pods',
-  lastCopies: 'a move could erase the last copy of the data in an emptyDir',
+  lastCopies: 'an emptyDir may have the last copy of the data; save it before a disk is erased',
   noComeback: 'the controller would not create those pods again',
+  follows: 'noderoll moves no further pod while a moved one does not work',
 }
 
 interface LeftBroken {
@@ -44,7 +45,7 @@ interface LeftBroken {
 }
 
 export function rescueRemedies(left: LeftBroken): Remedy[] {
-  const { judged, moved, around } = left
+  const { judged, moved } = left
   const sealed = judged.flatMap(({ id, pods }) => (moved.includes(id) ? pods.filter(awaitsUnseal) : []))
   const fates = left.fates.map((one): PodFate => (escapesCordon(one) ? { ...one, fate: 'noRefuge' } : one))
   const movable = byWorkload(podsWith(fates, 'moves', 'returned'))
@@ -56,7 +57,7 @@ export function rescueRemedies(left: LeftBroken): Remedy[] {
       left,
     ),
     ...judged.flatMap((one) => toItsImage(one, left)).slice(0, 1),
-    ...whileStarting(fates.filter(({ pod }) => mayBeSlow(pod, around))),
+    ...whileStarting(left),
     ...takeBack(staying, left),
     ...(fates.length + sealed.length === 0 ? forClients(left) : []),
   ]
@@ -102,16 +103,18 @@ function toEnd(pod: PodRecord): string[] {
 }
 
 /** noderoll cannot tell a slow pod from one that hangs. */
-function whileStarting(slow: readonly PodFate[]): Remedy[] {
+function whileStarting({ fates, judged, around }: LeftBroken): Remedy[] {
+  const elsewhere = judged.flatMap(failingOnUnchanged).filter(({ wasReady }) => !wasReady)
+  const slow = [...fates.map(({ pod }) => pod), ...elsewhere].filter((pod) => mayBeSlow(pod, around))
   if (slow.length === 0) return []
-  const movable = podsWith(slow, 'slow')
-  const wait = `read the log and the events of ${sayWorkloads(slow.map(({ pod }) => pod))}, and wait if they show progress`
+  const movable = podsWith(fates, 'slow')
+  const wait = `wait for ${sayWorkloads(slow)}, if the log and the events show that it is still starting`
   const move = `move ${sayWorkloads(movable)} to an unchanged node, if it hangs (docs/failures.md#move-a-pod-by-hand)`
   return [{ kind: 'wait', text: wait }, ...(movable.length > 0 ? [{ kind: 'repair', text: move } as const] : [])]
 }
 
 function takeBack(staying: readonly PodFate[], left: LeftBroken): Remedy[] {
-  if (staying.length === 0) return []
+  if (staying.length === 0 || left.changes.every(({ isUndone }) => isUndone)) return []
   const pods = staying.map(({ pod }) => pod)
   const why = union(staying.flatMap(({ fate }) => WHY_IT_STAYS[fate] ?? [])).join('; ')
   const nodes = union(pods.flatMap(({ nodeName }) => nodeName ?? []))

@@ -4,10 +4,17 @@ import type { NotedPod } from '../model/applications.js'
 import type { ChangeFailure } from '../model/change.js'
 import type { PodRecord } from '../model/pods.js'
 import type { Judged } from '../workloads/judgement.js'
-import { hasSurvivedStart, isAtLeast, isCreatedSince, keepsFailing, mayBeSlow } from '../workloads/pod-health.js'
+import {
+  hasSurvivedStart,
+  isAtLeast,
+  isCreatedSince,
+  keepsFailing,
+  mayBeSlow,
+  showsFault,
+} from '../workloads/pod-health.js'
 import { isOnChanged } from '../workloads/surroundings.js'
 import { podsAtOnce } from '../workloads/workload.js'
-import { isAlive } from './failing-pods.js'
+import { failingOnUnchanged, isAlive } from './failing-pods.js'
 
 /** What has moved in this change. */
 export interface Moves {
@@ -26,21 +33,37 @@ interface Cure {
   readonly mayGo: number
 }
 
-export function cureOf({ id, pods, expected, guards, around }: Judged, { notes, failure, evicted }: Moves): Cure {
+export function cureOf(judged: Judged, { notes, failure, evicted }: Moves): Cure {
+  const { id, pods, expected, guards, around } = judged
   const [own, alive] = [notes.filter(({ workload }) => workload === id), pods.filter(isAlive)]
-  const sent = own.flatMap(({ uid, movedAfter }) => (failure && movedAfter === failure.id ? uid : []))
-  const gone = sent.filter((uid) => evicted?.has(uid) || !alive.some((pod) => pod.uid === uid)).length
+  const sent = own.filter(({ movedAfter }) => failure !== undefined && movedAfter === failure.id)
+  const gone = sent.filter(({ uid }) => evicted?.has(uid) || !alive.some((pod) => pod.uid === uid)).length
+  if (gone === 0) {
+    const uncured = own.find((note) => note.uncured && !hasFailedAnew(note, judged))?.uncured
+    return { successors: [], uncured, mayGo: uncured ? 0 : 1 }
+  }
   const isSuccessor = (pod: PodRecord): boolean =>
-    gone > 0 && !sent.includes(pod.uid) && isCreatedSince(pod, Date.parse(failure?.at ?? ''), around.nowMs)
+    sent.every(({ uid }) => uid !== pod.uid) && isCreatedSince(pod, Date.parse(failure?.at ?? ''), around.nowMs)
   const successors = alive.filter(isSuccessor)
   const working = successors.filter((pod) => hasSurvivedStart(pod, around))
+  if (working.some((pod) => isAtLeast('proven', pod, around))) {
+    const onTheWay = Math.max(0, gone - working.length)
+    return { successors, uncured: undefined, mayGo: podsAtOnce(expected, guards.workloads.maxUnavailable) - onTheWay }
+  }
+  // A pod that no longer crashes may be slow, or wait for its quorum.
+  const hadCrashed = sent.some(({ exitCode }) => exitCode !== undefined)
+  const failsToo = (pod: PodRecord): boolean =>
+    pod.nodeName !== null &&
+    keepsFailing(pod, around) &&
+    (hadCrashed ? showsFault(pod, around) : !mayBeSlow(pod, around))
+  const failed = working.length === 0 ? successors.find(failsToo) : undefined
+  return { successors, uncured: failed && (isOnChanged(failed, around) ? 'returned' : 'failedElsewhere'), mayGo: 0 }
+}
 
-  const failed = successors.find((pod) => pod.nodeName !== null && keepsFailing(pod, around) && !mayBeSlow(pod, around))
-  const now =
-    failed && working.length === 0 ? (isOnChanged(failed, around) ? 'returned' : 'failedElsewhere') : undefined
-  const uncured = own.find((note) => note.uncured)?.uncured ?? now
-  const isCured = working.some((pod) => isAtLeast('proven', pod, around))
-  const onTheWay = gone - working.length
-  const mayGo = isCured ? podsAtOnce(expected, guards.workloads.maxUnavailable) - Math.max(0, onTheWay) : 1 - gone
-  return { successors, uncured, mayGo: uncured ? 0 : mayGo }
+/** True if the workload has recovered after all, and a later drain has broken it again. */
+function hasFailedAnew({ uncured, atMs = 0 }: NotedPod, judged: Judged): boolean {
+  const { pods, around } = judged
+  const isNewFault = (pod: PodRecord): boolean =>
+    isOnChanged(pod, around) && isCreatedSince(pod, atMs, around.nowMs) && showsFault(pod, around)
+  return uncured === 'failedElsewhere' && pods.some(isNewFault) && failingOnUnchanged(judged).length === 0
 }

@@ -48,9 +48,7 @@ export function fatesOf(failing: readonly PodRecord[], judged: Judged, facts: Fa
     return hasReturned ? 'returned' : null
   }
   // The pod of a bad deploy would fail on any node, and spoil the result for the others.
-  const hasRun = (pod: PodRecord): boolean =>
-    runsAmong(judged.available, pod) || templateOf(pod) === judged.past.evicted?.template
-  const rankOf = (pod: PodRecord): number => (hasRun(pod) ? 0 : 2) + Number(isServing(pod))
+  const rankOf = (pod: PodRecord): number => (hasVersionRun(pod, judged) ? 0 : 2) + Number(isServing(pod))
   const queue = [...failing].sort((a, b) => rankOf(a) - rankOf(b) || byName(a, b))
   let turns = mayGo
   return queue.map((pod) => ({ pod, fate: whyStays(pod) ?? (turns-- > 0 ? 'moves' : 'follows') }))
@@ -77,9 +75,14 @@ function obstacleOf(pod: PodRecord, judged: Judged, { placeable, budgets, drain 
   return code === 'podsRefused' || code === 'earlierPodBroken' ? 'noComeback' : null
 }
 
+function hasVersionRun(pod: PodRecord, { available, past }: Judged): boolean {
+  return runsAmong(available, pod) || templateOf(pod) === past.evicted?.template
+}
+
 /** The new pod of a bad deploy would be Ready for a moment. Its Deployment would then delete a pod that works. */
-function wouldAdvanceUpdate(pod: PodRecord, { id, pods, available }: Judged): boolean {
-  if (pod.crash === undefined || !isReplacedAtOnce(id) || runsAmong(available, pod)) return false
+function wouldAdvanceUpdate(pod: PodRecord, judged: Judged): boolean {
+  const { id, pods } = judged
+  if (pod.crash === undefined || !isReplacedAtOnce(id) || hasVersionRun(pod, judged)) return false
   const wasReadyBeforeCrash = pod.ready || failingSeconds(pod) <= (pod.crash.beganSeconds ?? 0) + ROUNDING_SECONDS
   const hasOtherVersion = pods.some((other) => isAlive(other) && !other.crash && templateOf(other) !== templateOf(pod))
   return wasReadyBeforeCrash && hasOtherVersion

@@ -53,11 +53,18 @@ export function notedIn(changes: readonly Change[]): NotedPod[] {
   return changes.flatMap(({ failedPods = [] }) => failedPods)
 }
 
-/** Returns the notes that still speak against the change. A DaemonSet has kept its own evidence. */
+/** A DaemonSet has kept its own evidence. Only a crash loop that also fails elsewhere may have two causes. */
+export function asksForRepair(note: NotedPod): boolean {
+  return !isDaemonSet(note.workload) && (blamesChange(note) || note.exitCode !== undefined)
+}
+
+/** Returns the notes of the workloads that have not proven themselves on any changed node since. */
 export function awaitingRepair(changes: readonly Change[]): NotedPod[] {
-  const notes = notedIn(changes)
-  const cleared = notes.flatMap(({ workload, uncured }) => (uncured === 'failedElsewhere' ? workload : []))
-  return notes.filter(({ workload }) => !isDaemonSet(workload) && !cleared.includes(workload))
+  return notedIn(changes).filter((note) => asksForRepair(note) && !note.ranElsewhere)
+}
+
+export function blamesChange({ uncured }: NotedPod): boolean {
+  return uncured !== 'failedElsewhere'
 }
 
 /** Returns the nodes on which a workload has failed, if its move has helped, or still may. */
@@ -69,6 +76,10 @@ export function nodesToAvoid(changes: readonly Change[]): string[] {
 
 /** Returns the workloads that each further changed node would probably break. */
 export function brokenByChange({ failure, failedPods = [] }: Change): WorkloadId[] {
-  const failed = failedPods.map(({ workload }) => workload)
+  const failed = failedPods.flatMap(({ workload, ranElsewhere }) => (ranElsewhere ? [] : workload))
   return union(failed, failure?.underPods ?? [], failure?.alongside ?? [])
+}
+
+export function notesByWorkload(notes: readonly NotedPod[]): Map<WorkloadId, NotedPod[]> {
+  return new Map(notes.map(({ workload: id }) => [id, notes.filter(({ workload }) => workload === id)]))
 }

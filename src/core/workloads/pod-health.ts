@@ -66,10 +66,14 @@ export function keepsFailing(pod: PodRecord, standard: Standard): boolean {
   return healthOf(pod, standard) === 'failing' && hasLasted(pod, standard)
 }
 
+/** True if Kubernetes reports more than a failed probe, such as crashes or a failed pull. */
+export function showsFault(pod: PodRecord, timing: Timing): boolean {
+  return isLooping(pod, timing) || (pod.hasFailed === true && !pod.wasReady)
+}
+
 /** For a failing pod: true if only time speaks against it, and a restart could cost it its progress. */
 export function mayBeSlow(pod: PodRecord, timing: Timing): boolean {
-  const hasReportedFault = isLooping(pod, timing) || (pod.hasFailed === true && !pod.wasReady)
-  return !hasReportedFault && (pod.isInStartup === true || hasVolume(pod))
+  return !showsFault(pod, timing) && (pod.isInStartup === true || hasVolume(pod))
 }
 
 /** The shortest proof. Without a probe, even a program that crashes at its start is Ready for a moment. */

@@ -3,7 +3,7 @@ import { CancellationScope, condition, isCancellation, patched } from '@temporal
 import { type FailureType, failedOf } from '../../api/failures.js'
 import type { NotedPod } from '../../core/model/applications.js'
 import { bounded } from '../../core/text/lists.js'
-import { workloadPolicy } from '../../core/workloads/workload.js'
+import { MOST_TIMEOUTS, workloadPolicy } from '../../core/workloads/workload.js'
 import type { Rollout } from '../rollout.js'
 import { SLACK_SECONDS, step } from '../steps.js'
 
@@ -33,10 +33,11 @@ async function move(rollout: Rollout, successors: readonly NotedPod[]): Promise<
   display.endHold()
   // A retry must know of the failure, even if this rollout is terminated after the cure.
   await rollout.storeChange()
-  const options = { summary: cluster, budgetSeconds: workloadPolicy(spec).timeoutSeconds + SLACK_SECONDS }
+  const mostSeconds = MOST_TIMEOUTS * workloadPolicy(spec).timeoutSeconds
+  const options = { summary: cluster, budgetSeconds: mostSeconds + SLACK_SECONDS }
   const scope = new CancellationScope()
   void condition(() => rollout.isCancelledNow).then(() => scope.cancel())
-  const input = { spec, rollout: id, workloads, changes, successors }
+  const input = { spec, rollout: id, workloads, changes, successors, mostSeconds }
   const { warnings } = await scope.run(() => step('moveBack', options, input))
   display.warn(warnings)
 }

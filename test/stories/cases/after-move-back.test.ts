@@ -55,6 +55,27 @@ describe('a retry', () => {
     expect(retry).toMatchObject({ type: 'done', stopped: ['w-5', 'w-2', 'w-3', 'w-4'] })
   })
 
+  it('keeps one of two replicas until the other has outlasted the late crash', async () => {
+    const apps = [{ name: 'app', on: ['w-2', 'w-3'], onlyOn: ['w-1', 'w-2', 'w-3'] }]
+    const life = [{ what: 'cordon', on: 'w-2', after: 'w-2 returns' }] as const
+    const [, retry] = await play({ apps, bad: { ...bad, symptom: 60 }, machineSeconds: 200, life, runs: [{}, {}] })
+
+    expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', harms: [], fewest: { app: 1 } })
+  })
+
+  it('is not done if the pod fails again in the place of old damage', async () => {
+    const apps = [{ name: 'app', on: ['w-2', 'w-3'], prefers: 'w-1' }]
+    const life = [{ what: 'pod fails', on: 'w-3', after: 'run 1 ends' }] as const
+    const [, retry] = await play({
+      apps,
+      bad: { ...bad, on: 'w-1' },
+      life,
+      runs: [{}, { pause: 92_000, spec: { nodes: ['w-3'] } }],
+    })
+
+    expect(retry).toMatchObject({ type: 'WorkloadsUnhealthy', ready: { app: 2 } })
+  })
+
   it('keeps the taint until its window opens', async () => {
     const windows = [{ days: ['Mon'], start: '06:00', duration: '2h', timeZone: 'UTC' }]
     const life = [{ what: 'restart', after: 'run 1 ends', at: 2_000 }] as const

@@ -51,6 +51,23 @@ describe('during an outside fault', () => {
     expect(commandsOf(end)).not.toContain('kubectl')
   })
 
+  it.each<Partial<App>>([{ copies: true }, { quorum: true }])('an undo keeps a store with %j', async (more) => {
+    const ends = await play({ ...store(more, 'crash', 3_000), runs: UNDO, hasToll: true })
+
+    expect(ends[1]).toMatchObject({ changed: [], toll: { working: { store: 3 }, erased: [] } })
+    expect(ends[1]?.said).not.toContain('take the change back')
+  })
+
+  it.each(['crash', 200] as const)(
+    'that hides the cure of a bad change (%s), a retry still rescues the pod',
+    async (symptom) => {
+      const life = [{ what: 'outage', symptom: 'crash', after: 'w-1 is tainted', lasts: 60 }] as const
+      const [, retry] = await play({ nodes: 7, apps: [db, spread(7)], bad: { ...bad, symptom }, life, runs: [{}, {}] })
+
+      expect([retry?.type, movedBy(retry)]).toMatchObject([UNHEALTHY, [{ runsAgain: true }]])
+    },
+  )
+
   it('a workload that its move has not cured moves no more, and its retry passes --strict', async () => {
     const runs = [{}, { pause: 10 }, { pause: 3_000, plansFirst: true }]
     const ends = await play({ ...store({ kind: 'Deployment' }, 'crash', 3_000), runs })
@@ -111,6 +128,30 @@ describe('a pod with a volume that shows no fault', () => {
   })
 })
 
+it('advises to wait for a slow database on an unchanged node, too', async () => {
+  const [end] = await play({ apps: [{ ...db, on: ['w-1'], start: 1_500 }, other] })
+
+  expect(end?.remedies[0]?.text).toMatch(/^wait for default\/db.*still starting/)
+})
+
+it('moves the version that has run first, beside a stuck deploy', async () => {
+  const life = [{ what: 'deploy', symptom: 'unready', at: -1_500 }] as const
+  const apps = [
+    { name: 'web', replicas: 4, start: 0 },
+    { name: 'other', replicas: 2, start: 15 },
+  ]
+  const [end] = await play({ apps, bad: { app: 'web', symptom: 'crash', on: 'w-1' }, life })
+
+  expect(end?.ready.web).toBe(3)
+})
+
+it('moves only the stuck pods without a volume, and says why, if it may not list events', async () => {
+  const [end] = await play({ apps: [db, other], bad: { symptom: 'stuck' }, mayNotListEvents: true })
+
+  expect(end?.ready).toEqual({ db: 0, other: 4 })
+  expect(end?.result?.warnings.join()).toContain('default/db-0 is slow or broken, because it may not list events')
+})
+
 it('leaves a standalone Vault where a person has unsealed it', async () => {
   const labels = { 'app.kubernetes.io/name': 'vault', component: 'server' }
   const ends = await play({ apps: [{ ...db, volume: undefined, labels, needsPerson: true }, other], runs: [{}, {}] })
@@ -131,6 +172,26 @@ it('moves the other failing pods at the pace of a drain, after the first one wor
   expect(end?.rescues.map((at, _, [first = 0]) => Math.floor((at - first) / 52))).toEqual([0, 1, 1, 2, 2, 3, 3, 4])
 })
 
+describe('if all three pods crash', () => {
+  const crash = (more: Partial<App>): Story => ({
+    nodes: 6,
+    apps: [{ name: 'db', on: ['w-1', 'w-2', 'w-3'], ...more }, spread(5)],
+    bad,
+    life: [{ what: 'change turns bad', after: 'w-4 stops' }],
+    spec: { limit: 4 },
+  })
+
+  it('each gets its time to start', async () => {
+    expect(await play(crash({ start: 280 }))).toMatchObject([{ ready: { db: 3 } }])
+  })
+
+  it('and the first lacks its quorum, the first advice brings all back', async () => {
+    const ends = await play({ ...crash({ quorum: true, kind: 'StatefulSet' }), runs: [{}, { follows: /./ }] })
+
+    expect(ends.map(({ ready }) => ready.db)).toEqual([0, 3])
+  })
+})
+
 it.each(['w-1', 'w-3'])('the first advice returns a pod to %s, the only node with its image', async (node) => {
   const apps = [{ ...db, on: [node], hasLostImage: true } as const, spread(4)]
   const [stop, next] = await play({ nodes: 4, apps, runs: [{}, { follows: /./ }] })
@@ -149,6 +210,14 @@ describe('the last unchanged node that suits a pod', () => {
 
   it.each<[string, Story]>([
     ['in a middle zone', zonal(1)],
+    [
+      'with two nodes at once',
+      { ...zonal(0), spec: {}, atOnce: 2, apps: [{ ...db, on: ['w-4'], zone: 0 }, spread(5)] },
+    ],
+    [
+      'beside a pinned user of Longhorn',
+      { nodes: 2, hasLonghorn: true, apps: [db, { ...db, name: 'files', pinnedTo: 'w-2' }] },
+    ],
     ['beside slow machines', { ...zonal(1), machineSeconds: 600 }],
     ['with a node affinity', { nodes: 6, apps: [{ ...db, on: ['w-4'], onlyOn: ['w-3', 'w-4'] }, spread(6)] }],
     [

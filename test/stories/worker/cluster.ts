@@ -21,6 +21,15 @@ import { owners, seconds, sleep } from '../virtual/clock.js'
 import type { World } from '../world/world.js'
 
 const WRITE_MS = 10
+const FORBIDDEN = {
+  status: 403,
+  body: {
+    kind: 'Status',
+    code: 403,
+    reason: 'Forbidden',
+    message: 'events is forbidden: User "noderoll" cannot list resource "events"',
+  },
+}
 
 export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'records'> {
   const { store } = world
@@ -97,10 +106,13 @@ export function kubernetesOf(world: World): Pick<Connections, 'cluster' | 'recor
   }
 }
 
-function clientOf({ api }: World): KubernetesApi {
+function clientOf({ api, story }: World): KubernetesApi {
   const call = async ({ method, path, query, body }: Parameters<KubernetesApi['call']>[0]) => {
     if (method !== undefined && !path.endsWith('/eviction')) await sleep(WRITE_MS)
-    const answer = await api.call(method ?? 'GET', `${path}?${new URLSearchParams(query)}`, body)
+    const isForbidden = story.mayNotListEvents && path.endsWith('/events')
+    const answer = isForbidden
+      ? FORBIDDEN
+      : await api.call(method ?? 'GET', `${path}?${new URLSearchParams(query)}`, body)
     const status = answer.status === 200 ? null : answer.body
     return {
       code: answer.status,

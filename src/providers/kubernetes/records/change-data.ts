@@ -107,6 +107,7 @@ const NOTED_POD = z.object({
   movedAfter: z.string().optional(),
   ranSeconds: z.number(),
   atMs: z.number().optional(),
+  ranElsewhere: z.boolean().optional(),
   uncured: z.enum(['returned', 'failedElsewhere']).optional(),
 })
 const FAILURE = z.object({

@@ -59,15 +59,21 @@ it.each([
   expect(hasLoopedLong(aPod({ ...CRASHING, ...more }), around)).toBe(isFromStart)
 })
 
-const MEMBER = { ...CRASHING, emptyDir: true, controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' } }
+const MEMBER = {
+  ...CRASHING,
+  emptyDir: true,
+  emptyDirPaths: ['/data'],
+  controller: { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db' },
+}
 const HELD = { kind: 'held', budget: 'db', why: '' } as const
 const WEBHOOK = { kind: 'later', why: 'failed calling webhook "policy"' } as const
 
-it.each([
+it.each<[string, Partial<PodRecord>, typeof HELD | { kind: 'later'; why: string }, boolean, boolean]>([
   ['a broken pod that a budget keeps', CRASHING, HELD, true, true],
   ['a working one', {}, HELD, false, false],
   ['one that is starting', { ready: false, ageSeconds: 60 }, HELD, false, false],
   ['a member with its data in an emptyDir', MEMBER, HELD, false, true],
+  ['a member with its data in memory', { ...MEMBER, emptyDirPaths: [] }, HELD, false, false],
   ['that member on a disk that is erased', MEMBER, HELD, true, false],
   ['a writer whose webhook stays down', { writesTo: 'data', uid: 'stalled' }, WEBHOOK, false, true],
   ['one whose webhook may only move', { writesTo: 'data' }, WEBHOOK, false, false],
