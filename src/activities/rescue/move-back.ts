@@ -82,7 +82,10 @@ class Move {
     if (hasNews || moving.length > 0) this.#movedAtMs = Date.now()
 
     const undecided = podsWith(await fatesAmong(mayStillFail), 'moves')
-    const following = [...podsWith(fates, 'moves').filter(isServing), ...undecided]
+    // A budget can open, for example while another crashing pod is Ready.
+    const budgetsHaveTime = Date.now() - this.#movedAtMs < survey.around.proofSeconds * 1000
+    const held = budgetsHaveTime ? podsWith(fates, 'budget') : []
+    const following = [...podsWith(fates, 'moves').filter(isServing), ...undecided, ...held]
     const recovering = [...moving, ...judged.filter((one) => this.#mayRecover(one))].map(({ id }) => id)
     const awaited = union(recovering, [...byWorkload(following).keys()])
     for (const warning of survey.reader.warnings) this.warnings.add(warning)

@@ -152,6 +152,13 @@ it('moves only the stuck pods without a volume, and says why, if it may not list
   expect(end?.result?.warnings.join()).toContain('default/db-0 is slow or broken, because it may not list events')
 })
 
+it('moves a pod whose budget opens a moment after the stop', async () => {
+  const apps = [{ name: 'db', on: ['w-2', 'w-3', 'w-3'], budget: true } as const]
+  const life = [{ what: 'pod fails', on: 'w-3', before: 'moveBack', lasts: 25 }] as const
+
+  expect(await play({ apps, bad, life })).toMatchObject([{ type: UNHEALTHY, ready: { db: 3 } }])
+})
+
 it('leaves a standalone Vault where a person has unsealed it', async () => {
   const labels = { 'app.kubernetes.io/name': 'vault', component: 'server' }
   const ends = await play({ apps: [{ ...db, volume: undefined, labels, needsPerson: true }, other], runs: [{}, {}] })
