@@ -20,6 +20,7 @@ export const RELEASES = [
   '7b956485',
   '624fc362',
   '581fa097',
+  'f5479211',
 ] as const
 export type Release = (typeof RELEASES)[number]
 

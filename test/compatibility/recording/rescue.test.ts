@@ -28,6 +28,7 @@ describeRollout('the scenes of pods that move back', {}, (bed) => {
 
     await record.rollout('moves-back', bed.spec(RESIZE), 'WorkloadsUnhealthy')
     await record.objects('moved-back', /failedPods.*movedAfter.*noderoll.io\/avoid/)
+    await record.objects('last-stop', /lastStop.*errorKey/)
     await record.rollout('retry-without-repair', bed.spec(RESIZE), 'WorkloadsUnhealthy')
     repair()
     await record.rollout('retry-after-repair', bed.spec(RESIZE))

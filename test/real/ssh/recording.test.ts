@@ -20,6 +20,7 @@ describeRollout('the scenes on hosts', {}, (bed) => {
 
     await record.rollout('task-fails', spec, 'MachineFailed')
     await record.objects('task-failed', /kind.{5}task/)
+    await record.objects('offer-of-a-host', /waysBack.*host.{3}\{.{2}bootId/)
     await record.files('unfinished-patch', first, /effect\/before/)
     await repository.publish([aPackage('openssl', 3, { after: 'touch /run/reboot-required' })])
     await record.rollout('task', spec)

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest'
+import { Living } from '../../rollout/living/living.js'
+import { offerings } from '../../support/open-change/bad-change.js'
+import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { place } from '../../support/rollout/placed-pods.js'
+import { allowTestPod } from '../../support/rollout/test-pod-role.js'
+import { untilHold } from '../../support/steering/holds.js'
+import { cordonedOf, testPodsOf } from '../../support/strategies/cut-off-nodes.js'
+import { PATIENT } from '../upgrade-bed.js'
+import { Recorder } from './recorder.js'
+
+const listed = (machine: string, more: object = {}) => ({ type: 'worker', select: { machines: [machine] }, ...more })
+const LARGE = { offering: 'large' }
+
+describeRollout('the scenes of pools and of the test pod', {}, (bed) => {
+  const [ops, record] = [new Living(bed), new Recorder(bed)]
+
+  it('a reboot that only sees a size, and a resize that keeps the earlier ones', async () => {
+    await bed.startCluster({ workers: 2 })
+    await record.startWorker()
+
+    await record.rollout('reboot-of-a-pool', bed.spec({ ...PATIENT, pools: { a: listed('w-1') }, reboot: true }))
+    await record.objects('unasked', /unasked.*seen/)
+    await record.rollout('resize-after-reboot', bed.spec({ ...PATIENT, pools: { worker: LARGE } }))
+    await record.objects('earlier', /lastChange.*earlier/)
+
+    expect(offerings(bed)).toEqual(['large', 'large'])
+  })
+
+  it('a pool that ends before its approval, and a next pool that waits for its pods', async () => {
+    await bed.startCluster({ workers: 2 })
+    await place(bed, 'web', { on: ['w-2', 'w-2'], startMs: 0 })
+    await record.startWorker()
+    const stages = [{ nodes: 1 }, { approval: true }]
+    const pools = { a: listed('w-1', { ...LARGE, stages }), b: listed('w-2', LARGE) }
+
+    const handle = await bed.start(bed.spec({ ...PATIENT, pools }))
+    const { stage } = await untilHold(handle, 'approval')
+    await handle.executeUpdate('approve', { args: [{ stage, by: 'ops' }] })
+    await record.end('small-pools', handle)
+
+    const markers = (await handle.fetchHistory()).events?.flatMap((one) => one.markerRecordedEventAttributes ?? [])
+    const patches = markers?.flatMap(({ details }) => Object.values(details ?? {}).flatMap((one) => one.payloads ?? []))
+    expect(patches?.map(({ data }) => Buffer.from(data ?? []).toString()).join()).toMatch(
+      /unreached-approval.*next-pool-waits/,
+    )
+  })
+
+  it('a test pod that passes', async () => {
+    await bed.startCluster({ workers: 2 })
+    await allowTestPod(bed)
+    await record.startWorker()
+    let saved: Promise<void> | undefined
+    ops.atStopOf('w-1', () => {
+      saved = record.objects('tested-offer', /test.{3}\{.{2}passed/)
+      return saved
+    })
+
+    const verify = { ...PATIENT.verify, testPod: {} }
+    await record.rollout('test-pod', bed.spec({ ...PATIENT, pools: { worker: LARGE }, verify }))
+
+    await expect(saved).resolves.toBeUndefined()
+    expect([await cordonedOf(bed), await testPodsOf(bed)]).toEqual([[], []])
+  })
+})
