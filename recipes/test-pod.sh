@@ -10,11 +10,20 @@ ask() {
   esac
 }
 
+in_url() {
+  case $1 in
+    *:*) echo "[$1]" ;;
+    *) echo "$1" ;;
+  esac
+}
+
 passes() {
   case $1 in
     # The DNS of a cluster knows this address, whatever its domain is.
     dns | pod) [ -n "$(ask "$KUBERNETES_SERVICE_HOST" "$2")" ] ;;
-    api) nc -w 2 "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT" -e true ;;
+    # The metrics of CoreDNS fill several packets. A cluster can give each pod a proxy, which would take another path.
+    mtu) timeout 3 wget -q -Y off -O /dev/null "http://$(in_url "$2"):9153/metrics" ;;
+    api) nc -w 2 "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_PORT" </dev/null >/dev/null ;;
     resolver) [ -n "$(ask -type=a "$2")" ] ;;
     registry) [ "$(ask -type=a "$2")" = address ] ;;
     *) false ;;

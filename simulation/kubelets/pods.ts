@@ -202,7 +202,8 @@ export class Pods {
     })
     const message = reportOf(object, (check, target) => {
       if (world.script(nodeName).brokenPaths.includes(check)) return false
-      return check === 'pod' ? servers.some(({ ip }) => ip === target) : check !== 'dns' || servers.length > 0
+      const asksOnePod = check === 'pod' || check === 'mtu'
+      return asksOnePod ? servers.some(({ ip }) => ip === target) : check !== 'dns' || servers.length > 0
     })
     const status = endedStatus(object, message, new Date().toISOString())
     await world.api.ok('PATCH', `${pathOf(object)}/status`, { metadata: { uid: object.metadata.uid }, status })

@@ -2,7 +2,7 @@
 import type { PodObject } from './pod-object.js'
 
 /** What an overlay network breaks if a firewall blocks its port. Source: `npm run bench -- bad-changes`. */
-export const BLOCKED_OVERLAY: readonly string[] = ['dns', 'pod']
+export const BLOCKED_OVERLAY: readonly string[] = ['dns', 'pod', 'mtu']
 
 export function isTestPod({ metadata }: { readonly metadata: { readonly labels?: object | undefined } }): boolean {
   return 'noderoll.io/test-pod' in (metadata.labels ?? {})

@@ -22,6 +22,8 @@ export interface TestPods {
   dns(signal: Deadline): Promise<ClusterDns>
   /** Replaces an earlier pod in this place. */
   start(place: TestPodPlace, work: TestPodWork, signal: Deadline): Promise<TestPodState>
+  /** Sends the pod as a dry run, so the API server stores nothing. */
+  tryOut(place: TestPodPlace, work: TestPodWork, signal: Deadline): Promise<TestPodState>
   state(place: TestPodPlace, signal: Deadline): Promise<TestPodState>
   /** Never throws, because the final cleanup tries again. */
   remove(place: TestPodPlace): Promise<void>

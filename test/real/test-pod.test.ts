@@ -1,12 +1,48 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
+import { planOf } from '../support/rollout/jobs.js'
 import { allowTestPod } from '../support/rollout/test-pod-role.js'
 import { testPodsOf, WITH_TEST_POD } from '../support/strategies/cut-off-nodes.js'
 import { startOldPool } from '../support/strategies/strategy-bed.js'
+import { waitUntil } from '../support/wait.js'
 
 const NAMESPACE = '/api/v1/namespaces/noderoll-test'
+const ADMISSION = '/apis/admissionregistration.k8s.io/v1'
+const POLICIES = ['validatingadmissionpolicies', 'validatingadmissionpolicybindings'].map(
+  (one) => `${ADMISSION}/${one}`,
+)
 
 describeRollout('the test pod, with the role and the restricted namespace of deploy/', { keepsWorker: true }, (bed) => {
+  const findingsOf = async (spec: Parameters<typeof planOf>[1]) =>
+    (await planOf(bed, spec)).findings?.filter(({ subject }) => subject === 'verify.testPod')
+
+  it('is tried by the plan, which names the policy that refuses it and creates no pod', async () => {
+    const { api } = bed.kube
+    const pool = await startOldPool(bed, 'restart', 2)
+    await allowTestPod(bed)
+    const [[policies = '', bindings = ''], metadata] = [POLICIES, { name: 'own-registry' }]
+    const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }]
+    const expression = "object.spec.containers.all(one, one.image.startsWith('registry.example/'))"
+    const validations = [{ expression, message: 'unknown registry' }]
+    onTestFinished(async () => {
+      for (const path of POLICIES) await api.call('DELETE', `${path}/${metadata.name}`)
+    })
+    await api.ok('POST', policies, { metadata, spec: { matchConstraints: { resourceRules }, validations } })
+    await api.ok('POST', bindings, { metadata, spec: { policyName: metadata.name, validationActions: ['Deny'] } })
+    const plain = { metadata, spec: { containers: [{ name: 'main', image: 'app' }] } }
+    const tryPlain = () => api.call('POST', '/api/v1/namespaces/default/pods?dryRun=All', plain)
+    await waitUntil(async () => (await tryPlain()).text.includes('unknown registry'), { for: 'the policy' })
+    await bed.startWorker()
+    const since = (await api.ok('GET', `${NAMESPACE}/pods`)).metadata.resourceVersion
+
+    expect(await findingsOf(pool.spec(1, WITH_TEST_POD))).toMatchObject([
+      { code: 'testPodRefused', reason: expect.stringMatching(/^no node will be tested, .*own-registry.*unknown reg/) },
+    ])
+    expect(await findingsOf(pool.spec(1, { verify: { testPod: { image: 'registry.example/busybox' } } }))).toEqual([])
+    const events = await api.call('GET', `${NAMESPACE}/pods?watch=true&timeoutSeconds=1&resourceVersion=${since}`)
+    expect([events.status, events.text]).toEqual([200, ''])
+  })
+
   it.each([
     ['runs within a quota for resources', { 'requests.cpu': '1', 'limits.memory': '1Gi' }, { tested: 2 }],
     [
@@ -26,6 +62,7 @@ describeRollout('the test pod, with the role and the restricted namespace of dep
     await api.ok('PATCH', `${NAMESPACE}/resourcequotas/small/status`, { status: { hard, used } })
     await bed.startWorker()
 
+    expect(await findingsOf(pool.spec(1, WITH_TEST_POD))).toHaveLength('gaps' in testPod ? 1 : 0)
     expect(await (await bed.start(pool.spec(1, WITH_TEST_POD))).result()).toMatchObject({ outcome: 'done', testPod })
     expect(await testPodsOf(bed)).toEqual([])
   })

@@ -14,6 +14,9 @@ const NETWORK = fileURLToPath(new URL('../support/recipes/pod-network.mjs', impo
 const [SERVICE, POD, OTHER_POD, RESOLVER] = ['127.0.0.10', '127.0.0.11', '127.0.0.12', '127.0.0.53']
 const all = (habit: string) => ({ [SERVICE]: habit, [POD]: habit, [OTHER_POD]: habit, [RESOLVER]: habit })
 const GOOD = all('knows')
+/** The token bucket drops each packet that is larger than its burst, and tells no sender. */
+const DROP_LARGE_PACKETS =
+  '"$0/bin/ip" link set lo mtu 1500; tc qdisc add dev lo root tbf rate 1gbit burst 1300 limit 1mb'
 let folder: string
 
 beforeAll(async () => {
@@ -23,7 +26,7 @@ beforeAll(async () => {
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
 /** Runs the command of the real manifest in a root folder that has only busybox. */
-async function failedChecks(servers: object, { only = '', port = '443' } = {}) {
+async function failedChecks(servers: object, { only = '', port = '443', setUp = 'true', proxy = '' } = {}) {
   const root = await mkdtemp(join(folder, 'root-'))
   for (const name of ['bin', 'dev', 'etc', 'proc']) await mkdir(join(root, name))
   await run(join(folder, 'usr/bin/busybox'), ['--install', join(root, 'bin')])
@@ -42,14 +45,14 @@ async function failedChecks(servers: object, { only = '', port = '443' } = {}) {
     '--mount',
     'sh',
     '-ec',
-    '"$0/bin/ip" link set lo up; mount --rbind /proc "$0/proc"; exec "$@"',
+    `"$0/bin/ip" link set lo up; ${setUp}; mount --rbind /proc "$0/proc"; exec "$@"`,
     root,
   ]
   const env = { PATH: '/bin:/usr/sbin', KUBERNETES_SERVICE_HOST: only || '127.0.0.1', KUBERNETES_SERVICE_PORT: port }
   await run(
     'unshare',
     [...isolated, process.execPath, NETWORK, JSON.stringify(servers), 'chroot', root, ...command, ...args],
-    { env },
+    { env: { ...env, ...(proxy && { http_proxy: proxy }) } },
   )
   const terminated = { message: await readFile(join(root, 'dev/termination-log'), 'utf8') }
   const state = stateOf({ status: { containerStatuses: [{ name: 'test', state: { terminated } }] } })
@@ -63,9 +66,20 @@ it.concurrent.each([
   ['unknown names', all('knows nothing'), {}, ['registry']],
   ['refusals', all('refuses'), {}, ['registry']],
   ['a resolver without its upstream', { ...GOOD, [RESOLVER]: 'fails' }, {}, ['registry']],
-  ['a blocked overlay', { ...all('is silent'), [RESOLVER]: 'knows' }, {}, ['dns', 'pod']],
+  ['a blocked overlay', { ...all('is silent'), [RESOLVER]: 'knows' }, {}, ['dns', 'pod', 'mtu']],
   ['a silent resolver', { ...GOOD, [RESOLVER]: 'is silent' }, {}, ['resolver', 'registry']],
-  ['closed ports', {}, { port: '444' }, ['dns', 'pod', 'api', 'resolver', 'registry']],
+  ['a path that drops large packets', GOOD, { setUp: DROP_LARGE_PACKETS }, ['mtu']],
+  ['an interface with a smaller MTU', GOOD, { setUp: '"$0/bin/ip" link set lo mtu 1280' }, []],
+  ['DNS pods without metrics', all('has no metrics'), {}, ['mtu']],
+  ['a proxy in the environment', GOOD, { proxy: 'http://127.0.0.1:3128' }, []],
+  ['closed ports', {}, { port: '444' }, ['dns', 'pod', 'mtu', 'api', 'resolver', 'registry']],
 ])("the test pod's script in Debian's busybox reports %s", async (_, servers, options, failed) => {
   expect(await failedChecks(servers, options)).toEqual(failed)
+})
+
+it('gives nc no program to run, which security tools report as a reverse shell', async () => {
+  const script = await readFile(new URL('../../recipes/test-pod.sh', import.meta.url), 'utf8')
+
+  expect(script).toMatch(/\bnc /)
+  expect(script).not.toMatch(/\bnc .* (-e|-c|--exec|--sh-exec) /)
 })

@@ -57,6 +57,14 @@ export interface Network {
   readonly isIpv6?: true
   /** A kubelet rejects a test pod beside any other pod. */
   readonly hasFullNodes?: true
+  /** This app is the only resolver of the nodes. */
+  readonly resolver?: string
+  /** This app serves a webhook for new pods, which fails closed. The API server calls it from w-1. */
+  readonly webhook?: string
+  /** A call of that webhook gets no answer while it has no pod. Default: the connection is refused. */
+  readonly dropsCalls?: true
+  /** A policy refuses the test pod. */
+  readonly policy?: 'from the start' | 'after the first stop'
   /** The test cannot see the broken node, or the spec lets it pass. */
   readonly isBlind?: true
 }
@@ -94,6 +102,8 @@ export interface App {
   readonly labels?: Readonly<Record<string, string>>
   /** From the creation of a pod until its container starts, as with a large volume. Default: 3. */
   readonly mount?: number
+  /** While its container cannot start, the attachment of its volume fails with these words. */
+  readonly attachError?: string
   /** From the start of its container until it is Ready. Default: 5. */
   readonly start?: number
   /** Its startup probe covers that time. */
@@ -129,8 +139,9 @@ export interface BadChange {
    * - `cut off`: a changed node drops the connections from other nodes.
    * - `no network`: its pods also reach no other node.
    * - `no pulls`: it pulls no image. Only a test pod needs one.
+   * - `no resolver`, `small packets`: it has lost its resolver, or its paths drop large packets. Only a test pod notices.
    */
-  readonly symptom: Symptom | 'cut off' | 'no network' | 'no pulls'
+  readonly symptom: Symptom | 'cut off' | 'no network' | 'no pulls' | 'no resolver' | 'small packets'
   /** Default: all apps but DaemonSets. */
   readonly app?: string | undefined
   /** The fault comes with the return to the old size instead. */

@@ -23,6 +23,8 @@ const COLLISIONS = 8
 /** Creates and updates objects according to the rules of their kind. The file `deletion.ts` deletes objects. */
 export class Registry {
   readonly store: Store
+  /** Like validating webhooks: each sees a new object, also in a dry run, and refuses it with an `ApiError`. */
+  readonly validators: ((resource: Resource, object: ApiObject) => void)[] = []
 
   constructor(store: Store) {
     this.store = store
@@ -49,6 +51,7 @@ export class Registry {
       ...(resource.problems?.(object, null) ?? []),
     ]
     if (problems.length > 0) throw invalid(resource, object.metadata.name, problems)
+    for (const validate of this.validators) validate(resource, object)
     if (this.store.find(resource, namespace, object.metadata.name) !== undefined) {
       throw alreadyExists(resource, object.metadata.name)
     }

@@ -1,4 +1,5 @@
 import { attention, type Finding } from '../../core/findings/finding.js'
+import { runsLinux } from '../../core/offer/pod-checks.js'
 import type { PlanInput } from './check-input.js'
 
 const ADVICE = attention(
@@ -7,17 +8,30 @@ const ADVICE = attention(
   'a node with a broken network can pass as healthy',
   'set verify.testPod: {}',
 )
+const ADMIT = 'allow pods with the label noderoll.io/test-pod, or set verify.testPod.namespace or verify.testPod.image'
 
 export async function testPodInPlan({ step, spec: { limits, job }, works }: PlanInput): Promise<Finding[]> {
   const { cluster } = step.connections
   const { signal } = step.attempt
-  if (job?.undo || !works.some(({ member }) => member.node !== null)) return []
+  const nodes = works.flatMap(({ member }) => member.node ?? [])
+  if (job?.undo || nodes.length === 0) return []
   if (limits.testPod === undefined) return [ADVICE]
+  const node = nodes.find(runsLinux)?.name
+  if (node === undefined) return [untested('testPodNeedsLinux', 'the test pod needs Linux')]
   const namespace = limits.testPod.namespace ?? (await cluster.testPods.usualNamespace(signal))
   const asked = ['create', 'get', 'delete'].map((verb) =>
     cluster.isAllowed({ verb, group: '', resource: 'pods', namespace }, signal),
   )
-  if (!(await Promise.all(asked)).includes(false)) return []
-  const reason = `no node will be tested, because this login cannot run pods in the namespace ${namespace}`
-  return [attention('testPodNotAllowed', 'verify.testPod', reason, 'grant the role in deploy/test-pod.yaml')]
+  if ((await Promise.all(asked)).includes(false)) {
+    const why = `this login cannot run pods in the namespace ${namespace}`
+    return [untested('testPodNotAllowed', why, 'grant the role in deploy/test-pod.yaml')]
+  }
+  // Without a subject, the pod has a name that no running rollout uses.
+  const place = { namespace, node, subject: '' }
+  const state = await cluster.testPods.tryOut(place, { image: limits.testPod.image, probes: [] }, signal)
+  return state.kind === 'refused' ? [untested('testPodRefused', state.why, ADMIT)] : []
+}
+
+function untested(code: string, why: string, fix?: string): Finding {
+  return attention(code, 'verify.testPod', `no node will be tested, because ${why}`, fix)
 }

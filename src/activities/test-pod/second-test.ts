@@ -5,13 +5,22 @@ import { podThatWaitsFor } from '../../core/offer/other-causes.js'
 import {
   demandedChecks,
   failedIn,
+  inOneList,
   notTested,
   sayFaultIn,
   sayWhereToLook,
   TEST_POD_SECONDS,
   without,
 } from '../../core/offer/pod-checks.js'
-import { type Elsewhere, type Excuse, excuseFor, obstacleIn } from '../../core/offer/test-excuse.js'
+import {
+  type Elsewhere,
+  type Excuse,
+  excuseFor,
+  type IncompleteTest,
+  mayNeedUncordon,
+  mayRefuseForFault,
+  obstacleIn,
+} from '../../core/offer/test-excuse.js'
 import type { Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
 import { TestPod } from './test-pod.js'
@@ -21,6 +30,7 @@ const NO_NODE = ''
 const POLL_MS = 500
 /** The pause between two pods grows to this. */
 const LONGEST_PAUSE_MS = 20_000
+const CHECK_WEBHOOKS = "Check the admission policies, and whether this node's API server reaches their webhooks. "
 
 /** Repeats the checks that a node has passed before its change, until it passes them again. */
 export class SecondTest {
@@ -46,7 +56,7 @@ export class SecondTest {
     this.#step = step
     this.#job = job
     this.#settings = settings
-    const before = testBefore(job) ?? notTested('no test pod ran before the change')
+    const before = inOneList(testBefore(job) ?? notTested('no test pod ran before the change'))
     const demanded = demandedChecks(before, job.limits.mayLose)
     this.#wanted = without(
       before,
@@ -71,9 +81,11 @@ export class SecondTest {
       this.#result = this.#wanted
       return
     }
-    const [fault, excuse] = [sayFaultIn(state), await this.#excuse(node, state)]
+    const incomplete = await this.#describe(node, state)
+    const [fault, excuse] = [sayFaultIn(state), await this.#excuse(incomplete)]
     const shown = fault ?? `its test pod cannot check the node, because ${obstacleIn(state)}`
-    this.#wait = { why: [`${shown}. This worked before the change. ${sayWhereToLook(missing, fault !== null)}`], shown }
+    const advice = `${mayRefuseForFault(incomplete) ? CHECK_WEBHOOKS : ''}${sayWhereToLook(missing, fault !== null)}`
+    this.#wait = { why: [`${shown}. This worked before the change. ${advice}`], shown }
     if (excuse.kind !== 'excused') return
     if (fault !== null) this.warnings.push(`${node.name}: ${fault}. noderoll went on, because ${excuse.why}`)
     this.#result = without(this.#wanted, missing, excuse.why)
@@ -98,16 +110,20 @@ export class SecondTest {
     return state
   }
 
-  async #excuse(node: NodeRecord, state: TestPodState): Promise<Excuse> {
+  async #describe(node: NodeRecord, state: TestPodState): Promise<IncompleteTest> {
     const [{ isUndo = false }, { verifySeconds }] = [this.#job, this.#job.limits]
     const waitedSeconds = (performance.now() - this.#beganAt) / 1000
     const { connections, attempt } = this.#step
     const times = { waitedSeconds, verifySeconds, leftSeconds: verifySeconds - attempt.sinceScheduledMs() / 1000 }
     const isAwaited = podThatWaitsFor(node, await connections.cluster.podsOn(NO_NODE, attempt.signal)) !== undefined
-    const incomplete = { node, state, broken: this.#broken, isUndo, isAwaited, ...times }
-    const failure = failedIn(state).join()
+    const isOnlyNode = (await connections.cluster.recentNodes(attempt.signal)).length === 1
+    return { node, state, broken: this.#broken, isUndo, isAwaited, isOnlyNode, ...times }
+  }
+
+  async #excuse(incomplete: IncompleteTest): Promise<Excuse> {
+    const failure = [mayNeedUncordon(incomplete), ...failedIn(incomplete.state)].join()
     if (excuseFor(incomplete, this.#elsewhere.get(failure)).kind === 'compare')
-      this.#elsewhere.set(failure, await tryElsewhere(this.#step, this.#job, this.#settings, node, state))
+      this.#elsewhere.set(failure, await tryElsewhere(this.#step, this.#job, this.#settings, incomplete))
     return excuseFor(incomplete, this.#elsewhere.get(failure))
   }
 }

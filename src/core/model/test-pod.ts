@@ -5,12 +5,14 @@ export interface TestPodSettings {
 }
 
 /** The names are stored, and `verify.mayLose` accepts them after `test-pod/`. */
-export const POD_CHECKS = ['start', 'dns', 'pod', 'api', 'resolver', 'registry'] as const
+export const POD_CHECKS = ['start', 'dns', 'pod', 'mtu', 'api', 'resolver', 'registry'] as const
 export type PodCheck = (typeof POD_CHECKS)[number]
 
 /** What a test pod has shown on one node. */
 export interface NodeTest {
   readonly passed: readonly PodCheck[]
+  /** Further passed checks of a stored test. Version 0.11.0 cannot read a record that has their names in `passed`. */
+  readonly alsoPassed?: readonly string[] | undefined
   /** Which checks are missing, and why. */
   readonly gap?: string | undefined
 }
@@ -24,11 +26,12 @@ export interface Probe {
 /**
  * - `waiting`: it has no report yet.
  * - `broken`: it has ended without one.
- * - `refused`: the API server does not let noderoll run it. That says nothing about the node.
+ * - `refused`: the API server does not let noderoll run it. `webhook` says if a call of one has failed, and how.
  */
 export type TestPodState =
   | { readonly kind: 'reported'; readonly passed: readonly PodCheck[]; readonly failed: readonly PodCheck[] }
-  | { readonly kind: 'waiting' | 'cannotPull' | 'broken' | 'refused'; readonly why: string }
+  | { readonly kind: 'waiting' | 'cannotPull' | 'broken'; readonly why: string }
+  | { readonly kind: 'refused'; readonly why: string; readonly webhook?: 'down' | 'silent' | undefined }
 
 export interface ClusterDns {
   readonly service: string | undefined

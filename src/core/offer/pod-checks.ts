@@ -13,7 +13,13 @@ const LONGEST_REASON = 300
 
 /** A test pod that has not ended after this time counts as one that does not start. */
 export const TEST_POD_SECONDS = 30
-export const NEEDS_DNS_POD: readonly PodCheck[] = ['dns', 'pod']
+export const NEEDS_DNS_POD: readonly PodCheck[] = ['dns', 'pod', 'mtu']
+
+/**
+ * These checks cannot pass without another one, so texts name only that. Healthy clusters often lack them: a resolver
+ * does not know the registry, or the DNS pods serve no metrics.
+ */
+const BUILDS_ON: Readonly<Partial<Record<PodCheck, PodCheck>>> = { registry: 'resolver', mtu: 'pod' }
 
 const FIREWALL = 'the firewall of the host'
 const RESOLV_CONF = 'its /etc/resolv.conf'
@@ -22,6 +28,10 @@ const PATHS: Readonly<Record<PodCheck, { readonly name: string; readonly suspect
   start: { name: 'the start of a pod', suspects: ['the logs of the kubelet', 'the container runtime'] },
   dns: { name: 'the DNS Service', suspects: [FIREWALL, 'kube-proxy'] },
   pod: { name: 'pods on other nodes', suspects: [FIREWALL, "the network plugin's routes"] },
+  mtu: {
+    name: 'pods on other nodes with large packets',
+    suspects: ['the MTU of the host', 'that of the network plugin'],
+  },
   api: { name: "the API's Service", suspects: [FIREWALL, 'kube-proxy'] },
   resolver: { name: "the node's resolver", suspects: [FIREWALL, RESOLV_CONF] },
   registry: { name: "the registry's DNS record", suspects: [RESOLV_CONF] },
@@ -38,6 +48,7 @@ export function probesOf(checks: readonly PodCheck[], node: string, dns: Cluster
     start: [],
     dns: remote.length > 0 && dns.service ? [dns.service] : [],
     pod: remote,
+    mtu: remote,
     api: [''],
     resolver: [registryOf(image)],
     registry: [registryOf(image)],
@@ -54,7 +65,9 @@ function registryOf(image: string): string {
 
 /** A check counts only if it has passed before the change. */
 export function demandedChecks({ passed }: NodeTest, mayLose: readonly string[] = []): PodCheck[] {
-  return mayLose.includes(nameToLose('start')) ? [] : passed.filter((check) => !mayLose.includes(nameToLose(check)))
+  const mayFail = (check: PodCheck): boolean =>
+    mayLose.includes(nameToLose(check)) || (check === 'mtu' && mayFail('pod'))
+  return mayFail('start') ? [] : passed.filter((check) => !mayFail(check))
 }
 
 /** Leaves out the checks that could not run. */
@@ -76,11 +89,18 @@ export function without(before: NodeTest, checks: readonly PodCheck[], why: stri
 }
 
 export function testBeforeChange(passed: readonly PodCheck[], failed: readonly PodCheck[]): NodeTest {
-  const unasked = POD_CHECKS.filter((check) => !passed.includes(check) && !failed.includes(check))
+  const missing = POD_CHECKS.filter((check) => !passed.includes(check) && !(check in BUILDS_ON))
+  const unasked = missing.filter((check) => !failed.includes(check))
   const why = unasked.includes('pod') ? 'no other node ran a DNS pod' : 'noderoll did not find it'
-  // Many resolvers work, and still do not know the registry.
-  const broken = failed.filter((check) => check !== 'registry')
-  return without(without({ passed }, unasked, why), broken, 'that failed before the change')
+  const broken = missing.filter((check) => failed.includes(check))
+  const first = { passed: passed.filter((check) => check !== 'mtu') }
+  const test = without(without(first, unasked, why), broken, 'that failed before the change')
+  return passed.includes('mtu') ? { ...test, alsoPassed: ['mtu'] } : test
+}
+
+/** Returns a stored test with all its known checks in `passed`. */
+export function inOneList({ alsoPassed = [], ...test }: NodeTest): NodeTest {
+  return { ...test, passed: POD_CHECKS.filter((check) => test.passed.includes(check) || alsoPassed.includes(check)) }
 }
 
 export function sayFaultIn(state: TestPodState): string | null {
@@ -91,7 +111,8 @@ export function sayFaultIn(state: TestPodState): string | null {
 }
 
 export function sayWhereToLook(missing: readonly PodCheck[], isOfNode: boolean): string {
-  const failed: readonly PodCheck[] = missing.includes('start') ? ['start'] : missing
+  const named = missing.filter((check) => check !== 'mtu' || !missing.includes('pod'))
+  const failed: readonly PodCheck[] = missing.includes('start') ? ['start'] : named
   const suspects = [...new Set(failed.flatMap((check) => PATHS[check].suspects))]
   const names = sayAll(failed.map(nameToLose), 'and')
   const check = isOfNode ? `Check ${sayAll(suspects, 'and')}. ` : ''
@@ -99,7 +120,7 @@ export function sayWhereToLook(missing: readonly PodCheck[], isOfNode: boolean):
 }
 
 function sayPaths(checks: readonly PodCheck[]): string {
-  const named = checks.filter((check) => check !== 'registry' || !checks.includes('resolver'))
+  const named = checks.filter((check) => !checks.some((other) => other === BUILDS_ON[check]))
   return sayAll(
     named.map((check) => PATHS[check].name),
     'or',

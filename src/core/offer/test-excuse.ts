@@ -18,16 +18,13 @@ export interface IncompleteTest {
   readonly verifySeconds: number
   readonly leftSeconds: number
   readonly isUndo: boolean
-  /** True if a pod can run only on this node. It may be the DNS pod, or serve a webhook. */
+  /** True if a pod can run only on this node. It may be the DNS pod or the nodes' resolver, or serve a webhook. */
   readonly isAwaited: boolean
+  readonly isOnlyNode: boolean
 }
 
-/**
- * What the same checks do between unchanged nodes.
- * - `unknown`: there are no such nodes.
- * - `alone`: the cluster has one node.
- */
-export type Elsewhere = 'passes' | 'fails' | 'unknown' | 'alone'
+/** What the same checks do on other nodes. `unknown`: no other node can tell. */
+export type Elsewhere = 'passes' | 'fails' | 'unknown'
 
 export type Excuse = { readonly kind: 'none' | 'compare' } | { readonly kind: 'excused'; readonly why: string }
 
@@ -35,7 +32,7 @@ const NONE: Excuse = { kind: 'none' }
 
 /** Decides whether the node may return to service all the same. After `compare`, ask again with `elsewhere`. */
 export function excuseFor(incomplete: IncompleteTest, elsewhere: Elsewhere | undefined): Excuse {
-  const { node, state, broken, waitedSeconds, verifySeconds, leftSeconds, isUndo, isAwaited } = incomplete
+  const { node, state, broken, waitedSeconds, verifySeconds, leftSeconds, isUndo } = incomplete
   const isNearlyOver = leftSeconds <= Math.min(LAST_SECONDS, verifySeconds / 2)
   if (isUndo && (waitedSeconds >= UNDO_SECONDS || isNearlyOver)) return excused('this is an undo')
   const failed = failedIn(state)
@@ -44,18 +41,36 @@ export function excuseFor(incomplete: IncompleteTest, elsewhere: Elsewhere | und
   const hasWaited = waitedSeconds >= patienceSeconds(verifySeconds) || isNearlyOver
   if (state.kind === 'cannotPull') return excuseForPull(elsewhere, hasWaited)
   const hasFailedBefore = node.marks.failure?.step === 'verify'
-  if (hasFailedBefore || !hasWaited) return NONE
-  if (failed.length === 0) return isAwaited || isNearlyOver ? excused(obstacleIn(state)) : NONE
-  return excuseForFault(incomplete, elsewhere)
+  if (!hasWaited || (hasFailedBefore && !mayNeedUncordon(incomplete))) return NONE
+  if (failed.length > 0) return excuseForFault(incomplete, elsewhere)
+  return mayPassUntested(incomplete, isNearlyOver) ? excused(obstacleIn(state)) : NONE
 }
 
-function excuseForFault({ state, isAwaited }: IncompleteTest, elsewhere: Elsewhere | undefined): Excuse {
+/** True if the test may fail only because the nodes' resolver, or the server of a webhook, waits for this node. */
+export function mayNeedUncordon({ state, isAwaited }: IncompleteTest): boolean {
+  if (state.kind === 'refused') return isAwaited && state.webhook !== undefined
+  const failed = failedIn(state)
+  return isAwaited && failed.length > 0 && failed.every((check) => check === 'resolver' || check === 'registry')
+}
+
+/** The API server of a control node calls webhooks through that node's network. So its refusal can be the fault. */
+export function mayRefuseForFault({ node, state }: IncompleteTest): boolean {
+  return node.controlPlane && state.kind === 'refused'
+}
+
+function mayPassUntested(incomplete: IncompleteTest, isNearlyOver: boolean): boolean {
+  const { state, isAwaited, isOnlyNode } = incomplete
+  if (!mayRefuseForFault(incomplete)) return isAwaited || isNearlyOver
+  // A Service without pods rejects a call at once. A blocked overlay loses it.
+  const mayBeCutOff = !isOnlyNode && state.kind === 'refused' && state.webhook === 'silent'
+  return isAwaited && !mayBeCutOff
+}
+
+function excuseForFault(incomplete: IncompleteTest, elsewhere: Elsewhere | undefined): Excuse {
   if (elsewhere === undefined) return { kind: 'compare' }
-  if (elsewhere === 'fails') return excused('that also fails on unchanged nodes')
-  const isOfResolver = failedIn(state).every((check) => check === 'resolver' || check === 'registry')
-  return elsewhere === 'alone' && isAwaited && isOfResolver
-    ? excused('the resolver may be a pod that waits for this node')
-    : NONE
+  if (elsewhere === 'passes') return NONE
+  if (mayNeedUncordon(incomplete)) return excused('the resolver may be a pod that waits for this node')
+  return elsewhere === 'fails' ? excused('that also fails on unchanged nodes') : NONE
 }
 
 /** In an air gap, each new disk can lack the image. So this comparison does not wait. */

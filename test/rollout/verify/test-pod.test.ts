@@ -79,6 +79,21 @@ describeRollout('the test pod', { keepsWorker: true }, (bed) => {
     expect(testPod?.gaps).toContainEqual({ names: ['w-2'], count: 1, why: expect.stringContaining('needs Linux') })
   })
 
+  it('is tried by the plan, which creates no pod', async () => {
+    const pool = await startOldPool(bed, 'restart', 2)
+    await allowTestPod(bed)
+    await bed.startWorker()
+    const codes = async () =>
+      (await planOf(bed, pool.spec(1, WITH_TEST_POD))).findings?.flatMap(({ subject, code }) =>
+        subject === 'verify.testPod' ? code : [],
+      )
+
+    expect([await codes(), await testPodsOf(bed)]).toEqual([[], []])
+
+    await labelNodes(bed, ['w-1', 'w-2'], { 'kubernetes.io/os': 'windows' })
+    expect(await codes()).toEqual(['testPodNeedsLinux'])
+  })
+
   it('is advised in the plan, and stops nothing without its role', async () => {
     const pool = await startOldPool(bed, 'restart', 2)
     await bed.startWorker()

@@ -17,6 +17,8 @@ describe('a broken node', () => {
     ],
     ['stuck', /does not run a test pod \(ContainerCreating\)\. This worked before the change\. Check the logs/],
     ['no pulls', /its image cannot be pulled/],
+    ['no resolver', /cannot reach the node's resolver\./],
+    ['small packets', /other nodes with large packets\. .* Check the MTU .* add test-pod\/mtu to verify/],
   ] as const)('CKS-18 stays cordoned: %s', async (symptom, said) => {
     expect(await play({ ...ON, bad: { symptom } })).toMatchObject([{ ...AT_FIRST, said: expect.stringMatching(said) }])
   })
@@ -28,16 +30,20 @@ describe('a broken node', () => {
     ['DNS is down at first', { life: [{ what: 'outage', app: 'dns', after: 'w-1 stops', lasts: 150 }] }],
     ['the other nodes are full', { bad: { symptom: 'stuck' }, network: { hasFullNodes: true } }],
     ['the resolver fails everywhere', { network: { failsAfterFirstStop: ['resolver', 'registry'] } }],
+    ['DNS has the label of its Helm chart', { apps: [WEB, { ...DNS, labels: { 'k8s-app': 'coredns' } }] }],
     ['the cluster has IPv6 and a mesh', { network: { isIpv6: true, hasMesh: true } }],
   ])('is found although %s', async (_, more) => {
     expect(await play({ ...CUT_OFF, ...more })).toMatchObject([AT_FIRST])
   })
 
-  it.each(['no network', 'no pulls'] as const)('is found if it is the last one: %s', async (symptom) => {
-    const ends = await play({ ...ON, bad: { symptom, on: 'w-3' } })
+  it.each(['no network', 'no pulls', 'no resolver', 'small packets'] as const)(
+    'is found if it is the last one: %s',
+    async (symptom) => {
+      const ends = await play({ ...ON, bad: { symptom, on: 'w-3' } })
 
-    expect(ends).toMatchObject([{ type: 'VerifyFailed', cordoned: ['w-3'] }])
-  })
+      expect(ends).toMatchObject([{ type: 'VerifyFailed', cordoned: ['w-3'] }])
+    },
+  )
 
   it('is found if it is the only one', async () => {
     const ends = await play({ ...ON, nodes: 1, bad: { symptom: 'stuck' } })
@@ -82,6 +88,15 @@ describe('a broken node', () => {
     expect(await play({ ...CUT_OFF, runs: [{}, retry] })).toMatchObject([AT_FIRST, AT_FIRST])
   })
 
+  it('returns with small packets if the spec allows that', async () => {
+    const retry = { spec: { verify: { testPod: {}, mayLose: ['test-pod/mtu'] } } }
+
+    const ends = await play({ ...ON, bad: { symptom: 'small packets' }, runs: [{}, retry] })
+
+    expect(ends).toMatchObject([AT_FIRST, { type: 'done' }])
+    expect(ends[1]?.result?.testPod?.gaps[0]?.why).toMatch(/large packets, because verify.mayLose says so/)
+  })
+
   it('returns after an undo', async () => {
     const ends = await play({ ...CUT_OFF, runs: [{}, { spec: { undo: true } }] })
 
@@ -108,7 +123,7 @@ describe('a broken node', () => {
 })
 
 describe('a good change', () => {
-  const EVERYTHING = ['dns', 'pod', 'api', 'resolver', 'registry']
+  const EVERYTHING = ['dns', 'pod', 'mtu', 'api', 'resolver', 'registry']
 
   it.each<[string, Partial<Story>, number, RegExp]>([
     ['a plain cluster', {}, 3, /^$/],
@@ -120,6 +135,8 @@ describe('a good change', () => {
     ['a single node', { nodes: 1 }, 1, /no other node ran a DNS pod/],
     ['a default-deny policy', { network: { denies: EVERYTHING } }, 3, /that failed before the change/],
     ['a policy that denies DNS pods', { network: { denies: ['pod'] } }, 3, /that failed before the change/],
+    ['DNS pods without metrics', { network: { denies: ['mtu'] } }, 3, /^$/],
+    ['metrics that a new policy closes', { nodes: 4, network: { failsAfterFirstStop: ['mtu'] } }, 4, /also fails on/],
     ['full nodes', { network: { hasFullNodes: true } }, 3, /^$/],
     ['an air gap', { network: { image: 'refused' } }, 0, /cannot be pulled \(verify.testPod.image\)/],
     ['an air gap that drops packets', { network: { image: 'hangs' } }, 0, /did not run before the change/],
@@ -150,5 +167,18 @@ describe('a good change', () => {
     const ends = await play({ ...ON, network: { image: 'hangs' }, life: [{ what, after: 'w-1 is cordoned', at: 1 }] })
 
     expect(ends).toMatchObject([{ type: what === 'cancel now' ? 'cancelled' : 'done', testPods: 0, cordoned: [] }])
+  })
+})
+
+describe('the plan', () => {
+  it.each([
+    ['says that a policy refuses the test pod', { policy: 'from the start' }, ['testPodRefused'], 0],
+    ['is silent about a test pod that is admitted', {}, [], 3],
+  ] as const)('%s', async (_, network, codes, tested) => {
+    const [end] = await play({ ...ON, network, runs: [{ plansFirst: true }] })
+    const findings = end?.planBefore?.findings?.filter(({ subject }) => subject === 'verify.testPod')
+
+    expect(findings?.map(({ code }) => code)).toEqual(codes)
+    expect(end).toMatchObject({ type: 'done', testPods: 0, result: { testPod: { tested } } })
   })
 })

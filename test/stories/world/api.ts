@@ -53,7 +53,8 @@ function serve(registry: Registry, method: string, path: string, body: Body): un
   if (subresource === 'eviction')
     return evictPod(store, { namespace, name, eviction: body, dryRun: isDryRun(query) }, new AbortController().signal)
   const found = store.find(resource, space, name)
-  if (verb === 'create' || (verb === 'update' && !found)) return registry.create(resource, space, body)
+  if (verb === 'create' || (verb === 'update' && !found))
+    return registry.create(resource, space, body, { dryRun: isDryRun(query) })
   if (!found) throw notFound(resource, name)
   if (verb === 'get' || isDryRun(query)) return found
   if (verb === 'delete') return deleteObject(store, resource, space, name, readDeleteOptions(body))

@@ -113,7 +113,7 @@ export class Faults {
     const bad = this.#bad
     if (bad === undefined || app === undefined) return undefined
     const isBad = (one: Machine): boolean => this.#isBad(one)
-    if (bad.symptom === 'no pulls') return undefined
+    if (bad.symptom === 'no pulls' || bad.symptom === 'no resolver' || bad.symptom === 'small packets') return undefined
     if (bad.symptom !== 'cut off' && bad.symptom !== 'no network') {
       const isHit = bad.app === undefined ? app.kind !== 'DaemonSet' : bad.app === app.name
       return isHit && isBad(machine) ? bad.symptom : undefined

@@ -2,6 +2,7 @@ import type { PodObject } from '../../../simulation/kubelets/pod-object.js'
 import { BLOCKED_OVERLAY, endedStatus, isTestPod, reportOf } from '../../../simulation/kubelets/test-pod.js'
 import { PODS, type Pod } from '../../../simulation/kubernetes/kinds/pod.js'
 import { asWorld, seconds, sleep } from '../virtual/clock.js'
+import { admitPod } from './admission.js'
 import { timestamp } from './kubelets.js'
 import type { Machine } from './machine.js'
 import type { World } from './world.js'
@@ -15,9 +16,11 @@ const HANGING_PULL_SECONDS = 150
 /** Runs noderoll's test pods on the network of the story. */
 export function runTestPods(world: World): void {
   const { network } = world.story
-  const metadata = { name: 'dns', labels: { 'k8s-app': 'kube-dns' } }
+  const labels = world.story.apps.find(({ name }) => name === 'dns')?.labels ?? { 'k8s-app': 'kube-dns' }
+  const metadata = { name: 'dns', labels }
   const spec = { clusterIP: network?.isIpv6 ? 'fd01::a' : '10.96.0.10' }
   if (network) void world.api.call('POST', '/api/v1/namespaces/kube-system/services', { metadata, spec })
+  world.registry.validators.push((resource, object) => resource === PODS && admitPod(world, object))
   world.store.subscribe(({ resource, before, object }) => {
     if (resource === PODS && before === null && isTestPod(object)) void asWorld(() => run(world, object as Pod))
   })
@@ -60,14 +63,17 @@ function whyWaiting({ faults, story }: World, machine: Machine, pod: Pod, age: n
 
 function reaches(world: World, from: Machine, check: string, target: string): boolean {
   const { faults, story, apps, stops } = world
-  const { denies = [], failsAfterFirstStop = [], bootSeconds = 0 } = story.network ?? {}
+  const { denies = [], failsAfterFirstStop = [], bootSeconds = 0, resolver } = story.network ?? {}
   const isBooting = ({ bootedAt }: Machine): boolean => seconds() < bootedAt + bootSeconds
   if (denies.includes(check) || isBooting(from) || (stops.length > 0 && failsAfterFirstStop.includes(check)))
     return false
+  if (check === 'resolver' || check === 'registry')
+    return !faults.showsOn(from, 'no resolver') && (resolver === undefined || world.app(resolver).ready > 0)
   if (!BLOCKED_OVERLAY.includes(check)) return true
+  const drops = (one: Machine): boolean =>
+    faults.showsOn(one, 'no network') || (check === 'mtu' && faults.showsOn(one, 'small packets'))
   const isRoutable = (to: Machine): boolean =>
-    to === from ||
-    !(faults.showsOn(from, 'no network') || faults.showsOn(to, 'no network') || faults.showsOn(to, 'cut off'))
+    to === from || !(drops(from) || drops(to) || faults.showsOn(to, 'cut off'))
   return (apps.get('dns')?.pods ?? []).some(
     ({ isServing, machine }) => isServing && isRoutable(machine) && (check === 'dns' || machine.podAddress === target),
   )

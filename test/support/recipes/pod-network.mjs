@@ -2,12 +2,14 @@
 import { spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:net'
 
 const [servers = '{}', command = '', ...args] = process.argv.slice(2)
 /** @type {Record<string, number>} */
 const CODES = { knows: 0, fails: 2, 'knows nothing': 3, refuses: 5 }
 const PTR = 12
+const METRICS = 'coredns_build_info 1\n'.repeat(500)
 
 for (const [address, habit] of Object.entries(JSON.parse(servers))) {
   const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4').bind(53, address)
@@ -15,6 +17,9 @@ for (const [address, habit] of Object.entries(JSON.parse(servers))) {
     if (habit !== 'is silent') socket.send(replyTo(query, CODES[habit] ?? 0), from.port, from.address)
   })
   await once(socket.unref(), 'listening')
+  if (habit === 'is silent' || habit === 'has no metrics') continue
+  const metrics = createHttpServer(({ url }, response) => response.writeHead(url === '/metrics' ? 200 : 404).end(METRICS))
+  await once(metrics.listen(9153, address).unref(), 'listening')
 }
 // Like an API server, it waits for the client's first word.
 await once(createServer((client) => client.unref()).listen(443).unref(), 'listening')

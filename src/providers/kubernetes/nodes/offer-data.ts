@@ -25,7 +25,9 @@ export const OFFER = z.object({
   host: z.object({ bootId: TEXT, services: z.array(TEXT), mounts: z.array(TEXT) }).optional(),
   resources: RESOURCES.optional(),
   staticPods: z.array(TEXT).optional(),
-  test: z.object({ passed: z.array(z.enum(POD_CHECKS)), gap: TEXT.optional() }).optional(),
+  test: z
+    .object({ passed: z.array(z.enum(POD_CHECKS)), alsoPassed: z.array(TEXT).optional(), gap: TEXT.optional() })
+    .optional(),
   broken: z.array(TEXT).optional(),
   daemonSets: z.array(DAEMON_SET).optional(),
   labels: z.array(z.object({ key: TEXT, value: TEXT, by: TEXT })).optional(),

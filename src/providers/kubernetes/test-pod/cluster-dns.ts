@@ -13,8 +13,8 @@ const POD_OR_SERVICE = z.object({
   status: z.object({ phase: TEXT, podIP: ADDRESS, conditions: CONDITIONS }).nullish(),
 })
 
-/** Distributions differ in the names of these objects, but not in this label. */
-const query = { labelSelector: 'k8s-app=kube-dns' }
+/** The names of these objects vary. Most distributions use the first label, and the Helm chart of CoreDNS the second. */
+const query = { labelSelector: 'k8s-app in (kube-dns,coredns)' }
 
 export async function clusterDns(api: KubernetesApi, signal: AbortSignal): Promise<ClusterDns> {
   const read = async (plural: string): Promise<z.infer<typeof POD_OR_SERVICE>[]> => {

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { TestPodState } from '../../../core/model/test-pod.js'
 import { isTemporary } from '../../../ports/errors.js'
-import type { TestPodPlace, TestPods } from '../../../ports/test-pods.js'
+import type { TestPodPlace, TestPods, TestPodWork } from '../../../ports/test-pods.js'
 import type { KubernetesApi } from '../client/api.js'
 import { type Answer, type Call, objectPath } from '../client/call.js'
 import { answerError, isForbiddenByRules, sayWhy } from '../client/errors.js'
@@ -12,6 +12,8 @@ import { stateOf, TEST_POD } from './report.js'
 
 /** deploy/test-pod.yaml creates it. */
 const OWN_NAMESPACE = 'noderoll-test'
+/** The address of each webhook ends with "?timeout=", so that word alone says nothing. */
+const NO_ANSWER = /deadline exceeded|timeout(?!=)|timed out/i
 const NAMED = z.object({ metadata: METADATA })
 
 export function kubernetesTestPods(api: KubernetesApi): TestPods {
@@ -26,11 +28,10 @@ export function kubernetesTestPods(api: KubernetesApi): TestPods {
       // So noderoll also creates no pod that it may not delete.
       const deleted = await api.call(deletion(place.namespace, testPodName(place)), signal)
       if (deleted.code >= 300 && deleted.code !== 404) return stateIn(deleted, place)
-      const path = `/api/v1/namespaces/${encodeURIComponent(place.namespace)}/pods`
-      // A dead webhook would otherwise outlast the time limit of the request.
-      const request = { method: 'POST', path, query: { timeout: '8s' }, body: testPodManifest(place, work) } as const
-      return stateIn(await api.call({ doing: 'create a test pod', ...request }, signal), place)
+      return stateIn(await api.call(creation(place, work, {}), signal), place)
     },
+    tryOut: async (place, work, signal) =>
+      stateIn(await api.call(creation(place, work, { dryRun: 'All' }), signal), place),
     async state(place, signal) {
       const path = objectPath('/api/v1', 'pods', place.namespace, testPodName(place))
       const answer = await api.call({ doing: 'read a test pod', path }, signal)
@@ -49,6 +50,13 @@ export function kubernetesTestPods(api: KubernetesApi): TestPods {
         }))
     },
   }
+}
+
+function creation(place: TestPodPlace, work: TestPodWork, options: Readonly<Record<string, string>>): Call {
+  const path = `/api/v1/namespaces/${encodeURIComponent(place.namespace)}/pods`
+  // A dead webhook would otherwise outlast the time limit of the request.
+  const query = { timeout: '8s', ...options }
+  return { doing: 'create a test pod', method: 'POST', path, query, body: testPodManifest(place, work) }
 }
 
 function deletion(namespace: string, name: string): Call {
@@ -71,5 +79,13 @@ function stateIn(answer: Answer, place: TestPodPlace): TestPodState {
   return {
     kind: 'refused',
     why: `the API server refused the pod: ${sayWhy(answer).replaceAll(testPodName(place), 'test')}`,
+    webhook: webhookIn(answer),
   }
+}
+
+function webhookIn({ status }: Answer): 'down' | 'silent' | undefined {
+  const message = status?.message ?? ''
+  if (status?.reason === 'Timeout') return 'silent'
+  if (!message.includes('failed calling webhook')) return undefined
+  return NO_ANSWER.test(message) ? 'silent' : 'down'
 }

@@ -1,9 +1,16 @@
 import { expect, it } from 'vitest'
 import type { TestedNodes } from '../../../../src/core/model/test-pod.js'
-import { notTested, probesOf } from '../../../../src/core/offer/pod-checks.js'
+import {
+  demandedChecks,
+  inOneList,
+  notTested,
+  probesOf,
+  testBeforeChange,
+} from '../../../../src/core/offer/pod-checks.js'
 import { sayTestedNodes, withTest } from '../../../../src/core/offer/tested-nodes.js'
 import { witnessesOf } from '../../../../src/core/offer/witnesses.js'
 import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.js'
+import { OFFER } from '../../../../src/providers/kubernetes/nodes/offer-data.js'
 import { stateOf } from '../../../../src/providers/kubernetes/test-pod/report.js'
 
 const dnsOn = (...nodes: string[]) => ({
@@ -37,6 +44,27 @@ it.each([
   const containerStatuses = [{ name: 'test', state: { terminated: { reason: 'Error', message } } }]
 
   expect(stateOf({ status: { containerStatuses } })).toEqual(state)
+})
+
+const OF_0_11 = ['start', 'dns', 'pod', 'api', 'resolver', 'registry'] as const
+
+it.each([
+  ['of version 0.11.0', { passed: OF_0_11 }, [], false],
+  ['with large packets', { passed: OF_0_11, alsoPassed: ['mtu'] }, [], true],
+  ['of a later version', { passed: OF_0_11, alsoPassed: ['unknown', 'mtu'] }, [], true],
+  ['whose node may lose other pods', { passed: OF_0_11, alsoPassed: ['mtu'] }, ['test-pod/pod'], false],
+])('demands only what it may of a stored test %s', (_, test, mayLose, hasMtu) => {
+  const demanded = demandedChecks(inOneList(OFFER.parse({ taints: [], test }).test ?? { passed: [] }), mayLose)
+
+  expect([demanded.includes('dns'), demanded.includes('mtu')]).toEqual([true, hasMtu])
+})
+
+it('stores a test in a form that version 0.11.0 reads', () => {
+  expect(testBeforeChange([...OF_0_11, 'mtu'], [])).toEqual({ passed: OF_0_11, alsoPassed: ['mtu'] })
+})
+
+it('finds no gap in the report of a pod that version 0.11.0 has started', () => {
+  expect(testBeforeChange(OF_0_11, [])).toEqual({ passed: OF_0_11 })
 })
 
 it('says in one short line which nodes were not tested', () => {
