@@ -9,6 +9,7 @@ const other = { name: 'other', on: ['w-1', 'w-2', 'w-3', 'w-3'] }
 const bad = { app: 'db', symptom: 'crash' } as const
 const again = { onlyAfter: 'stop', pause: 1_500 } as const
 const UNDO = [{}, { spec: { undo: true } }] as const
+const SLOW_ATTACHMENT = 'timed out waiting for external-attacher of disk.csi.azure.com CSI driver to attach volume data'
 
 const spread = (nodes: number): App => ({ name: 'other', replicas: 2 * nodes })
 const commandsOf = (end?: End) => end?.remedies.flatMap(({ command, further = [] }) => [command, ...further]).join('\n')
@@ -105,12 +106,27 @@ describe('during an outside fault', () => {
   })
 })
 
+describe('a pod whose volume does not attach', () => {
+  it.each([
+    ['rpc error: code = DeadlineExceeded desc = volume data failed to attach to node w-1', 1],
+    ['rpc error: code = Aborted desc = volume data is not ready for workloads', 1],
+    ['rpc error: code = DeadlineExceeded desc = context deadline exceeded', 0],
+    ['attachment timeout for volume data', 0],
+    [SLOW_ATTACHMENT, 0],
+  ])('moves back only if the driver reports a failure: %s', async (attachError, moves) => {
+    const [end] = await play({ apps: [{ ...db, attachError }, other], bad: { ...bad, symptom: 'stuck' } })
+
+    expect([end?.type, movedBy(end).length, end?.ready.db]).toEqual([UNHEALTHY, moves, moves])
+  })
+})
+
 describe('a pod with a volume that shows no fault', () => {
   it.each<[string, Partial<App>, number]>([
     ['replays its log', { start: 720 }, 740],
     ['replays a very long log', { start: 1_500 }, 1_520],
     ['has a startup probe', { start: 840, hasStartupProbe: true }, 860],
     ['has a slow mount', { mount: 900 }, 920],
+    ['has a slow attachment', { mount: 1_500, attachError: SLOW_ATTACHMENT }, 1_520],
     ['needs a person', { needsPerson: true }, 750],
   ])('starts only once if it %s', async (_, more, mostSeconds) => {
     const { ends, types, down } = await playWithToll({

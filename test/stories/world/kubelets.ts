@@ -174,7 +174,9 @@ export class RunningPod {
     const isStuck = fault?.symptom === 'stuck'
     if (isStuck) this.#show(fault)
     if (this.lacksImage) return
-    if (isStuck) this.#warn('FailedCreatePodSandBox', 'Failed to create pod sandbox: failed to setup network')
+    const attachError = this.app?.given.attachError
+    if (attachError) this.#warn('FailedAttachVolume', `AttachVolume.Attach failed for volume "data" : ${attachError}`)
+    else if (isStuck) this.#warn('FailedCreatePodSandBox', 'Failed to create pod sandbox: failed to setup network')
     // A slow mount also has this event (longhorn/longhorn#1221).
     else if (this.app?.given.mount)
       this.#warn('FailedMount', 'Unable to attach or mount volumes: timed out waiting for the condition')

@@ -10,11 +10,16 @@ const EVENT = z.object({ reason: TEXT, message: TEXT, lastTimestamp: TEXT })
 /** A mount also times out while the kubelet applies `fsGroup` to a large volume (longhorn/longhorn#1221). */
 const BUSY = /timed out|timeout|deadline ?exceeded|code = Aborted/i
 
+/**
+ * The old node still holds the volume, or a caller of the driver has stopped waiting (pkg/volume/csi/csi_attacher.go).
+ * A time-out in the driver's own words is a failure, as with Longhorn (longhorn/longhorn#5990).
+ */
+const STILL_ATTACHING = /Multi-Attach|waiting for external-attacher|timeout for volume|desc = context deadline exceeded/
+
 /** The reasons are from pkg/kubelet/events/event.go of Kubernetes. */
 function isFault({ reason, message }: z.infer<typeof EVENT>): boolean {
   if (reason === 'FailedMount' || reason === 'FailedMapVolume') return !BUSY.test(message ?? '')
-  // A volume that its old node still holds attaches nowhere.
-  if (reason === 'FailedAttachVolume') return !message?.includes('Multi-Attach')
+  if (reason === 'FailedAttachVolume') return !STILL_ATTACHING.test(message ?? '')
   return reason === 'FailedCreatePodSandBox'
 }
 
