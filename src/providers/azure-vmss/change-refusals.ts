@@ -65,11 +65,12 @@ function* inPlaceRefusals({ machine, behind, scaleSet, wants, inPlace }: Planned
     yield `scale set ${name} has ephemeral OS disks, so Azure cannot change the size of its instances; remove machines.inPlace`
 }
 
-/** In place, the size must fit the instance. A replacement has only what the model describes. */
+/** In place, the size must fit the instance. A replacement has what the model describes, and gets the disks of pods. */
 function needsOf({ machine, instance, scaleSet, sizes, inPlace, allowTempDiskChange }: PlannedChange): SizeNeeds {
   const model = scaleSet.virtualMachineProfile
   const storage = inPlace ? instance.storageProfile : model?.storageProfile
-  const disks = [model?.storageProfile?.osDisk, ...(storage?.dataDisks ?? [])]
+  const ofPods = instance.storageProfile?.dataDisks?.filter(({ createOption }) => createOption === 'Attach') ?? []
+  const disks = [model?.storageProfile?.osDisk, ...(storage?.dataDisks ?? []), ...ofPods]
   const has = sizes.get(machine.offering.toLowerCase())
   const before = inPlace ? has : sizes.get(scaleSet.sku.name.toLowerCase())
   // Another image can be for another architecture or generation than the old instance.

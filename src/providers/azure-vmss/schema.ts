@@ -23,7 +23,7 @@ const storageProfile = z
     osDisk: z
       .object({ osType: text, diskSizeGB: z.number().nullish(), diffDiskSettings: z.unknown().optional(), managedDisk })
       .nullish(),
-    dataDisks: z.array(z.object({ managedDisk })).nullish(),
+    dataDisks: z.array(z.object({ managedDisk, createOption: text })).nullish(),
     diskControllerType: text,
   })
   .nullish()

@@ -113,6 +113,23 @@ describe('the new model of a scale set', () => {
     },
   )
 
+  it.each([
+    ['Premium_LRS', 'Standard_E4d_v5', [expect.stringMatching(/Premium_LRS disk; choose a size for premium storage/)]],
+    ['Premium_LRS', 'Standard_D4s_v3', []],
+    ['StandardSSD_LRS', 'Standard_E4d_v5', []],
+  ])("must support the %s disk of an old instance's pod, with the size %s", async (sku, offering, refusals) => {
+    addScaleSet(arm, 'workers', { capacity: 1 })
+    for (const { osDisk, dataDisks } of arm.scaleSets.instances('workers')) {
+      const disk = arm.state.disks[osDisk]
+      if (disk) arm.state.disks['rg-nodes/pvc-1'] = { ...disk, name: 'pvc-1', sku, os: false }
+      dataDisks.push('rg-nodes/pvc-1')
+    }
+    const machines = scaleSetsOn(arm)
+    const wants = { offering, rootDiskGiB: null, affinityGroups: null }
+
+    expect(await machines.refusals(aChange(await theMachine(machines, 'workers/0'), wants), signal())).toEqual(refusals)
+  })
+
   it('has a size whose CPUs and memory the plan can read', async () => {
     addScaleSet(arm, 'workers')
     const machines = scaleSetsOn(arm)
