@@ -5,6 +5,8 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { Container } from '../../../simulation/kubelets/container.js'
+import { answerForLog } from '../../../simulation/kubelets/container-log.js'
 import { printCrashes } from '../../../src/local/crash-logs.js'
 import { tellCrashes } from '../../../src/ports/crashes.js'
 
@@ -62,10 +64,45 @@ it('shows the end of the crashed run in a terminal, once and as plain text', asy
   ])
 })
 
-it('reads the current run of a container that has not restarted yet', async () => {
-  const { texts } = await printed(true, (query) => (query.has('previous') ? status(400, 'not found') : [200, 'panic']))
+/** The container enters `steps` states before the first request, and `drift` more after it. */
+function kubeletAfter(steps: number, drift: number) {
+  const container = new Container()
+  const advance = (count: number) => Array.from({ length: count }, () => container.advance(10_000))
+  container.start()
+  advance(steps)
+  const drifts = [drift]
+  return (query: URLSearchParams) => {
+    const report = container.report()
+    const logOf = (run: number) => (report.state.running && run === report.restartCount ? '' : `crash ${run + 1}`)
+    const { code, text } = answerForLog(report, query.has('previous'), logOf)
+    advance(drifts.shift() ?? 0)
+    return [code, text] as const
+  }
+}
 
-  expect(texts.join()).toContain('| panic')
+it.each([
+  ['before the first restart', 1, 0, 'crash 1'],
+  ['while the container runs again', 2, 0, 'crash 1'],
+  ['just after a repeated crash', 3, 0, 'crash 2'],
+  ['during the back-off', 4, 0, 'crash 2'],
+  ['if the container restarts between two requests', 1, 1, 'crash 1'],
+])('shows the last crash %s', async (_, steps, drift, line) => {
+  const { texts } = await printed(true, kubeletAfter(steps, drift))
+
+  expect(texts.join()).toContain(`Its log ends with:\n  | ${line}`)
+})
+
+it.each([
+  'unable to retrieve container logs for containerd://03d37df4',
+  'failed to try resolving symlinks in path "/var/log/pods/shop_db-0/pg/1.log": no such file or directory',
+])('does not take "%s" for the log', async (text) => {
+  const { texts } = await printed(true, () => [200, text])
+
+  expect(texts.join()).toContain(`could not read its log: ${text}`)
+})
+
+it('says so if the crashed run has printed nothing', async () => {
+  expect((await printed(true, () => [200, ''])).texts.join()).toContain('Its log is empty')
 })
 
 it('prints only the command without a terminal', async () => {
