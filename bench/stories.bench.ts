@@ -1,55 +1,86 @@
-// Plays random stories in virtual time, and counts their wrong ends (test/stories/README.md).
+// Plays random stories in virtual time. It counts their wrong ends, or compares them with a release (test/stories/README.md).
 
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { Command, InvalidArgumentError } from 'commander'
-import { compare, hasSameStories, type Outcomes } from '../test/stories/comparison.js'
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { compareWith } from '../test/stories/against.js'
 import { storyOf } from '../test/stories/draw.js'
 import { Figures } from '../test/stories/figures.js'
+import { upTo } from '../test/stories/in-threads.js'
+import { commitOf, sourceOf } from '../test/stories/other-version.js'
 import { Player } from '../test/stories/player.js'
 import { tell } from '../test/stories/tell.js'
+import { yearOf } from '../test/stories/year/draw-year.js'
+import { judgeYear } from '../test/stories/year/judge-year.js'
+import { tellYear, YearPlayer } from '../test/stories/year/player.js'
 import { figure } from './figure.js'
 import { sized } from './size.js'
 
 interface Options {
   readonly seed: number
   readonly count: number
+  readonly years?: number
   readonly threads: number
   readonly show?: number
-  readonly save?: string
-  readonly against?: Outcomes
+  readonly showYear?: number
+  readonly against?: string
+  readonly same?: true
   readonly exact?: true
   readonly verbose?: true
 }
 
-const options = new Command('npm run bench -- stories')
+const STORIES_PER_YEAR = 15
+
+const command = new Command('npm run bench -- stories')
   .option('--seed <N>', 'Draw the stories from this seed', integerFrom(0), 1)
-  .option('--count <N>', 'Play this many stories', integerFrom(1), sized({ full: 1_000, tiny: 10 }))
+  .option('--count <N>', 'Play this many stories', integerFrom(0), sized({ full: 1_000, tiny: 10 }))
   .option('--threads <N>', 'Play this many at the same time', integerFrom(1), Math.min(8, availableParallelism()))
-  .option('--verbose', 'Also print the wrong ends that a stated limit explains')
-  .option('--save <FILE>', 'Write the outcome of each story to this file', writable)
-  .option('--against <FILE>', 'List the stories that are worse than in the run that has saved this file', outcomesIn)
-  .option('--show <N>', 'Print the timeline of the story with this number', integerFrom(1))
+  .option('--verbose', 'Also print the explained wrong ends, and the accepted differences')
+  .option('--against <VERSION>', 'List each story and year that is worse than with this release or commit', commitIn)
+  .option(
+    '--years <N>',
+    `With --against: play this many years (default: one for ${STORIES_PER_YEAR} stories)`,
+    integerFrom(0),
+  )
+  .option('--same', 'With --against: list each timeline that differs')
+  .option('--show <N>', 'Print the timeline of this story. With --against, that version plays it', integerFrom(1))
+  .addOption(
+    new Option('--show-year <N>', 'Print the steps of this year, in the same way')
+      .argParser(integerFrom(1))
+      .conflicts('show'),
+  )
   .option('--exact', 'With --show: let idle steps poll as often as in real time')
   .option('--tiny', 'Only show that the benchmark works')
   .parse()
-  .opts<Options>()
+const options = command.opts<Options>()
 
-await (options.show === undefined ? measure(options) : show(options.show, options))
+if (options.against === undefined && (options.same || options.years !== undefined))
+  command.error('error: --same and --years need another version. Add --against HEAD, or name a release.')
+if (options.show !== undefined) await show(options.show, options)
+else if (options.showYear !== undefined) await showYear(options.showYear, options)
+else if (options.against !== undefined) await compare(options.against, options)
+else await measure(options)
 
-async function measure({ seed, count, threads, verbose, save, against }: Options): Promise<void> {
-  if (against && !hasSameStories(against, seed, count)) {
-    console.error('The file of --against has other stories. Save it again, with the same --seed, --count and draw.ts.')
-    process.exitCode = 2
-    return
-  }
-  const { counts, reports, outcomes, machinesReached, crashOutages, retryMachines } = await new Figures().play(
-    seed,
-    count,
-    threads,
-  )
-  if (save) writeFileSync(save, JSON.stringify(outcomes))
+async function measure({ seed, count, threads, verbose }: Options): Promise<void> {
+  report(await new Figures().play(seed, upTo(count), threads), verbose)
   const { user, system } = process.cpuUsage()
+  figure('stories', 'stories_per_cpu_second', (count * 1e6) / (user + system), '1/s')
+}
+
+async function compare(commit: string, { seed, count, years, threads, same, verbose }: Options): Promise<void> {
+  const draw = { seed, threads, stories: upTo(count), years: upTo(years ?? Math.ceil(count / STORIES_PER_YEAR)) }
+  const { figures, otherTimelines, ...found } = await compareWith(commit, draw)
+  report(figures, verbose)
+  figure('stories', 'years', draw.years.length, 'years')
+  for (const [name, { length }] of Object.entries({ ...found, other_timelines: otherTimelines }))
+    figure('stories', name, length, 'stories and years')
+  const listed = same ? otherTimelines : found.worse
+  for (const line of [...(verbose ? found.accepted : []), ...listed]) console.error(line)
+  if (listed.length === 0) return
+  console.error(`\nTo read one, add --show N or --show-year N to: npm run bench -- stories --seed ${seed}`)
+  process.exitCode = 1
+}
+
+function report({ counts, reports, machinesReached, crashOutages, retryMachines }: Figures, verbose = false): void {
   for (const { figures, text } of reports) if (verbose || figures.includes('unexplained')) console.error(`${text}\n`)
   for (const [name, value] of Object.entries(counts).sort()) figure('stories', name, value, 'stories')
   figure('stories', 'machines_reached', machinesReached, 'machines')
@@ -62,33 +93,25 @@ async function measure({ seed, count, threads, verbose, save, against }: Options
   // The others count as endless, so there may be no median.
   const median = ended[Math.floor(crashOutages.length / 2)]
   if (median !== undefined) figure('stories', 'crash_outage_median', median, 's')
-  figure('stories', 'stories_per_cpu_second', (count * 1e6) / (user + system), '1/s')
-  if (against === undefined) return
-  const found = compare(against, outcomes)
-  for (const line of found.worse) console.error(line)
-  for (const [name, { length }] of Object.entries(found)) figure('stories', name, length, 'stories')
 }
 
-async function show(number: number, { seed, exact }: Options): Promise<void> {
+async function show(number: number, { seed, exact, against }: Options): Promise<void> {
   const story = { ...storyOf(seed, number), ...(exact && { isExact: exact }) }
-  const { ends, timeline } = await new Player().play(story)
+  const { ends, timeline } = await new Player(undefined, against && (await sourceOf(against))).play(story)
   console.log([...timeline, '', tell(story, ends), '', `As data: ${JSON.stringify(story)}`].join('\n'))
 }
 
-function writable(file: string): string {
-  try {
-    appendFileSync(file, '')
-    return file
-  } catch (error) {
-    throw new InvalidArgumentError(`Name a file that you can write (${error}).`)
-  }
+async function showYear(number: number, { seed, against }: Options): Promise<void> {
+  const year = yearOf(seed, number)
+  const all = await new YearPlayer(against && (await sourceOf(against))).play(year)
+  console.log([tellYear(year, all), '', ...judgeYear(year, all), '', `As data: ${JSON.stringify(year)}`].join('\n'))
 }
 
-function outcomesIn(file: string): Outcomes {
+function commitIn(name: string): string {
   try {
-    return JSON.parse(readFileSync(file, 'utf8'))
+    return commitOf(name)
   } catch (error) {
-    throw new InvalidArgumentError(`Name a file that --save has written (${error}).`)
+    throw new InvalidArgumentError((error as Error).message)
   }
 }
 

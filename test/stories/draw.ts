@@ -2,6 +2,7 @@
 
 import { type Dice, diceOf } from './dice.js'
 import { withIncident } from './draw-incidents.js'
+import { MANY_NODES, withInit } from './draw-init.js'
 import { withPools } from './draw-pools.js'
 import { withTestPod } from './draw-test-pod.js'
 import type { App, BadChange, LifeEvent, Run, Story, Symptom } from './story.js'
@@ -20,7 +21,10 @@ interface Stage extends Dice {
 export function storyOf(seed: number, number: number): Story {
   const dice = diceOf(seed, number)
   const { pick, chance } = dice
-  const nodes = pick(3, 3, 4, 5, 6)
+  const layout = diceOf(seed, number, 1)
+  const usesInit = layout.chance(0.5)
+  const few = pick(3, 3, 4, 5, 6)
+  const nodes = usesInit && layout.chance(0.12) ? layout.pick(MANY_NODES, MANY_NODES, 20) : few
   const stage = { ...dice, nodes, isDense: chance(0.5) === true, node: () => `w-${1 + dice.below(nodes)}` }
   const apps = stage.isDense ? appsOf(stage) : withNeighbors(appsOf(stage), stage)
   const pods = apps.reduce((sum, { replicas = 0, fillsNode }) => sum + (fillsNode ? 0 : replicas), 0)
@@ -39,7 +43,8 @@ export function storyOf(seed: number, number: number): Story {
   }
   const eventful = chance(0.25) ? withIncident(story, dice) : story
   const tested = chance(0.2) ? withTestPod(eventful, dice) : eventful
-  return JSON.parse(JSON.stringify(chance(0.3) ? withPools(tested, dice) : tested))
+  const pooled = chance(0.3) ? withPools(tested, dice) : tested
+  return JSON.parse(JSON.stringify(usesInit ? withInit(pooled, layout) : pooled))
 }
 
 function appsOf({ pick, chance, node, isDense }: Stage): App[] {

@@ -1,23 +1,28 @@
 import { type Outcome, outcomeOf } from './comparison.js'
 import { storyOf } from './draw.js'
+import { inThreads } from './in-threads.js'
 import { Player } from './player.js'
 import { AT_BAD_CHANGE, type End, HARM_KINDS, WRONG_KINDS } from './story.js'
 import { tell } from './tell.js'
+
+type PlayedStory = Outcome & { readonly timeline: readonly string[] }
 
 /** Counts the ends of stories. A story counts once for each figure, however many of its rollouts show it. */
 export class Figures {
   readonly counts: Record<string, number> = { stories: 0, bad_changes: 0, unexplained: 0 }
   /** Each story with a wrong end or harm, as text with the command that repeats it. */
   readonly reports: { readonly figures: readonly string[]; readonly text: string }[] = []
-  /** By the number of the story. */
-  readonly outcomes: Record<string, Outcome> = {}
   /** The length of each outage by a crash loop, or Infinity. */
   readonly crashOutages: number[] = []
   /** The further machines of each retry without a repair. */
   readonly retryMachines: number[] = []
+  readonly #stories = new Map<number, PlayedStory>()
+  readonly #source: string | undefined
   #machines = 0
 
-  constructor() {
+  /** `source` has another version of the product. */
+  constructor(source?: string) {
+    this.#source = source
     for (const kind of [...WRONG_KINDS, ...HARM_KINDS]) this.counts[kind] = 0
   }
 
@@ -26,22 +31,21 @@ export class Figures {
     return this.#machines / (this.counts.bad_changes || 1)
   }
 
-  async play(seed: number, count: number, threads = 1): Promise<this> {
-    let next = 1
-    const playSome = async (): Promise<void> => {
-      const player = new Player()
-      while (next <= count) await this.#playOne(player, seed, next++)
-      await player.close()
-    }
-    await Promise.all(Array.from({ length: threads }, playSome))
+  async play(seed: number, numbers: readonly number[], threads = 1): Promise<this> {
+    const open = (): Player => new Player(undefined, this.#source)
+    await inThreads(numbers, threads, open, (player, number) => this.#playOne(player, seed, number))
     return this
+  }
+
+  storyAt(number: number): PlayedStory {
+    return this.#stories.get(number) as PlayedStory
   }
 
   async #playOne(player: Player, seed: number, number: number): Promise<void> {
     const story = storyOf(seed, number)
-    const { ends, error } = await player.play(story).then(
+    const { ends, timeline, error } = await player.play(story).then(
       (played) => ({ ...played, error: null }),
-      (thrown: Error) => ({ ends: [], error: thrown.stack }),
+      (thrown: Error) => ({ ends: [], timeline: [], error: thrown.stack }),
     )
     const figures = error === null ? [...wrongFiguresOf(ends), ...harmFiguresOf(ends)] : ['unexplained']
     const reached = ends.filter(({ hasMetPod }) => hasMetPod).map(({ changed }) => changed.length)
@@ -53,7 +57,7 @@ export class Figures {
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))
       this.counts[name] = (this.counts[name] ?? 0) + 1
     this.#machines += Math.max(0, ...reached)
-    this.outcomes[number] = outcomeOf(story, ends, figures)
+    this.#stories.set(number, { ...outcomeOf(ends, figures), timeline })
     const command = `To repeat it: npm run bench -- stories --seed ${seed} --show ${number}`
     if (figures.length > 0)
       this.reports.push({ figures, text: [tell(story, ends), error, command].filter(Boolean).join('\n') })

@@ -9,11 +9,14 @@ import { listenForCrashes } from '../../src/ports/crashes.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { planRollout } from '../../src/workflows/read-only.js'
+import { type Spec, writtenByInit } from './init.js'
 import { leftAtStop, retryMachinesOf, spreadByRetry } from './judge/aftermath.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
 import { TollKeeper, worseThanWaiting } from './judge/toll.js'
 import { Witness } from './judge/witness.js'
+import { firstSizesOf } from './sizes.js'
+import { specOf, TARGET } from './spec.js'
 import type { End, Played, Run, Story } from './story.js'
 import { AT_BAD_CHANGE } from './story.js'
 import { later, resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
@@ -31,7 +34,6 @@ const FIRST_LOOK_MS = 300
 /** In a longer pause, the kubelets report only at its ends. */
 const REPORTED_SECONDS = 900
 const TAIL_SECONDS = 1_800
-const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
 
 export async function play(story: Story): Promise<Played> {
   const { ends, timeline, hasMovedPods } = await playOnce(story)
@@ -67,6 +69,7 @@ class User implements Controls {
   #worker: StoryWorker
   #beforeMove = (): void => undefined
   #givenUp: readonly string[] = []
+  #fromInit: Spec | undefined
 
   constructor(world: World) {
     this.#world = world
@@ -85,7 +88,8 @@ class User implements Controls {
 
   async runAll(): Promise<Played> {
     const world = this.#world
-    await world.build()
+    await world.build(firstSizesOf(world.story))
+    if (world.story.init) this.#fromInit = (await writtenByInit(world)).spec
     scheduleLife(world, this)
     await sleep((START_SECONDS - OLD_SECONDS - seconds()) * 1000)
     const before = censusOf(world)
@@ -136,6 +140,7 @@ class User implements Controls {
     if (command?.[1] === 'accept') await this.#accept(command[3])
     else if (command) for (const one of [command, ...further]) await kubectl(this.#world, one.slice(1))
     if (further.length > 0) await sleep(OLD_SECONDS * 1000)
+    if (run.uncordons && command?.[1] === 'cordon') await kubectl(this.#world, ['uncordon', ...command.slice(2)])
     return { ...run, spec: { ...run.spec, ...remedy.spec } }
   }
 
@@ -147,7 +152,9 @@ class User implements Controls {
 
   #plan(run: Run): Promise<End['planBefore']> {
     this.execution = new Execution(() => this.#worker, this.#world.trace)
-    return CancellationScope.nonCancellable(() => planRollout(asPayload(specOf(this.#world.story, run))))
+    return CancellationScope.nonCancellable(() =>
+      planRollout(asPayload(specOf(this.#world.story, run, this.#fromInit))),
+    )
   }
 
   async #prepare({ first, pause = 400 }: Run): Promise<void> {
@@ -177,7 +184,7 @@ class User implements Controls {
       for (const { pod } of pods) if (exists(pod)) readableLogs.add(pod)
     })
     world.isRolling = true
-    const told = await this.#execute(specOf(world.story, run))
+    const told = await this.#execute(specOf(world.story, run, this.#fromInit))
     world.isRolling = false
     witness.close()
     world.trace(`= ${told.type}: ${told.said}`)
@@ -227,20 +234,4 @@ class User implements Controls {
       this.execution = undefined
     }
   }
-}
-
-function specOf(story: Story, run: Run): object {
-  const etcd = story.control && { etcd: { provider: 'simulated' } }
-  return { ...TARGET, rollout: true, pools: poolsOf(story), ...etcd, ...story.spec, ...run.spec }
-}
-
-function poolsOf({ nodes = 3, control = 0, pools, atOnce = 1 }: Story): object {
-  const settings = { offering: 'large', maxUnavailable: atOnce }
-  const names = Array.from({ length: nodes - control }, (_, at) => `w-${control + at + 1}`)
-  const all = names.length > 0 ? [['worker', { ...settings, select: { labels: { pool: 'worker' } } }]] : []
-  const listed = pools?.map((size, at) => [
-    `pool-${at + 1}`,
-    { type: 'worker', ...settings, select: { machines: names.splice(0, size) } },
-  ])
-  return { ...(control > 0 && { control: { offering: 'large' } }), ...Object.fromEntries(listed ?? all) }
 }

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { storyOf } from './draw.js'
 import { Figures } from './figures.js'
+import { upTo } from './in-threads.js'
 import { STATED_LIMITS } from './judge/stated-limits.js'
 import { Player } from './player.js'
 
@@ -31,7 +32,7 @@ const MOST = {
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
 
 it(`has no more wrong ends in ${COUNT} stories`, { timeout: 1_800_000 }, async () => {
-  const { counts, reports } = await new Figures().play(SEED, COUNT, 2)
+  const { counts, reports } = await new Figures().play(SEED, upTo(COUNT), 2)
 
   expect(counts.bad_changes).toBeGreaterThan(COUNT / 4)
   for (const [name, most] of Object.entries(MOST)) {

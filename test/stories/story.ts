@@ -12,6 +12,10 @@ export interface Story {
   readonly control?: number | undefined
   /** The other nodes form pools of these sizes, which list their machines. Default: the pool `worker` has all. */
   readonly pools?: readonly number[] | undefined
+  /** So many of the last nodes are `medium`, and form a pool that keeps this size. */
+  readonly kept?: number | undefined
+  /** The user edits the sizes in the spec that `init` writes. So that `init` finds `pools`, each has its own size. */
+  readonly init?: true
   /** How many pods fit on a node, apart from those of DaemonSets. Default: 32. */
   readonly room?: number | undefined
   /** The nodes are in zone 0, 1 and so on, in turn. */
@@ -148,6 +152,8 @@ export interface BadChange {
   readonly ofUndo?: true
   /** Default: each changed node. */
   readonly on?: string | undefined
+  /** Default: each new size. */
+  readonly size?: string
 }
 
 export type Moment =
@@ -200,8 +206,12 @@ export interface Run {
   readonly onlyAfter?: 'done' | 'stop'
   /** What the operator does about the bad change before the pause. */
   readonly first?: 'repair' | 'restart' | undefined
+  /** The size that the operator writes into the spec. Default: large. */
+  readonly size?: string
   /** After the pause, the operator does what the first remedy of this kind, or with these words, says. */
   readonly follows?: Remedy['kind'] | RegExp
+  /** The operator also uncordons the nodes that this remedy has cordoned. */
+  readonly uncordons?: true
   /** The operator runs `noderoll plan` before the rollout. */
   readonly plansFirst?: boolean
   /** Default: 400. */

@@ -1,7 +1,9 @@
 import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { build, type Plugin } from 'esbuild'
+import { productFrom } from './other-version.js'
 
 interface Program {
   /** This module answers each message with one message. */
@@ -9,6 +11,8 @@ interface Program {
   /** In real time. Code that loops without a timer never lets the virtual clock go on. */
   readonly longestMs: number
   readonly edit?: ((code: string) => string) | undefined
+  /** The folder with another version of the product. Default: this checkout. */
+  readonly source?: string | undefined
 }
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
@@ -50,17 +54,18 @@ const WITHOUT_CLIENTS: Plugin = {
     onResolve({ filter: /^\./ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined)),
 }
 
-const bundles = new Map<string, string>()
+const bundles = new Map<string, Promise<string>>()
 
-async function startThread({ entry, edit }: Program): Promise<Worker> {
-  const code = bundles.get(entry.href) ?? (await bundle(entry))
-  bundles.set(entry.href, code)
+async function startThread({ entry, edit, source }: Program): Promise<Worker> {
+  const key = `${entry} ${source}`
+  if (!bundles.has(key)) bundles.set(key, bundle(entry, source))
+  const code = (await bundles.get(key)) ?? ''
   const resourceLimits = { maxYoungGenerationSizeMb: 128 }
   // In a function, the names of the bundle are no slow globals.
   return new Worker(`(() => {${edit?.(code) ?? code}\n})()`, { eval: true, execArgv: [], resourceLimits })
 }
 
-async function bundle(entry: URL): Promise<string> {
+async function bundle(entry: URL, source: string | undefined): Promise<string> {
   const [sdk, node] = [here('virtual/sdk.ts'), here('virtual/node-modules.ts')]
   const { outputFiles } = await build({
     entryPoints: [fileURLToPath(entry)],
@@ -73,10 +78,11 @@ async function bundle(entry: URL): Promise<string> {
     // This file finds the script of the test pod from its own place.
     define: {
       'import.meta.url': JSON.stringify(
-        new URL('../../src/providers/kubernetes/test-pod/manifest.ts', import.meta.url),
+        pathToFileURL(join(source ?? here('../..'), 'src/providers/kubernetes/test-pod/manifest.ts')),
       ),
     },
-    plugins: [WITHOUT_CLIENTS],
+    plugins: [WITHOUT_CLIENTS, ...(source ? [productFrom(source)] : [])],
+    nodePaths: [here('../../node_modules')],
     bundle: true,
     write: false,
     platform: 'node',

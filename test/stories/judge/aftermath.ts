@@ -26,7 +26,7 @@ export function retryMachinesOf(
   { changed }: Pick<End, 'changed'>,
 ): number | undefined {
   const hadFailed = last?.verdict === AT_BAD_CHANGE && ['WorkloadsUnhealthy', 'SoakFailed'].includes(last.type)
-  if (!hadFailed || run.first === 'repair' || run.follows || run.spec?.undo) return undefined
+  if (!hadFailed || run.first === 'repair' || run.size || run.follows || run.spec?.undo) return undefined
   return changed.length - last.changed.length
 }
 

@@ -1,5 +1,6 @@
 // Judges the end of one rollout. It reads the world and what a user is told, and knows none of noderoll's rules.
 
+import { KEPT_SIZE, NEW_SIZE } from '../sizes.js'
 import type { End, Run, Wrong } from '../story.js'
 import { AT_BAD_CHANGE } from '../story.js'
 import type { World } from '../world/world.js'
@@ -92,9 +93,11 @@ function unfinishedNodes({ type, result, world, run }: Case): Wrong[] {
   const spec: Run['spec'] = { ...world.story.spec, ...run.spec }
   const takesAll = type === 'done' && !spec.limit && !spec.nodes && !spec.reboot
   const named = [...(result?.skipped ?? []), ...(result?.leftCordoned ?? [])].map(({ name }) => name)
-  const left = [...world.machines.values()].filter(({ name, power, isChanged }) => {
+  const left = [...world.machines.values()].filter(({ name, power, offering, firstSize }) => {
     if (name === 'spot' || named.includes(name)) return false
-    return power !== 'running' || world.cordoned.includes(name) || (takesAll && isChanged === Boolean(spec.undo))
+    const isKept = firstSize === KEPT_SIZE
+    const hasOtherSize = offering !== (spec.undo || isKept ? firstSize : (run.size ?? NEW_SIZE))
+    return power !== 'running' || world.cordoned.includes(name) || ((takesAll || isKept) && hasOtherSize)
   })
   return left.map(({ name }) => ({ kind: 'damage', what: `${name} is off, cordoned or not as wanted, without a word` }))
 }

@@ -49,7 +49,7 @@ function machinesOf(world: World): object {
   const machine = (id: string): Machine => world.machine(find(id)?.name ?? id)
   return {
     get: (id: string) => sleep(READ_MS).then(() => find(id)?.facts ?? null),
-    list: async () => ({ machines: [...world.machines.values()].map(({ facts }) => facts), groups: [] }),
+    list: async () => ({ machines: world.listed, groups: [] }),
     refusals: async () => [],
     clusterOperation: async () => null,
     power: {
@@ -58,6 +58,7 @@ function machinesOf(world: World): object {
     },
     resize: {
       setOffering: (id: string, offering: string) => operate(() => Object.assign(machine(id), { offering })),
+      growRootDisk: (id: string, rootDiskGiB: number) => operate(() => Object.assign(machine(id), { rootDiskGiB })),
     },
   }
 }

@@ -32,6 +32,12 @@ export class Faults {
     this.hasChangeShown = false
   }
 
+  /** True if the change had broken this app, until its repair. */
+  wasHit(app: string): boolean {
+    const { bad } = this.#world.story
+    return bad !== undefined && this.#bad === undefined && (bad.app ?? app) === app
+  }
+
   of(pod: RunningPod): Fault | null {
     const isInBoot = pod.app?.given.crashesInBoot && seconds() < pod.machine.bootedAt + BOOT_SECONDS
     const passing = isInBoot ? 'crash' : (pod.own?.symptom ?? this.#ofLock(pod))
@@ -59,8 +65,9 @@ export class Faults {
     return this.hits(machine, symptom)
   }
 
-  #isBad({ isChanged, bootedAt, name }: Machine): boolean {
-    return (this.#bad?.ofUndo ? !isChanged && bootedAt > 0 : isChanged) && (this.#bad?.on ?? name) === name
+  #isBad({ isChanged, bootedAt, name, bootedSize }: Machine): boolean {
+    const { ofUndo, on = name, size = bootedSize } = this.#bad ?? {}
+    return (ofUndo ? !isChanged && bootedAt > 0 : isChanged) && on === name && size === bootedSize
   }
 
   #ownOf(pod: RunningPod): Fault | null {

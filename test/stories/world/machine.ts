@@ -8,6 +8,8 @@ import type { World } from './world.js'
 export const MACHINE_SECONDS = 55
 export const ZONE = 'topology.kubernetes.io/zone'
 const MEMORY_MIB: Readonly<Record<string, number>> = {
+  micro: 4_096,
+  tiny: 6_144,
   small: 8_192,
   medium: 12_288,
   large: 16_384,
@@ -23,7 +25,10 @@ const TOLERATION_MS = 300_000
 export class Machine {
   readonly name: string
   readonly id: string
+  readonly firstSize: string
   offering: string
+  bootedSize: string
+  rootDiskGiB = 64
   power: 'running' | 'stopping' | 'stopped' | 'starting' = 'running'
   isUp = true
   hasDied = false
@@ -41,7 +46,9 @@ export class Machine {
     this.#world = world
     this.name = name
     this.id = id
+    this.firstSize = offering
     this.offering = offering
+    this.bootedSize = offering
     this.restartSeconds = world.story.machineSeconds ?? MACHINE_SECONDS
     this.#writeNode('True')
     world.store.subscribe(({ resource, object }) => {
@@ -54,10 +61,10 @@ export class Machine {
 
   /** As its provider reports it. */
   get facts() {
-    const { id, name, power, offering } = this
+    const { id, name, power, offering, rootDiskGiB } = this
     const size = { offering, cpu: this.#world.room, memoryMiB: MEMORY_MIB[offering] }
     const operation = ['stopping', 'starting'].includes(power) ? power : null
-    const rest = { operation, rootDiskGiB: 64, rootDiskFixed: null, affinityGroups: [] }
+    const rest = { operation, rootDiskGiB, rootDiskFixed: null, affinityGroups: [] }
     return { id, name, providerId: `simulated://lab/${id}`, power, ...size, ...rest }
   }
 
@@ -122,7 +129,8 @@ export class Machine {
 
   #boot(): void {
     this.isUp = true
-    this.isChanged = this.offering !== 'small'
+    this.isChanged = this.offering !== this.firstSize
+    this.bootedSize = this.offering
     this.bootedAt = seconds()
     this.#bootId = randomUUID()
     this.#writeNode('True')
@@ -134,7 +142,7 @@ export class Machine {
     const zone = this.zone !== undefined && { [ZONE]: String(this.zone) }
     const role = this.isControl ? CONTROL : { pool: name === 'spot' ? 'spot' : 'worker' }
     const machine = { ...facts, nodeLabels: { ...role, ...zone }, nodeTaints: [] }
-    const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: 64, pods: 110, devices: {} }
+    const kubelet = { kubeletVersion: 'v1.36.0', rootFsGiB: this.rootDiskGiB, pods: 110, devices: {} }
     const report = {
       ...kubelet,
       nodeName: name,

@@ -92,6 +92,11 @@ export class World {
     return this.machines.get(name ?? '') ?? missing(`node ${name}`)
   }
 
+  /** The machines that the provider lists. `init` would give the node `spot` a pool, unless another provider has it. */
+  get listed(): Machine['facts'][] {
+    return [...this.machines.values()].flatMap(({ name, facts }) => (this.story.init && name === 'spot' ? [] : facts))
+  }
+
   get room(): number {
     return this.story.room ?? 32
   }

@@ -1,55 +1,94 @@
 // Reads only the steps, the specs and the machines.
-import type { After, Spec, Step, WrittenPool, Year } from './step.js'
+import type { Spec, WrittenPool } from '../init.js'
+import type { After, Step, Year } from './step.js'
 
 /** These refusals need a person: a list of the spec names a machine that has left, or the undo has nothing to restore. */
 const FAIR_REFUSAL = /select\.machines: no node runs on|select: no node has the machines|: undo: /
 
-/** By machine id: the size that the last resize has taken from it. */
-type WayBack = Readonly<Record<string, string>>
+/** What the owner remembers before a step. */
+interface Memory {
+  /** By machine id: the size that the last change has taken from it. */
+  readonly wayBack: Readonly<Record<string, string>>
+  /** A request that only stores a size may end the way back. The next undo then changes nothing. */
+  readonly mayBeGone: boolean
+  /** The pools of the last change, until its undo. */
+  readonly pools?: Spec['pools']
+  /** The last change was a trial, or has failed. The next request continues it. */
+  readonly isUnfinished: boolean
+  readonly isSpecStale: boolean
+  /** The size of the root disks that a spec has asked for, until its undo. */
+  readonly disk?: number | undefined
+}
 
 /** Returns each broken promise. */
-export function judgeYear({ steps }: Year, all: readonly After[]): string[] {
-  let wayBack: WayBack = {}
-  let isSpecStale = false
-  return steps.flatMap((step, at) => {
+export function judgeYear(year: Year, all: readonly After[]): string[] {
+  return faultsBySteps(year, all).flatMap((faults, at) =>
+    faults.map((fault) => `step ${at + 1} (${year.steps[at]?.do}): ${fault}`),
+  )
+}
+
+export function faultsBySteps({ steps, bad }: Year, all: readonly After[]): string[][] {
+  let memory: Memory = { wayBack: {}, mayBeGone: false, isUnfinished: false, isSpecStale: false }
+  return steps.map((step, at) => {
     const [before, after] = [all[at], all[at + 1]] as [After, After]
-    const faults = faultsOf(step, before, after, wayBack, isSpecStale)
-    if (step.do === 'init') isSpecStale = false
-    if (step.do === 'remove' || step.do === 'rename') isSpecStale = true
-    if (step.do === 'resize' && after.type === 'done') wayBack = wayBackAfter(before, after, wayBack)
-    return faults.map((fault) => `step ${at + 1} (${step.do}): ${fault}`)
+    const hasFaultySize = [before, after].some(({ sizes }) => bad && sizes.includes(bad.size))
+    const faults = hasFaultySize && after.type !== 'done' ? [] : faultsOf(step, before, after, memory)
+    memory = remembered(memory, step, before, after)
+    return faults
   })
 }
 
-/** A resize that only stores a size may end the way back. The next undo then changes nothing. */
-function wayBackAfter(before: After, after: After, earlier: WayBack): WayBack {
+function remembered(memory: Memory, step: Step, before: After, after: After): Memory {
+  if (step.do === 'init') return { ...memory, isSpecStale: false }
+  if (step.do === 'remove' || step.do === 'rename') return { ...memory, isSpecStale: true }
+  if (step.do === 'undo') return { ...memory, pools: undefined, isUnfinished: false, disk: undefined }
+  if (!appliesSpec(step) || after.type === 'SettingsRefused') return memory
+  const { pools, limit } = after.spec ?? {}
+  const disk = step.do === 'grow disks' ? step.to : memory.disk
+  const isUnfinished = limit !== undefined || after.type !== 'done'
   const resized = Object.entries(before.machines).filter(([name, { size }]) => after.machines[name]?.size !== size)
-  return resized.length === 0
-    ? { ...earlier, mayBeGone: '' }
-    : Object.fromEntries(resized.map(([, one]) => [one.id, one.size]))
+  const isRepeated = JSON.stringify(pools) === JSON.stringify(memory.pools)
+  if (resized.length === 0) return { ...memory, mayBeGone: memory.mayBeGone || !isRepeated, isUnfinished, disk }
+  const taken = Object.fromEntries(resized.map(([, one]) => [one.id, one.size]))
+  const continues = memory.isUnfinished || isRepeated
+  const wayBack = memory.isUnfinished
+    ? { ...taken, ...memory.wayBack }
+    : { ...(isRepeated && memory.wayBack), ...taken }
+  return { ...memory, wayBack, mayBeGone: continues && memory.mayBeGone, pools, isUnfinished, disk }
 }
 
-function faultsOf(step: Step, before: After, after: After, wayBack: WayBack, isSpecStale: boolean): string[] {
-  const { type, said, spec = {} } = after
+function appliesSpec(step: Step): boolean {
+  return step.do === 'resize' || step.do === 'run' || step.do === 'grow disks'
+}
+
+function faultsOf(step: Step, before: After, after: After, memory: Memory): string[] {
+  const [{ type, said, spec = {} }, { wayBack, mayBeGone, isSpecStale }] = [after, memory]
   if (type === '') return []
   const isUnchanged = after.sizes === before.sizes
   const canUndo = Object.values(before.machines).some(({ id, size }) => (wayBack[id] ?? size) !== size)
-  const mayRefuse = step.do === 'undo' ? !canUndo || 'mayBeGone' in wayBack : step.do === 'resize' && isSpecStale
+  const mayRefuse = step.do === 'undo' ? !canUndo || mayBeGone : appliesSpec(step) && isSpecStale
   if (type !== 'done') return mayRefuse && isUnchanged && FAIR_REFUSAL.test(said) ? [] : [`${type}: ${said}`]
-  if (step.do === 'undo' && isUnchanged && 'mayBeGone' in wayBack) return []
-  return Object.entries(after.machines).flatMap(([name, { id, size, isControl, isPatched }]) => {
-    const old = before.machines[name]?.size ?? ''
-    const asked = step.do === 'resize' ? [poolOf(spec, name, isControl)?.offering ?? old].flat() : [old]
+  const ofMachines = Object.entries(after.machines).flatMap(([name, { id, size, disk, isControl, isPatched }]) => {
+    const { size: old = '', disk: oldDisk } = before.machines[name] ?? {}
+    const pool = poolOf(spec, name, isControl)
+    const asked = appliesSpec(step) ? [pool?.offering ?? old].flat() : [old]
     const wanted = step.do === 'undo' ? (wayBack[id] ?? old) : asked.includes(old) ? old : asked[0]
-    const isInJob = step.do === 'reboot hosts' || (step.do === 'reboot' && poolOf(spec, name, isControl) !== undefined)
+    const mayStay = spec.limit !== undefined || (step.do === 'undo' && isUnchanged && mayBeGone)
+    const isInJob = step.do === 'reboot hosts' || (step.do === 'reboot' && pool !== undefined)
+    const isDueForPatch = step.do === 'patch' && !(isControl && spec.only)
+    const hasRestarted = after.stopped.includes(name)
     return [
-      ...(size === wanted ? [] : [`${name} was ${old}, and is ${size} instead of ${wanted}`]),
-      ...(step.do === 'resize' && asked.length > 1 ? [`the spec gives ${name} one of several sizes`] : []),
-      ...(step.do === 'patch' && !isPatched ? [`${name} is not patched`] : []),
-      ...(isInJob && !after.stopped.includes(name) ? [`${name} has not rebooted`] : []),
-      ...(!isInJob && size === old && after.stopped.includes(name) ? [`${name} has restarted for nothing`] : []),
+      size !== wanted && !(mayStay && size === old) && `${name} was ${old}, and is ${size} instead of ${wanted}`,
+      ![oldDisk, pool?.rootDiskGiB, memory.disk].includes(disk) && `the disk of ${name} has grown to ${disk} GiB`,
+      appliesSpec(step) && asked.length > 1 && `the spec gives ${name} one of several sizes`,
+      isDueForPatch && !isPatched && `${name} is not patched`,
+      isInJob && !hasRestarted && `${name} has not rebooted`,
+      !isInJob && size === old && disk === oldDisk && hasRestarted && `${name} has restarted for nothing`,
     ]
   })
+  const hasStages = JSON.stringify(spec).includes('"approval":true')
+  const skipsApproval = hasStages && after.approvals.join() !== '1' && 'the owner was not asked after one worker node'
+  return [...ofMachines, skipsApproval].filter((fault) => fault !== false)
 }
 
 function poolOf({ pools = {} }: Spec, name: string, isControl: boolean): WrittenPool | undefined {

@@ -1,27 +1,21 @@
 // Runs in the thread with the virtual clock.
 import { ApplicationFailure } from '@temporalio/common'
-import { parse } from 'yaml'
 import { NODES } from '../../../simulation/kubernetes/kinds/node.js'
-import type { Machine as MachineFacts } from '../../../src/core/model/machine.js'
-import { specText } from '../../../src/local/init/spec-text.js'
-import { surveyPools } from '../../../src/local/init/survey-pools.js'
-import type { Deadline } from '../../../src/ports/deadline.js'
-import { asSshHosts } from '../../../src/providers/ssh/recognize.js'
+import type { Progress } from '../../../src/core/model/progress.js'
 import { currentRollout } from '../../../src/workflows/cluster-rollout.js'
-import { resetClock, runUntil, seconds, sleep } from '../virtual/clock.js'
+import { CLUSTER, type Spec, writtenByInit, writtenForHosts } from '../init.js'
+import { cancel, later, resetClock, runUntil, seconds, sleep } from '../virtual/clock.js'
 import { asPayload, Execution } from '../virtual/execution.js'
 import { CancellationScope } from '../virtual/sdk.js'
-import { kubernetesOf } from '../worker/cluster.js'
 import { startWorker } from '../worker/worker.js'
 import { Machine } from '../world/machine.js'
 import { START_SECONDS, World } from '../world/world.js'
-import type { After, Spec, Step, Year } from './step.js'
+import type { After, Step, Year } from './step.js'
 
-const CLUSTER = { cluster: 'lab', kubernetes: { context: 'lab' } }
-const PLATFORM = { provider: 'simulated', options: { url: 'http://unused.invalid', cluster: 'lab' }, advice: [] }
 const RECORD = '/api/v1/namespaces/kube-system/configmaps/noderoll'
-const NO_DEADLINE = new AbortController().signal as Deadline
 const PAUSE_MS = 300_000
+const LOOK_MS = 120_000
+const COUNT_SECONDS = 10
 const JOBS = { run: {}, undo: { undo: true }, reboot: { reboot: true } }
 
 type Told = Pick<After, 'type' | 'said' | 'spec'>
@@ -37,21 +31,32 @@ class Owner {
   execution: Execution | undefined
   readonly #year: Year
   readonly #world: World
+  readonly #approvals = new Map<string, number>()
+  readonly #down = new Map<string, number>()
   #spec: Spec = {}
+  #isPatching = false
 
   constructor(year: Year) {
-    const { sizes, control, apps = [{ name: 'web', replicas: 3 }] } = year
+    const { sizes, control, bad, apps = [{ name: 'web', replicas: 3 }] } = year
     this.#year = year
-    this.#world = new World({ nodes: sizes.length, control, apps })
+    this.#world = new World({ nodes: sizes.length, control, apps, bad })
   }
 
   async doAll(): Promise<After[]> {
     const world = this.#world
     await world.build(this.#year.sizes)
     await sleep((START_SECONDS - seconds()) * 1000)
+    const count = (): void => {
+      for (const { name, ready } of world.apps.values())
+        if (ready === 0) this.#down.set(name, (this.#down.get(name) ?? 0) + COUNT_SECONDS)
+    }
+    later(count, COUNT_SECONDS * 1000, COUNT_SECONDS * 1000)
     const all = [this.#after({ type: '', said: '' }, seconds())]
     for (const step of this.#year.steps) {
       const began = seconds()
+      this.#approvals.clear()
+      this.#down.clear()
+      this.#isPatching = step.do === 'patch'
       all.push(this.#after((await this.#do(step)) ?? { type: '', said: '' }, began))
       await sleep(PAUSE_MS)
     }
@@ -60,11 +65,21 @@ class Owner {
 
   #after(told: Told, began: number): After {
     const machines = [...this.#world.machines.values()].sort((a, b) => a.name.localeCompare(b.name, 'en'))
-    const stateOf = ({ id, offering: size, isControl, isPatched }: Machine) => ({ id, size, isControl, isPatched })
+    const stateOf = ({ id, offering: size, rootDiskGiB: disk, isControl, isPatched }: Machine) => ({
+      id,
+      size,
+      disk,
+      isControl,
+      isPatched,
+    })
     return {
       ...told,
       machines: Object.fromEntries(machines.map((one) => [one.name, stateOf(one)])),
       sizes: machines.map(({ offering }) => offering).join(' '),
+      disks: machines.map(({ rootDiskGiB }) => rootDiskGiB).join(' '),
+      approvals: [...this.#approvals.values()],
+      downSeconds: Math.max(0, ...this.#down.values()),
+      timeline: this.#world.timeline.splice(0),
       stopped: this.#world.stops.splice(0).map(({ name }) => name),
       seconds: Math.round(seconds() - began),
     }
@@ -78,17 +93,31 @@ class Owner {
       case 'resize':
         this.#spec = JSON.parse(JSON.stringify(this.#spec).replaceAll(`"${step.from}"`, `"${step.to}"`))
         return this.#roll({ ...this.#spec, ...step.fields })
+      case 'grow disks': {
+        const pools = Object.entries(this.#spec.pools ?? {}).map(([name, one]) => [
+          name,
+          { ...one, rootDiskGiB: step.to },
+        ])
+        this.#spec = { ...this.#spec, pools: Object.fromEntries(pools) }
+        return this.#roll({ ...this.#spec, ...step.fields })
+      }
       case 'run':
       case 'undo':
       case 'reboot':
         return this.#roll({ ...this.#spec, ...JOBS[step.do], ...step.fields })
       case 'patch':
         for (const machine of world.machines.values()) machine.isPatched = false
-        return this.#roll({ ...(await this.#specOfHosts()), task: { name: 'patch' }, ...step.fields })
+        return this.#roll({ ...(await writtenForHosts(world)), task: { name: 'patch' }, ...step.fields })
       case 'reboot hosts':
-        return this.#roll({ ...(await this.#specOfHosts()), reboot: true, ...step.fields })
+        return this.#roll({ ...(await writtenForHosts(world)), reboot: true, ...step.fields })
       case 'spec':
         return this.#roll({ ...CLUSTER, machines: { provider: 'simulated' }, rollout: true, ...step.fields })
+      case 'cancel': {
+        const stop = world.moments.subscribe(
+          (moment) => moment === `${step.node} stops` && this.execution?.send('cancel', {}),
+        )
+        return this.#do({ do: 'spec', fields: step.fields }).finally(stop)
+      }
       case 'add':
         return void world.machines.set(step.node, new Machine(world, step.node, step.size))
       case 'resize by hand':
@@ -107,23 +136,25 @@ class Owner {
   }
 
   async #init(): Promise<Told> {
-    const { cluster, records } = kubernetesOf(this.#world)
-    const machines = [...this.#world.machines.values()].map(({ facts }) => facts as MachineFacts)
-    const found = surveyPools((await records.read(NO_DEADLINE)).value, await cluster.nodes(NO_DEADLINE), machines)
-    const pools = found.pools.flatMap((pool) => (pool.type === 'etcd' ? [] : { ...pool, isSuggestion: false }))
-    const etcd = PLATFORM as never
-    this.#spec = writtenBy({ machines: PLATFORM, pools, etcd })
-    return { type: '', said: found.warnings.join('\n'), spec: this.#spec }
+    const { spec, warnings } = await writtenByInit(this.#world)
+    this.#spec = spec
+    return { type: '', said: warnings.join('\n'), spec }
   }
 
-  async #specOfHosts(): Promise<Spec> {
-    const nodes = await kubernetesOf(this.#world).cluster.nodes(NO_DEADLINE)
-    return writtenBy({ machines: asSshHosts(nodes, []), pools: [] })
+  /** Approves each stage that asks for it. */
+  #look(): void {
+    const { stage } = (this.execution?.send('progress') as Progress | undefined)?.hold ?? {}
+    if (stage === undefined || this.#approvals.has(stage)) return
+    const { machines, stops } = this.#world
+    const isChanged = (one: Machine) => (this.#isPatching ? one.isPatched : stops.some(({ name }) => name === one.name))
+    this.#approvals.set(stage, [...machines.values()].filter((one) => !one.isControl && isChanged(one)).length)
+    this.execution?.send('approve', { stage, by: 'owner' })
   }
 
   async #roll(spec: Spec): Promise<Told> {
     const worker = startWorker(this.#world)
     this.execution = new Execution(() => worker, this.#world.trace)
+    const looks = later(() => this.#look(), LOOK_MS, LOOK_MS)
     try {
       const { outcome, warnings } = await CancellationScope.nonCancellable(() => currentRollout(asPayload(spec)))
       return { type: outcome, said: warnings.join('\n'), spec }
@@ -131,6 +162,7 @@ class Owner {
       if (!(error instanceof ApplicationFailure)) throw error
       return { type: error.type ?? '', said: error.message, spec }
     } finally {
+      cancel(looks)
       this.execution = undefined
       this.#world.moments.emit('run 1 ends')
     }
@@ -154,9 +186,4 @@ class Owner {
     const entries = Object.entries<string>((await api.call('GET', RECORD)).body.data)
     await api.call('PATCH', RECORD, { data: Object.fromEntries(entries.map(([key, text]) => [key, without(text)])) })
   }
-}
-
-function writtenBy(survey: Pick<Parameters<typeof specText>[0], 'machines' | 'pools' | 'etcd'>): Spec {
-  const usual = { mayStartFirst: true, hasOneControlNode: false, lacksSettings: false, warnings: [] }
-  return parse(specText({ ...CLUSTER, ...usual, ...survey }))
 }

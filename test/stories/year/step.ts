@@ -1,5 +1,6 @@
 // A year of one cluster, as plain data.
-import type { App } from '../story.js'
+import type { Spec } from '../init.js'
+import type { App, BadChange } from '../story.js'
 
 export interface Year {
   /** Of w-1, w-2 and so on. */
@@ -7,6 +8,8 @@ export interface Year {
   /** So many of the first nodes are also control nodes. */
   readonly control?: number | undefined
   readonly apps?: readonly App[]
+  /** What a machine of one size does to an app. */
+  readonly bad?: (BadChange & { readonly size: string }) | undefined
   readonly steps: readonly Step[]
 }
 
@@ -15,6 +18,8 @@ export type Step =
   | { readonly do: 'init' }
   /** Replaces a size in the spec from `init`, and runs it. */
   | { readonly do: 'resize'; readonly from: string; readonly to: string; readonly fields?: object }
+  /** Writes this size of the root disk into each pool of that spec, and runs it. */
+  | { readonly do: 'grow disks'; readonly to: number; readonly fields?: object }
   /** Runs a spec from `init` as it is. `patch` and `reboot hosts` use the one for SSH. */
   | { readonly do: 'run' | 'undo' | 'reboot' | 'patch' | 'reboot hosts'; readonly fields?: object }
   /** Runs a spec that a person has written. */
@@ -22,24 +27,15 @@ export type Step =
   | { readonly do: 'add' | 'resize by hand'; readonly node: string; readonly size: string }
   | { readonly do: 'remove' | 'kill'; readonly node: string }
   | { readonly do: 'rename'; readonly node: string; readonly to: string }
+  /** Like `spec`, but the owner cancels the rollout when this node stops. */
+  | { readonly do: 'cancel'; readonly node: string; readonly fields: object }
   /** Edits the JSON in these keys of the ConfigMap, as an older version would have left it. */
   | { readonly do: 'forget'; readonly field: string }
-
-export interface WrittenPool {
-  readonly type?: string
-  readonly select?: { readonly machines?: readonly string[] }
-  readonly offering?: string | readonly string[]
-  readonly maxUnavailable?: number | string
-}
-
-export interface Spec {
-  readonly pools?: Readonly<Record<string, WrittenPool>>
-  readonly [field: string]: unknown
-}
 
 export interface MachineState {
   readonly id: string
   readonly size: string
+  readonly disk: number
   readonly isControl: boolean
   readonly isPatched: boolean
 }
@@ -51,8 +47,14 @@ export interface After {
   readonly said: string
   readonly spec?: Spec | undefined
   readonly machines: Readonly<Record<string, MachineState>>
-  /** All sizes, in the order of the names. */
+  /** All sizes, and all root disks, in the order of the names. */
   readonly sizes: string
+  readonly disks: string
   readonly stopped: readonly string[]
+  /** For each approval that the owner has given: how many worker nodes the step had changed by then. */
+  readonly approvals: readonly number[]
+  /** The longest time for which one app had no Ready pod. */
+  readonly downSeconds: number
   readonly seconds: number
+  readonly timeline: readonly string[]
 }

@@ -1,0 +1,39 @@
+// The spec that the user of a story runs.
+
+import type { Spec, WrittenPool } from './init.js'
+import { KEPT_SIZE, NEW_SIZE } from './sizes.js'
+import type { Run, Story } from './story.js'
+
+export const TARGET = { cluster: 'lab', kubernetes: { kubeconfig: '/unused' }, machines: { provider: 'simulated' } }
+
+export function specOf(story: Story, run: Run, fromInit: Spec | undefined): object {
+  const size = run.size ?? NEW_SIZE
+  const etcd = story.control && { etcd: { provider: 'simulated' } }
+  const written = fromInit
+    ? resized(fromInit, size)
+    : { ...TARGET, rollout: true, pools: poolsOf(story, size), ...etcd }
+  return { ...written, ...story.spec, ...run.spec }
+}
+
+function resized(spec: Spec, offering: string): Spec {
+  const edited = (pool: WrittenPool): WrittenPool => (pool.offering === KEPT_SIZE ? pool : { ...pool, offering })
+  return {
+    ...spec,
+    pools: Object.fromEntries(Object.entries(spec.pools ?? {}).map(([name, one]) => [name, edited(one)])),
+  }
+}
+
+function poolsOf({ nodes = 3, control = 0, kept = 0, pools, atOnce = 1 }: Story, offering: string): object {
+  const settings = { offering, maxUnavailable: atOnce }
+  const names = Array.from({ length: nodes - control }, (_, at) => `w-${control + at + 1}`)
+  const all = names.length > 0 ? [['worker', { ...settings, select: { labels: { pool: 'worker' } } }]] : []
+  const listed = (pools ?? (kept > 0 ? [names.length - kept] : undefined))?.map((size, at) => [
+    `pool-${at + 1}`,
+    { type: 'worker', ...settings, select: { machines: names.splice(0, size) } },
+  ])
+  return {
+    ...(control > 0 && { control: { offering } }),
+    ...Object.fromEntries(listed ?? all),
+    ...(kept > 0 && { kept: { type: 'worker', offering: KEPT_SIZE, select: { machines: names } } }),
+  }
+}
