@@ -8,7 +8,7 @@ import { type Membership, membership } from '../../core/cluster/membership.js'
 import { hasNoEtcd } from '../../core/cluster/quorum.js'
 import { touchedMachines } from '../../core/cluster/reach.js'
 import type { GoalFacts } from '../../core/goals/goal.js'
-import { isOfAbsentRole, withPoolsInSight } from '../../core/goals/pools-in-sight.js'
+import { isOfAbsentPool, withPoolsInSight } from '../../core/goals/pools-in-sight.js'
 import { goalOf } from '../../core/goals/table.js'
 import { wrongHosts } from '../../core/hosts/host-problems.js'
 import type { Inventory } from '../../core/hosts/inventory.js'
@@ -100,7 +100,9 @@ export async function readFacts(
   const pools = withWorkerLimit(effectivePools(asked, stored, found.members), found.members, spec.workerLimit)
   const nowMs = Date.now()
   const all = changesOf(stored, found.members, nowMs)
-  const inSight = all.filter((change) => isInSight(change, machineGroups) && !isOfAbsentRole(change, pools, spec))
+  const inSight = all.filter(
+    (change) => isInSight(change, machineGroups) && !isOfAbsentPool(change, pools, spec, machines),
+  )
   const { changes, otherChanges } = changesOfJob({ changes: inSight, members: found.members, record, nowMs }, spec)
   const hiddenChanges = [...all.filter((change) => !inSight.includes(change)), ...otherChanges]
   const facts = {

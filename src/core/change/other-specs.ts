@@ -68,14 +68,20 @@ export function reservedPools(
 export function* otherChangeRefusals(
   { changes, members, record }: GoalFacts,
   kind: ChangeKind,
-  { only }: JobSpec,
+  spec: JobSpec,
 ): Iterable<Finding> {
+  const { only } = spec
+  const field = kind === 'task' ? 'task' : 'reboot'
+  const taker = changes.find((one) => one.kind !== kind && takesHostsFromRole(one, members, spec))
+  if (taker !== undefined) {
+    const reason = `${field}: ${sayKind(taker)} is not finished, and keeps its hosts out of the pool that you have named`
+    yield withRemedies(refusal('otherChangeOpen', taker.pool, reason), waysToEnd(taker, record.value.cluster))
+  }
   for (const change of changes.filter((one) => one.kind !== kind && one.kind !== 'task' && isRolled(only, one.pool))) {
     const isInTheWay =
       change.kind === 'settings' && (kind === 'replace' || (change.provenAt === null && hasTraces(change, members)))
     const other = change.failure?.of === kind ? { ...change, failure: null } : change
     const why = other.failure !== null || isInTheWay ? whyReserved(other) : null
-    const field = kind === 'task' ? 'task' : 'reboot'
     if (why === null) continue
     const isRepeated = kind === 'replace' || other.failure?.of === 'reboot'
     // After an acceptance, the rules of the change would still refuse this job.
@@ -86,6 +92,18 @@ export function* otherChangeRefusals(
       ...(isRepeated ? [] : [ONLY_URGENT]),
     ])
   }
+}
+
+/** A job on hosts sees a pool of VMs while its change is open. The stages and `--pool` of their role would miss them. */
+function takesHostsFromRole(
+  { pool }: Change,
+  members: readonly PooledMachine[],
+  { pools = [], only = [] }: JobSpec,
+): boolean {
+  const named = [...pools.map(({ name }) => name), ...only]
+  const isOfNamedRole = ({ machine: { host }, pool: own }: PooledMachine): boolean =>
+    own === pool && host !== undefined && named.includes(host.role)
+  return !named.includes(pool) && members.some(isOfNamedRole)
 }
 
 /** Without its pool, nothing would check what a change has left unproven. */

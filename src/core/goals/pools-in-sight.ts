@@ -1,9 +1,9 @@
 import { isOwn } from '../change/events.js'
 import type { Change } from '../model/change.js'
-import { type Machine, TYPE_ORDER } from '../model/machine.js'
+import type { Machine } from '../model/machine.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { JobSpec } from '../model/spec.js'
-import { poolsOfSettings, poolsOfVms } from '../pools/stored-pools.js'
+import { isRole, poolsOfHosts, poolsOfSettings, poolsOfVms } from '../pools/stored-pools.js'
 import { withoutRemovedPools } from './job.js'
 import { goalOf } from './table.js'
 
@@ -15,24 +15,40 @@ export function withPoolsInSight(
   holder: string,
 ): ClusterRecord {
   const record = withoutRemovedPools(whole, spec.job ?? {})
-  if (machines.some(({ host }) => host !== undefined)) return record
+  if (hasHosts(machines)) return poolsOfHosts(record, poolsToCheckOnHosts(record, spec, holder))
   const jobs = (record.changes ?? []).filter(({ kind }) => kind !== 'settings')
   // Some steps of a job get only a part of its spec.
   const isInJob = jobs.some((change) => isOwn(change, holder))
   if (isInJob || spec.rollout === undefined || goalOf(spec).kind(spec) !== 'settings') return poolsOfVms(record)
-  const unproven = jobs.filter(({ provenAt, touched, failure }) => provenAt === null && (touched.length > 0 || failure))
   return poolsOfSettings(
     record,
-    unproven.map(({ pool }) => pool),
+    jobs.filter(isUnproven).map(({ pool }) => pool),
   )
 }
 
-/** The pool of a role exists for each spec of hosts. So its open change waits for one, while a resize has other pools. */
-export function isOfAbsentRole(
+/** A job on hosts continues its own progress in any pool, and gets past no change that lacks its proof. */
+function poolsToCheckOnHosts({ changes = [] }: ClusterRecord, spec: JobSpec, holder: string): string[] {
+  const own = changes.find((change) => isOwn(change, holder))
+  const kind = own?.kind ?? (spec.rollout === undefined ? null : goalOf(spec).kind(spec))
+  const isOfJob = (change: Change): boolean => kind === null || (change.kind === kind && kind !== 'settings')
+  return changes.filter((one) => isOwn(one, holder) || isOfJob(one) || isUnproven(one)).map(({ pool }) => pool)
+}
+
+function isUnproven({ provenAt, touched, failure }: Change): boolean {
+  return provenAt === null && (touched.length > 0 || failure !== null)
+}
+
+function hasHosts(machines: readonly Machine[]): boolean {
+  return machines.some(({ host }) => host !== undefined)
+}
+
+/** The open change of a role waits for a spec of hosts, and that of a pool of VMs for a spec of their platform. */
+export function isOfAbsentPool(
   { pool }: Change,
   pools: readonly { readonly name: string }[],
   { job }: JobSpec,
+  machines: readonly Machine[],
 ): boolean {
-  const isRole = TYPE_ORDER.some((role) => role === pool)
-  return isRole && !pools.some(({ name }) => name === pool) && !job?.removePools?.includes(pool)
+  const returnsWithOtherSpec = isRole(pool) || hasHosts(machines)
+  return returnsWithOtherSpec && !pools.some(({ name }) => name === pool) && !job?.removePools?.includes(pool)
 }

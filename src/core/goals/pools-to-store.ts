@@ -1,13 +1,15 @@
+import { HOST_OFFERING } from '../model/machine.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { JobSpec } from '../model/spec.js'
 import { type EffectivePool, poolsToStore } from '../pools/settings.js'
 import { poolsOfSettings, poolsOfVms, unaskedIn } from '../pools/stored-pools.js'
 import type { GoalFacts } from './goal.js'
+import { withoutRemovedPools } from './job.js'
 
 type StoredPools = Pick<ClusterRecord, 'pools' | 'poolOrder' | 'unasked'>
 
 export function poolsAfterSettings(facts: GoalFacts, spec: JobSpec): StoredPools {
-  if (hasHosts(facts)) return poolsAfterJob(facts, spec)
+  if (hasHosts(facts)) return poolsAfterJobOnHosts(facts, spec)
   const earlier = poolsOfSettings(facts.record.value, []).pools
   // A spec that only stores settings asks to keep its pools as they are (CKS-03).
   const pools = facts.pools.map((pool) =>
@@ -18,13 +20,31 @@ export function poolsAfterSettings(facts: GoalFacts, spec: JobSpec): StoredPools
 
 /** For a reboot, a task, or an update of hosts. Their steps and retries need the pools, but no resize may obey them. */
 export function poolsAfterJob(facts: GoalFacts, spec: JobSpec): StoredPools {
-  const ofVms: ClusterRecord['pools'] = hasHosts(facts) ? poolsOfVms(facts.record.value).pools : {}
+  if (hasHosts(facts)) return poolsAfterJobOnHosts(facts, spec)
+  return stored(
+    facts,
+    facts.pools.map((pool) => ({ ...pool, settings: pool.previous })),
+    () => false,
+  )
+}
+
+/** Hosts have no size, and each rollout finds the pools of their roles by itself. So the pools of the VMs stay. */
+function poolsAfterJobOnHosts(facts: GoalFacts, spec: JobSpec): StoredPools {
+  const ofVms = poolsOfVms(withoutRemovedPools(facts.record.value, spec.job ?? {}))
   const pools = facts.pools.map((pool) => {
-    // Hosts have no size, and each rollout finds the pools of their roles by itself.
-    const { settings = pool.previous, select = pool.select } = ofVms[pool.name] ?? {}
+    const ofHosts = { ...pool.previous, offerings: [HOST_OFFERING] }
+    const { settings = ofHosts, select = pool.select } = ofVms.pools[pool.name] ?? {}
     return { ...pool, settings, select: isNamed(spec, pool.name) ? pool.select : select }
   })
-  return stored(facts, pools, () => false)
+  const own = stored(facts, pools, () => false)
+  const others = ofVms.poolOrder.filter((name) => !(name in own.pools))
+  const ofOthers = <T>(all: Readonly<Record<string, T>> = {}): Record<string, T> =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => others.includes(name)))
+  return {
+    pools: { ...ofOthers(ofVms.pools), ...own.pools },
+    poolOrder: [...own.poolOrder, ...others],
+    unasked: { ...ofOthers(ofVms.unasked), ...own.unasked },
+  }
 }
 
 function stored(

@@ -1,7 +1,7 @@
 // The ConfigMap stores the pools of each rollout. A change of settings obeys only what a person has asked for in one.
 
 import type { PoolSelection } from '../cluster/membership.js'
-import { HOST_OFFERING } from '../model/machine.js'
+import { HOST_OFFERING, TYPE_ORDER } from '../model/machine.js'
 import { NO_SETTINGS, type PoolSettings, type Selector } from '../model/pool.js'
 import type { ClusterRecord, StoredPool, Unasked } from '../model/record.js'
 
@@ -24,6 +24,17 @@ export function poolsOfVms(record: ClusterRecord): ClusterRecord {
     // Up to 0.10.0, a job on hosts has replaced the selector of a pool, and kept its settings.
     return type === 'control' && name === type ? { kind: 'controlPlaneRole' } : null
   })
+}
+
+/** A pool of VMs takes no hosts from their role, unless it is in `kept`. Nor does it give a role its selector. */
+export function poolsOfHosts(record: ClusterRecord, kept: readonly string[]): ClusterRecord {
+  return withSelectors(record, (name, { select, settings }) =>
+    isOfHosts(settings) || (kept.includes(name) && !isRole(name)) ? select : null,
+  )
+}
+
+export function isRole(pool: string): boolean {
+  return TYPE_ORDER.some((role) => role === pool)
 }
 
 /** Takes back what reboots and tasks have stored. The pools in `kept` stay, because a job still has to check them. */
