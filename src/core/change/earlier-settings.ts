@@ -45,6 +45,11 @@ export function withLost(
   return { ...change, earlier: grouped(all) }
 }
 
+/** Adds the machines that have caught up. A change without notes already covers each machine of its pool. */
+export function withLater(change: SettingsChange, { earlier: later = [] }: SettingsChange): SettingsChange {
+  return change.earlier ? { ...change, earlier: grouped(byMachine([...change.earlier, ...later])) } : change
+}
+
 export function firstOver(first: PoolSettings | undefined, later: PoolSettings): PoolSettings {
   return {
     offerings: first?.offerings ?? later.offerings,

@@ -11,6 +11,7 @@ import { nameOf, type PooledMachine } from '../model/member.js'
 import type { PoolSettings, SettingsChange } from '../model/pool.js'
 import type { ClusterRecord, LastChange } from '../model/record.js'
 import { settingDifferences } from '../pools/differences.js'
+import { withLater } from './earlier-settings.js'
 
 /** The last change counts as open if a machine of the pool still has the settings from before it. */
 export function guessedChange(
@@ -58,7 +59,9 @@ export function withWaysBack(last: LastChange, changes: readonly Change[]): Last
   const [pools, models] = [{ ...last.pools }, { ...last.models }]
   const correct = (all: Record<string, SettingsChange>, key: string, open: SettingsChange | null): void => {
     const stored = all[key]
-    if (open && stored && isSame(stored.to, open.to)) all[key] = open
+    if (!open || !stored || !isSame(stored.to, open.to)) return
+    const catchesUp = isSame(open.from, open.to) && open.earlier !== undefined
+    all[key] = catchesUp ? withLater(stored, open) : open
   }
   for (const change of changes) {
     correct(pools, change.pool, change.settings)

@@ -29,7 +29,7 @@ export function requestedChange({ members, machineGroups }: Facts, pool: Effecti
 
 /** Machines can need a change although their pool keeps its settings, for example after their move to another pool. */
 export function changeOfMachines(facts: GoalFacts, spec: JobSpec, pool: EffectivePool): SettingsChange | null {
-  const { name, select, settings } = pool
+  const { name, settings } = pool
   const isDue = (member: Member): boolean =>
     member.pool === name &&
     !hasModelOrRelease(member.machine) &&
@@ -38,10 +38,13 @@ export function changeOfMachines(facts: GoalFacts, spec: JobSpec, pool: Effectiv
     cannotLoseANode(member.type, facts) === null
   if (!spec.rollout || changeIn(facts.changes, name, 'settings') || !facts.members.some(isDue)) return null
   const closed = closedIn(facts).find((one) => one.pool === name)
-  const hasNewSelector = JSON.stringify(select) !== JSON.stringify(facts.record.value.pools[name]?.select)
-  if (closed === undefined || hasNewSelector) return { from: settings, to: settings }
+  if (closed === undefined || hasNewSelector(facts, pool)) return { from: settings, to: settings }
   // The nodes that a closed change has skipped still belong to it.
   return closed.settings?.earlier && !closed.isUndone ? closed.settings : null
+}
+
+function hasNewSelector({ record }: Facts, { name, select }: EffectivePool): boolean {
+  return JSON.stringify(select) !== JSON.stringify(record.value.pools[name]?.select)
 }
 
 /** Returns what an undo takes back after this request. Null if the request changes no setting. */
@@ -61,7 +64,22 @@ export function lastChangeOf(facts: Facts, by: Pick<LastChange, 'rollout' | 'at'
     !isUndone &&
     isSameRollout(rollout, by.rollout) &&
     facts.pools.some((one) => one.name === pool && asksAnything(one))
-  return changed.length === 0 ? null : { ...by, ...together([...facts.changes.filter(isContinued), ...changed]) }
+  if (changed.length === 0) return null
+  const own = together([...facts.changes.filter(isContinued), ...changed])
+  const last = facts.record.value.lastChange
+  // `withWaysBack` adds the machines that catch up.
+  return last && repeats(facts, last) ? { ...last, pools: { ...own.pools, ...last.pools } } : { ...by, ...own }
+}
+
+/** True if the request only applies the last change again, for example to a node that has joined with the old size. */
+function repeats(facts: Facts, last: LastChange): boolean {
+  const asksNothingNew = facts.pools.every(
+    (one) => !hasNewSelector(facts, one) && !hasWayBack(requestedChange(facts, one)),
+  )
+  const isOfRequest = (pool: EffectivePool): boolean =>
+    asksAnything(pool) || facts.changes.some((one) => one.pool === pool.name && isNewForMachines(one, last))
+  const sharesPool = facts.pools.some((pool) => isOfRequest(pool) && last.pools[pool.name] !== undefined)
+  return asksNothingNew && sharesPool && !last.isUndone
 }
 
 /** True for a result of `changeOfMachines` that no rollout has stored as the last change yet. */
@@ -88,7 +106,9 @@ export function changeToUndo(facts: Facts, { job, only, pools = [] }: JobSpec): 
   if (first === undefined) return lastChange
   const own = together(open)
   const shares = (side: 'pools' | 'models'): boolean => Object.keys(own[side]).some((key) => lastChange?.[side][key])
-  const last = (shares('pools') || shares('models')) && job?.undo !== 'own' ? lastChange : undefined
+  // If only machines that catch up have failed, the undo leaves those that have long had the settings.
+  const isPartOfLast = job?.undo !== 'own' && !open.every((change) => isNewForMachines(change, lastChange))
+  const last = (shares('pools') || shares('models')) && isPartOfLast ? lastChange : undefined
   return {
     rollout: first.rollout ?? last?.rollout ?? '',
     at: last?.at ?? first.since,
