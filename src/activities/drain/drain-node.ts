@@ -63,7 +63,9 @@ export const drainNode = defineStep<'drainNode', 'needsLease'>(
 
 function paceIn(record: ClusterRecord | null, pace: Pace): Pace {
   const changes = record?.changes?.filter((change) => isOwn(change, record.rollout ?? '')) ?? []
-  const evicted = awaitingRepair(changes).filter(({ workload }) => pace.baselines.some(({ id }) => id === workload))
+  // Until the failure is repaired, new pods also land on nodes that still have it. A long proof would only wait for their crash.
+  const repaired = changes.filter(({ failure }) => failure === null)
+  const evicted = awaitingRepair(repaired).filter(({ workload }) => pace.baselines.some(({ id }) => id === workload))
   const change = {
     proofSeconds: repairProofSeconds(evicted, timingOf(pace.policy)),
     baseline: record && baselineOf(record, changes),
