@@ -1,7 +1,10 @@
 import type { Broken } from '../../api/workloads.js'
 import { isOwn } from '../../core/change/events.js'
 import type { Change } from '../../core/model/change.js'
-import { afterRepairTests, repairTestsIn } from '../../core/rescue/retry.js'
+import type { DrainPolicy } from '../../core/model/spec.js'
+import { toChanged } from '../../core/rescue/advice.js'
+import { afterRepairTests, neverTried, repairTestsIn } from '../../core/rescue/retry.js'
+import { sayNames } from '../../core/text/lists.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import { sayLack } from '../../core/workloads/judgement.js'
 import { isLate } from '../../core/workloads/surroundings.js'
@@ -49,4 +52,19 @@ export async function lookAtRepair(
     return { ...record, changes: record.changes?.map(after) ?? [] }
   })
   return null
+}
+
+/** For the last check: a failure stays open until its workload has run on a changed node, is gone, or is exempt. */
+export async function withoutRepairTest(
+  { changes }: ChangedFacts,
+  survey: Survey,
+  drain: DrainPolicy,
+): Promise<Broken | null> {
+  const { step, pods, around } = survey
+  const judged = await survey.of(neverTried(changes, pods, around))
+  if (judged.length === 0) return null
+  const nodes = await step.connections.cluster.recentNodes(step.attempt.signal)
+  const unchanged = nodes.flatMap((node) => (!node.unschedulable && !around.changed.has(node.name) ? node.name : []))
+  const why = `nothing shows a repair: ${sayNames(judged.map(({ id }) => id))} failed with this change, and has not run on a changed node since`
+  return { kind: 'broken', type: 'WorkloadsUnhealthy', why, unfit: [], remedies: toChanged(judged, drain, unchanged) }
 }

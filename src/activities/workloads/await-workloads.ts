@@ -27,7 +27,7 @@ import { workloadPolicy } from '../../core/workloads/workload.js'
 import { tellCrashes } from '../../ports/crashes.js'
 import { defineStep, type Step } from '../run/define-step.js'
 import type { Seen } from '../run/wait.js'
-import { lookAtRepair } from './await-repair.js'
+import { lookAtRepair, withoutRepairTest } from './await-repair.js'
 import {
   brokenNodesAfter,
   brokenWorkloads,
@@ -111,6 +111,8 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   const isLast = occasion.kind === 'atEnd' && !spec.settles
   const repair = outcome.kind === 'passes' ? await lookAtRepair(looks.facts, survey, times.mostSeconds) : null
   if (repair !== null) return repair
+  const untried = isLast ? await withoutRepairTest(looks.facts, survey, spec.drain) : null
+  if (untried !== null) return { done: untried }
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
   const pools = isLast ? poolsByProof(looks.facts, survey.pods, around) : null
   const unproven = pools && !spec.job?.undo ? pools.unproven.map(sayUnproven) : []

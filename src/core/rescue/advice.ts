@@ -14,6 +14,7 @@ import { onlyOthersRun } from '../workloads/blame.js'
 import type { Judged } from '../workloads/judgement.js'
 import { isAvailable, isServing, mayBeSlow } from '../workloads/pod-health.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
+import { isPrimary } from '../workloads/primaries.js'
 import { belongsToNode } from '../workloads/room.js'
 import type { Surroundings } from '../workloads/surroundings.js'
 import { byWorkload, isFinished, isReplacedAtOnce, templateOf, withoutKind, workloadOf } from '../workloads/workload.js'
@@ -75,6 +76,14 @@ function toUnchanged(firsts: readonly PodRecord[], { open, around, fates }: Left
   const next = hasMore ? '. Only if a new pod runs, move the next failing pod in the same way' : ''
   const changed = open.filter((name) => around.changed.has(name))
   return byHand(`bring ${sayWorkloads(pods)} back on unchanged nodes${next}`, changed, pods)
+}
+
+/** Only a pod on a changed node can show a repair. */
+export function toChanged(judged: readonly Judged[], drain: DrainPolicy, unchanged: readonly string[]): Remedy[] {
+  const mayMove = (pod: PodRecord): boolean => isAlive(pod) && mayEvict(pod, drain) && !isPrimary(pod)
+  const pods = judged.flatMap((one) => one.pods.find(mayMove) ?? []).slice(0, MOST_PODS)
+  const text = `fix the cause, then move one pod of ${sayWorkloads(pods)} to a changed node, where it fails again without a repair`
+  return byHand(text, unchanged, pods)
 }
 
 /** An image can have left its registry. */

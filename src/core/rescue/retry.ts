@@ -19,7 +19,7 @@ import {
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isOnChanged, type Surroundings } from '../workloads/surroundings.js'
 import { isAlive } from './failing-pods.js'
-import { asksForRepair, notedIn, notesByWorkload } from './noted-pods.js'
+import { asksForRepair, awaitingRepair, notedIn, notesByWorkload } from './noted-pods.js'
 
 /** A workload that has failed, and runs on a changed node again. It must outlast the run of its failed pod. */
 interface RepairTest {
@@ -74,6 +74,19 @@ export function afterRepairTests(change: Change, tests: readonly RepairTest[], t
       : { ...note, ...(isOutlasted && { ranSeconds: 0 }), ...(test && { ranElsewhere: true }) }
   })
   return { ...change, failedPods: left.length > 0 ? left : undefined }
+}
+
+/** Returns the workloads that have failed with a change, and since then have run only where it is not. */
+export function neverTried(changes: readonly Change[], pods: PodLookup, around: Surroundings): WorkloadId[] {
+  // Other settings, also the old ones, are another change.
+  const notes = changes.flatMap((change) =>
+    awaitingRepair([change]).filter(({ atMs = 0 }) => !change.isUndone && atMs >= Date.parse(change.since)),
+  )
+  const failed = notes.filter((note) => blamesChange(note) && around.changed.has(note.node))
+  return [...notesByWorkload(failed).keys()].filter((id) => {
+    const alive = pods.of(id).filter(isAlive)
+    return alive.length > 0 && !alive.some((pod) => isOnChanged(pod, around))
+  })
 }
 
 /** The scheduler decides where a pod goes, and the fault may be that of one machine. */

@@ -41,6 +41,8 @@ export function causeOfStop(named: readonly Count[], world: World, type: string)
   if (named.some(({ app }) => startsSlowly(app))) return 'slow start'
   if (named.some(({ app }) => app.given.lock)) return 'cannot run twice'
   const avoidsCanary = ({ app }: Count): boolean => !app.pods.some(({ machine }) => machine.isChanged)
+  const isUntested = (count: Count): boolean => avoidsCanary(count) && world.faults.wasHit(count.app.name)
+  if (type === 'WorkloadsUnhealthy' && named.some(isUntested)) return 'untested repair'
   if (type === 'SoakFailed' && named.some((count) => count.lost <= 0 && avoidsCanary(count))) return 'empty canary'
   return world.story.room !== undefined && named.some(({ app }) => app.pending.length > 0) ? 'room taken' : undefined
 }
