@@ -15,9 +15,7 @@ const options = z.strictObject({
   reboot: z
     .enum(['ifRequired', 'always', 'never'])
     .optional()
-    .describe(
-      'whether noderoll reboots a host after apply. Default: ifRequired, but never for kubeadm and for a folder with kubernetesVersion',
-    ),
+    .describe('whether noderoll reboots a host after apply. Default: ifRequired, but never for kubeadm'),
   timeout: duration(1).optional().describe('time limit of prepare and of apply on one host. Default: 30m'),
   exclude: z
     .array(z.string(A_PACKAGE).regex(/^[\w*][\w.+*-]{0,199}$/, A_PACKAGE))
@@ -43,7 +41,7 @@ export function toTask(written: Written): Task {
   return {
     name: name ?? path?.split(/[\\/]/).findLast((part) => part !== '') ?? '',
     path,
-    reboot: reboot ?? (name !== 'patch' && kubernetesVersion !== undefined ? 'never' : 'ifRequired'),
+    reboot: reboot ?? (name === 'kubeadm' ? 'never' : 'ifRequired'),
     timeoutSeconds: timeout ?? DEFAULT_TIMEOUT_SECONDS,
     kubernetesVersion: kubernetesVersion?.replace(/^v/, '') ?? null,
     ...(exclude.length > 0 && { exclude: [...new Set(exclude)] }),

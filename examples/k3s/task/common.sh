@@ -8,8 +8,9 @@ SERVICES=$(systemctl list-unit-files --no-legend --state=enabled 'k3s*.service' 
 SERVICE=$(echo "${SERVICES:-k3s}" | head -n 1)
 PROGRAM=$(systemctl show -p ExecStart --value "$SERVICE" | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
 
+# k3s begins this line with the name of its own file.
 version_of() {
-  "$1" --version | awk '$1 == "k3s" { print $3 }'
+  "$1" --version | awk '$2 == "version" { print $3; exit }'
 }
 
 is_server() {

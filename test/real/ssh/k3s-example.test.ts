@@ -23,7 +23,7 @@ describeRollout('the example for k3s', {}, (bed) => {
     await bed.startWorker()
     const machines = { provider: 'ssh', nodes: hosts.map(({ name, address }) => `${name}=${address}`) }
     const roll = (kubernetesVersion: string, more: object = {}) =>
-      bed.roll({ machines, task: { path, kubernetesVersion }, machineTimeout: '120s', ...more })
+      bed.roll({ machines, task: { path, kubernetesVersion, reboot: 'never' }, machineTimeout: '120s', ...more })
     const done = { result: { outcome: 'done' } }
 
     expect(await roll(BAD)).toMatchObject({ kind: 'failed', message: expect.stringContaining('w-1') })
@@ -35,6 +35,7 @@ describeRollout('the example for k3s', {}, (bed) => {
     expect([await running(), (await bed.nodes()).filter(isCordoned)]).toEqual([[`v${OLD}`, `v${OLD}`], []])
 
     await copyTask(ssh.hosts, path)
+    for (const host of hosts) await host.run('touch /run/reboot-required')
     expect(await roll(NEW)).toMatchObject(done)
 
     expect([await running(), hosts.map(({ boots }) => boots)]).toEqual([

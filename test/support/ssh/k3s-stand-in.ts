@@ -10,11 +10,14 @@ const EXAMPLE = new URL('../../../examples/k3s/task/', import.meta.url)
 /** `BAD` does not start, and the download of `FORGED` differs from its checksum. */
 export const [OLD, NEW, BAD, FORGED] = ['1.33.2+k3s1', '1.33.3+k3s1', '1.33.4+k3s1', '1.33.5+k3s1']
 
-/** A stand-in with the commands of k3s. Like kine, a server has a write-ahead log only while it runs. */
+/**
+ * A stand-in with the commands of k3s. Like kine, a server has a write-ahead log only while it runs.
+ * The version begins with the name of the file, as in `NewApp` (k3s-io/k3s, pkg/cli/cmds/root.go).
+ */
 function k3s(version: string): string {
   return `#!/bin/sh -e
 case $1 in
-  --version) echo 'k3s version v${version} (0a1b2c3d)'; echo 'go version go1.24' ;;
+  --version) echo "\${0##*/} version v${version} (0a1b2c3d)"; echo 'go version go1.24' ;;
   etcd-snapshot) [ "$2 $3 $5" = 'save --data-dir --etcd-snapshot-dir' ]; [ -e "$4/server/token" ]; [ ! -e /srv/full ]; cp /srv/running "$6/on-demand" ;;
   *)
     [ ${version} != ${BAD} ]

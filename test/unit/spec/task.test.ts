@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
 import { type TaskOptions, withTaskOptions } from '../../../src/cli/input/task-options.js'
 import { type Request, request, specOf, wrongIn } from './requests.js'
 
@@ -12,7 +14,7 @@ describe('the field task', () => {
       { name: 'kubeadm', kubernetesVersion: 'v1.34.3' },
       { reboot: 'never', kubernetesVersion: '1.34.3' },
     ],
-    [{ path: './k3s', kubernetesVersion: '1.34.3+k3s1' }, { reboot: 'never' }],
+    [{ path: './k3s', kubernetesVersion: '1.34.3+k3s1' }, { reboot: 'ifRequired' }],
     [{ name: 'patch', exclude: ['g++', 'linux-*', 'g++'] }, { exclude: ['g++', 'linux-*'] }],
     ['./tasks/own/', { name: 'own', path: './tasks/own/' }],
     [
@@ -79,4 +81,19 @@ describe('the options for a task', () => {
     expect(() => withTaskOptions(undefined, { kubernetesVersion: '1.34.3' })).toThrow('needs a task')
     expect(() => withTaskOptions(undefined, { excludePackage: ['a'] })).toThrow('add --task patch')
   })
+})
+
+it('the commands of the example for k3s reboot no host', () => {
+  const readme = readFileSync(new URL('../../../examples/k3s/README.md', import.meta.url), 'utf8')
+  const [, line = '', file] = /echo '(.*)' >> (\S+)/.exec(readme) ?? []
+  const commands = [...readme.matchAll(/^ +noderoll (?:plan|run) (.*)/gm)].map(([, words = '']) => words.split(' '))
+
+  const jobs = commands.map((words) => {
+    const option = (name: string): string => words[words.indexOf(name) + 1] ?? ''
+    const options = { task: option('--task'), kubernetesVersion: option('--kubernetes-version') }
+    const written = option('--file') === file ? parse(line).task : undefined
+    return specOf(request({ ...withTaskOptions(written, options) })).job?.task?.reboot
+  })
+
+  expect(jobs).toEqual(['never', 'never', 'never'])
 })
