@@ -11,6 +11,7 @@ import { shortTimeout } from '../../core/forecast/short-timeout.js'
 import { cannotProve } from '../../core/goals/check-settings.js'
 import { jobRefusals, jobWarnings } from '../../core/goals/job.js'
 import { unknownGroupWarnings } from '../../core/hosts/inventory.js'
+import { testImageWarnings } from '../../core/offer/test-image.js'
 import { scopeRefusals } from '../../core/pools/pool-scope.js'
 import { staleSelectorRefusals } from '../../core/pools/stale-selectors.js'
 import { lastWorkingInPlan } from '../../core/safety/first-preflight.js'
@@ -28,6 +29,7 @@ import { workloadPolicy } from '../../core/workloads/workload.js'
 import { readResizes } from '../capacity/read-resizes.js'
 import { joiningInPlan } from '../cluster/joining-machines.js'
 import { notThisCluster, providerIsBusy, withoutEtcd } from '../cluster/this-cluster.js'
+import { bootLossesInPlan } from './boot-losses-in-plan.js'
 import { budgetsInPlan } from './budgets-in-plan.js'
 import { checkAccess } from './check-access.js'
 import type { PlanInput, PreviewInput, StartInput, SteeringInput } from './check-input.js'
@@ -123,6 +125,8 @@ const CHECKS: readonly Check<Inputs>[] = [
   at('plan', startFirstWarnings),
   at('plan', budgetsInPlan),
   at('plan', ({ workloads }) => workloads.unchecked),
+  at('plan', bootLossesInPlan),
+  at('plan', ({ spec }) => testImageWarnings(spec.limits.testPod?.image)),
   at('plan', testPodInPlan),
 
   at('steering', ({ schedule }) => scheduleNotes(schedule)),

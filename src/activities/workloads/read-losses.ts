@@ -8,7 +8,7 @@ import type { NodeRecord } from '../../core/model/node.js'
 import type { HostOffer, Offer } from '../../core/model/offer.js'
 import type { WorkloadPolicy } from '../../core/model/spec.js'
 import type { Fault } from '../../core/offer/faults.js'
-import { lossesOfHost } from '../../core/offer/host-offer.js'
+import { lossesOfHost, servicesOf } from '../../core/offer/host-offer.js'
 import { isLostOnPurpose, type Loss, lossesOf, type NodeNow, workloadOfLoss } from '../../core/offer/losses.js'
 import { timingOf } from '../../core/workloads/pod-health.js'
 import { DEFAULT_POLICY } from '../../core/workloads/workload.js'
@@ -82,5 +82,5 @@ export async function lossesSinceMark(step: Step, node: NodeRecord, machine: Mac
 export async function readHostLosses(step: Step, machine: Machine | null, offer?: HostOffer): Promise<Loss[]> {
   if (offer === undefined || machine?.host === undefined || machine.power !== 'running') return []
   const os = capabilityOf(step.connections.machines, 'os')
-  return lossesOfHost(offer, await os.hostState(machine.id, offer.services, step.attempt.signal))
+  return lossesOfHost(offer, await os.hostState(machine.id, servicesOf(offer), step.attempt.signal))
 }

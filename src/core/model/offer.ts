@@ -47,6 +47,8 @@ export interface OfferedDaemonSet {
 export interface HostOffer {
   readonly bootId: string
   readonly services: readonly string[]
+  /** The enabled services that had done their work without a process, such as a firewall. Versions up to 0.11.0 omit this field. */
+  readonly oneshots?: readonly string[] | undefined
   readonly mounts: readonly string[]
 }
 

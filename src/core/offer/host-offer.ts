@@ -1,11 +1,21 @@
 import type { HostOffer } from '../model/offer.js'
+import { inShell } from '../text/shell-word.js'
 
 /**
  * - `restarted`: it runs, but has crashed a moment ago. A crash loop mostly looks like this.
  * - `notStarted`: nothing has tried to start it since the boot, and nothing starts it on demand.
+ * - `finished`: it is enabled, and stays active without a process.
  * - `idle`: it has ended normally, waits for a request, or is removed.
  */
-export type ServiceState = 'running' | 'restarted' | 'starting' | 'failed' | 'skipped' | 'notStarted' | 'idle'
+export type ServiceState =
+  | 'running'
+  | 'restarted'
+  | 'starting'
+  | 'failed'
+  | 'skipped'
+  | 'notStarted'
+  | 'finished'
+  | 'idle'
 
 /** What runs on a host at one moment, apart from its pods. */
 export interface HostState {
@@ -13,6 +23,8 @@ export interface HostState {
   readonly services: ReadonlyMap<string, ServiceState>
   /** The mount points. True for a disk or a configured mount, which must return after a boot. */
   readonly mounts: ReadonlyMap<string, boolean>
+  /** What the host has now, but its next boot will not bring back. */
+  readonly notInBoot: readonly Pick<HostLoss, 'kind' | 'name'>[]
 }
 
 export interface HostLoss {
@@ -30,20 +42,29 @@ const FAULTS: Partial<Record<ServiceState, string>> = {
 }
 
 export function offerOfHost({ bootId, services, mounts }: HostState): HostOffer {
+  const all = (wanted: ServiceState): string[] =>
+    [...services].flatMap(([name, state]) => (state === wanted ? name : []))
   return {
     bootId,
-    services: [...services].flatMap(([name, state]) => (state === 'running' ? name : [])),
+    services: all('running'),
+    oneshots: all('finished'),
     mounts: [...mounts].flatMap(([path, mustReturn]) => (mustReturn ? path : [])),
   }
 }
 
+export function servicesOf({ services, oneshots = [] }: HostOffer): string[] {
+  return [...services, ...oneshots]
+}
+
 export function lossesOfHost(before: HostOffer, now: HostState): HostLoss[] {
-  const services = before.services.flatMap((name): HostLoss[] => {
+  const services = servicesOf(before).flatMap((name): HostLoss[] => {
     const state = now.services.get(name) ?? 'idle'
     // systemd forgets that a disabled service has run.
     const hasEnded = state === 'notStarted' && now.bootId === before.bootId
-    if (FAULTS[state] === undefined || hasEnded) return []
-    const why = `${name} ran before the change, but ${FAULTS[state]}; on the host, run: systemctl status ${name}`
+    // Many oneshot services have work only in some boots.
+    const hadNoWork = before.oneshots?.includes(name) && (state === 'skipped' || state === 'notStarted')
+    if (FAULTS[state] === undefined || hasEnded || hadNoWork) return []
+    const why = `${name} ran before the change, but ${FAULTS[state]}; on the host, run: systemctl status ${inShell(name)}`
     return [{ kind: 'service', name, why }]
   })
   const advice = 'check its disk and /etc/fstab. On the host, run: journalctl -b'
@@ -55,5 +76,6 @@ export function lossesOfHost(before: HostOffer, now: HostState): HostLoss[] {
 }
 
 export function hostOfferWith(offer: HostOffer, stays: (name: string, index: number) => boolean): HostOffer {
-  return { ...offer, services: offer.services.filter(stays), mounts: offer.mounts.filter(stays) }
+  const oneshots = offer.oneshots && { oneshots: offer.oneshots.filter(stays) }
+  return { ...offer, ...oneshots, services: offer.services.filter(stays), mounts: offer.mounts.filter(stays) }
 }

@@ -62,7 +62,15 @@ export function offerBefore({ marks: { attempt, acting, failure } }: NodeRecord,
 export function boundedOffer(offer: Offer): Offer {
   const { staticPods = [], daemonSets = [], labels = [], host } = offer
   const resources = Object.entries(offer.resources ?? {})
-  const lists = [staticPods, daemonSets, labels, resources, host?.services ?? [], host?.mounts ?? []]
+  const lists = [
+    staticPods,
+    daemonSets,
+    labels,
+    resources,
+    host?.services ?? [],
+    host?.oneshots ?? [],
+    host?.mounts ?? [],
+  ]
   const most = Math.max(...lists.map(({ length }) => length)) - 1
   if (most < 0 || JSON.stringify(offer).length <= LONGEST_OFFER) return offer
   return boundedOffer({

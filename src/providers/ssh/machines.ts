@@ -212,7 +212,10 @@ export class SshMachines implements Machines, Services, OperatingSystem {
   }
 
   async hostState(id: string, services: readonly string[], signal: Deadline): Promise<HostState> {
-    return hostStateIn(await this.#ssh.read(await this.#mustHaveHost(id), SERVICES_AND_MOUNTS, services, signal))
+    return hostStateIn(
+      await this.#ssh.read(await this.#mustHaveHost(id), SERVICES_AND_MOUNTS, services, signal),
+      services,
+    )
   }
 
   async #run(id: string, script: string, args: readonly string[], signal: Deadline): Promise<string> {

@@ -3,6 +3,7 @@ import type { RolloutRequest } from '../../../src/spec/schema.js'
 import { leftOpenBy } from '../../support/open-change/ends.js'
 import { isCordoned } from '../../support/rollout/batch-nodes.js'
 import { describeRollout } from '../../support/rollout/describe-rollout.js'
+import { planOf } from '../../support/rollout/jobs.js'
 import type { RolloutEnd } from '../../support/rollout/rollout-end.js'
 import { addService } from '../../support/ssh/add-service.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
@@ -52,6 +53,29 @@ describeRollout('the services and mounts of a host', { keepsWorker: true }, (bed
     expect([await task.roll(), await cordoned()]).toMatchObject([STOP, ['w-2']])
     expect(await task.roll({ verify: { settle: 0, mayLose: ['keepalived.service'] } })).toMatchObject(DONE)
     expect(await cordoned()).toEqual([])
+  })
+
+  it('CKS-30 stop a reboot at a oneshot service that fails, after a plan that names a disabled service', async () => {
+    const firewall = addService('ufw', 'mkdir /etc/has-run', 'Type=oneshot\nRemainAfterExit=yes')
+    await start(
+      ['w-1', 'w-2'],
+      `${firewall}${addService('exporter', 'exec sleep infinity')}systemctl -q disable exporter`,
+    )
+    const { release: _, ...machines } = ssh.spec().machines
+    const verify = { settle: 0, mayLose: ['exporter.service'] }
+    const warned = async (more: Partial<RolloutRequest>): Promise<string[]> =>
+      (await planOf(bed, bed.spec({ machines, ...more }))).warnings.filter((text) => text.includes('reboot'))
+    const task = await OwnTask.create(ssh)
+
+    expect(await warned({ reboot: true })).toEqual([
+      expect.stringMatching(/^exporter.service runs on w-1, w-2, but .*systemctl enable exporter.service/),
+    ])
+    expect(await warned({ reboot: true, verify })).toEqual([])
+    expect(await warned({ task: { path: task.path, reboot: 'never' } })).toEqual([])
+
+    bed.expiresAt = /ufw.service .* has failed/
+    expect(await reboot({ verify })).toMatchObject(stop(/ufw.service ran before the change, but has failed/))
+    expect([await cordoned(), ssh.hosts.host('w-2').boots]).toEqual([['w-1'], 1])
   })
 
   it('CKS-30 stop a reboot at a missing disk, and keep that node cordoned until its repair', async () => {

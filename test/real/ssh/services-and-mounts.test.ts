@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { type HostState, lossesOfHost, offerOfHost } from '../../../src/core/offer/host-offer.js'
+import { type HostState, lossesOfHost, offerOfHost, servicesOf } from '../../../src/core/offer/host-offer.js'
 import { deadline } from '../../support/deadline.js'
 import { addService } from '../../support/ssh/add-service.js'
 import { OneHost } from '../../support/ssh/one-host.js'
@@ -10,8 +10,16 @@ const one = new OneHost()
 const afterChange = (script: string): string => `if [ -e /etc/changed ]; then ${script}; fi; ${RUN}`
 const read = (services: readonly string[] = []): Promise<HostState> =>
   one.machines.hostState('worker/w-1', services, deadline())
+const oneshot = (name: string, afterwards: string, more = ''): string =>
+  addService(name, `if [ -e /etc/changed ]; then ${afterwards}; fi`, `Type=oneshot\nRemainAfterExit=yes\n${more}`)
 
 const HARMLESS = [
+  oneshot('firewall', 'true'),
+  oneshot('first-boot', 'true', '[Unit]\nConditionPathExists=!/etc/changed'),
+  oneshot('network-wait-online', 'exit 1'),
+  oneshot('one-time', 'exit 1'),
+  addService('needed', RUN),
+  addService('needs', RUN, '[Unit]\nRequires=needed.service'),
   addService('second-start', afterChange('mkdir /run/tried && exit 1'), 'Restart=on-failure'),
   addService('ends', afterChange('exit 0')),
   addService('hourly', afterChange('exit 0'), 'Restart=always\nRestartSec=1h'),
@@ -23,6 +31,8 @@ const HARMLESS = [
   'mkdir /scratch; mount -t tmpfs tmpfs /scratch',
 ]
 const LOST = [
+  oneshot('ufw', 'exit 1'),
+  addService('old-name', afterChange('exit 1')),
   addService('fails', afterChange('exit 1')),
   addService('pauses', afterChange('exit 1'), 'Restart=always\nRestartSec=1h'),
   addService('loops', afterChange('sleep 3; exit 1'), 'Restart=always'),
@@ -35,10 +45,12 @@ const LOST = [
 ]
 
 it('tells what a host has lost from what has ended, was broken before, or needs a second start', async () => {
-  await one.sh([...HARMLESS, ...LOST, 'systemctl -q disable by-hand on-demand'].join('\n'))
-  const offer = offerOfHost(await read())
+  await one.sh([...HARMLESS, ...LOST, 'systemctl -q disable by-hand on-demand one-time needed'].join('\n'))
+  const before = await read()
+  const offer = offerOfHost(before)
+  expect(before.notInBoot).toEqual([{ kind: 'service', name: 'by-hand.service' }])
   const lost = async (): Promise<string[]> =>
-    lossesOfHost(offer, await read(offer.services))
+    lossesOfHost(offer, await read(servicesOf(offer)))
       .map(({ name }) => name.replace('.service', ''))
       .sort()
   expect(offer.services).toEqual(expect.arrayContaining(['second-start.service', 'ends.service', 'on-demand.service']))
@@ -48,8 +60,22 @@ it('tells what a host has lost from what has ended, was broken before, or needs 
   expect(await lost()).toEqual([])
 
   await one.sh('touch /etc/changed; rm /etc/systemd/system/removed.service; sed -i s/nofail/nofail,bad/ /etc/fstab')
+  await one.sh(`cd /etc/systemd/system; systemctl -q disable old-name; mv old-name.service new-name.service
+    ln -s new-name.service old-name.service; systemctl -q enable new-name`)
   await one.machines.reboot('worker/w-1', offer.bootId, deadline()).catch(() => undefined)
   await expect
     .poll(lost, PATIENT)
-    .toEqual(['/data', 'by-hand', 'fails', 'hangs', 'loops', 'needs-disk', 'pauses', 'queued', 'skipped'])
+    .toEqual('/data by-hand fails hangs loops needs-disk old-name pauses queued skipped ufw'.split(' '))
+})
+
+it('finds the disks that a boot does not mount', async () => {
+  const unit = (name: string): string =>
+    `printf '[Mount]\\nWhat=tmpfs\\nWhere=/${name}\\nType=tmpfs\\n[Install]\\nWantedBy=local-fs.target' >/etc/systemd/system/${name}.mount`
+  await one.sh(`mkdir /listed /manual; printf 'tmpfs /listed/ tmpfs defaults 0 0\\ntmpfs /manual tmpfs noauto 0 0\\n' >/etc/fstab
+    mount /listed; mount /manual; ${unit('enabled')}; ${unit('started')}
+    systemctl -q enable --now enabled.mount; systemctl start started.mount`)
+
+  const mounts = (await read()).notInBoot.filter(({ kind }) => kind === 'mount')
+
+  expect(mounts.map(({ name }) => name).sort()).toEqual(['/manual', '/started'])
 })

@@ -22,7 +22,9 @@ export const OFFER = z.object({
   offering: TEXT.optional(),
   uid: TEXT.optional(),
   atMs: z.number().optional(),
-  host: z.object({ bootId: TEXT, services: z.array(TEXT), mounts: z.array(TEXT) }).optional(),
+  host: z
+    .object({ bootId: TEXT, services: z.array(TEXT), oneshots: z.array(TEXT).optional(), mounts: z.array(TEXT) })
+    .optional(),
   resources: RESOURCES.optional(),
   staticPods: z.array(TEXT).optional(),
   test: z
