@@ -20,7 +20,7 @@ export function withinSlowStart({ spec, fleet }: Rollout, choice: Choice, inProg
 export async function noteTrial(node: RollingNode, hasRunPods: boolean): Promise<void> {
   const { name, job, rollout } = node
   const { spec, fleet, workloads } = rollout
-  if (!spec.slowStart || !takesDown(job.node)) return
+  if (!spec.slowStart || !takesDown(job.node) || job.node.isNoCanary) return
   const movesPods = workloads.isOn && isDrained(job.node)
   const evicted = movesPods ? workloads.evictedFrom(name) : []
   const find = (): Promise<readonly string[]> =>

@@ -1,6 +1,7 @@
 import type { ReleaseInput } from '../../api/activities.js'
 import { isComplete, type NodeAccount } from '../../core/account/account.js'
 import { sayMissed } from '../../core/account/say-missed.js'
+import { ALL_PACKAGES } from '../../core/model/task.js'
 import { PortError } from '../../ports/errors.js'
 import type { Step } from '../run/define-step.js'
 
@@ -11,6 +12,10 @@ export async function noteLastPatch(
   account: NodeAccount | undefined,
 ): Promise<string[]> {
   if (asked?.job?.task?.name !== 'patch') return []
+  if (asked.job.task.exclude?.includes(ALL_PACKAGES))
+    return [
+      'this patch does not count for the alert NoderollPatchOverdue, because task.exclude leaves out all packages',
+    ]
   if (!isComplete(account)) {
     const isTrial = asked.job.nodes !== undefined || asked.only !== undefined
     return isTrial ? [] : [`this patch does not count for the alert NoderollPatchOverdue: ${sayMissed(account)}`]

@@ -4,6 +4,7 @@ import type { PodRecord } from '../../core/model/pods.js'
 import type { Observed } from '../../core/model/steering-state.js'
 import { brokenNodes } from '../../core/safety/health.js'
 import { hasArrived, isCarried } from '../../core/steering/donor.js'
+import { withNewKernel } from '../../core/tasks/old-kernels.js'
 import { bounded } from '../../core/text/lists.js'
 import { isStaying } from '../../core/workloads/changed-nodes.js'
 import { isServing } from '../../core/workloads/pod-health.js'
@@ -35,7 +36,7 @@ export const checkSoak = defineStep<'checkSoak'>(
     const facts = whyBroken(cached, pool).length === 0 ? cached : await readChanged(step, spec, changes, 'now')
     const { changed } = facts
     const reader = new WorkloadReader(step)
-    const ofPool = changed.flatMap(({ member }) => (member.pool === pool ? member : []))
+    const ofPool = withNewKernel(changed.flatMap(({ member }) => (member.pool === pool ? member : [])))
     const latest = ofPool.slice(-MOST_NODES)
     await protectCanaries(step, latest)
     const names = latest.map(nameOf)

@@ -65,6 +65,7 @@ const LIFECYCLE: { readonly [Field in keyof Required<Change>]: Rules<Change[Fiel
   // After an expiry, `dueAgain` adds machines to `due` and `before`. A task reads `due` and `versions` from its hosts.
   due: { ...KEPT, merge: (own, other) => ({ ...own.due, ...other.due }) },
   versions: KEPT,
+  oldKernels: KEPT,
   turns: { ...KEPT, newRound: withLastTurn },
   foundDown: joined((own, other) => (other.foundDown ? union(own.foundDown ?? [], other.foundDown) : own.foundDown)),
 

@@ -166,6 +166,8 @@ function withAim(old: Change, wanted: Wanted): Change {
     sources,
     due,
     versions: wanted.versions,
+    oldKernels: wanted.oldKernels,
+    stage: { ...old.stage, machines: old.stage.machines.filter((key) => !wanted.oldKernels?.includes(key)) },
   }
 }
 

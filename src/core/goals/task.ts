@@ -11,8 +11,9 @@ import { type TaskFacts, taskOf } from '../model/task.js'
 import { BEGUN, changeIdIn, DONE, DUE, isBegun, isOpen, progressOf, sourcesOfTask } from '../model/task-progress.js'
 import { poolWarnings } from '../pools/pool-scope.js'
 import { goneBackRefusals, goneBackWarnings } from '../tasks/gone-back.js'
+import { oldKernelsOf } from '../tasks/old-kernels.js'
 import { hostRefusals } from '../tasks/refusals.js'
-import { taskRemarks } from '../tasks/remarks.js'
+import { exclusionWarnings, taskRemarks } from '../tasks/remarks.js'
 import { isSuspect, roundOf, versionsOf } from '../tasks/round.js'
 import { isRebootUnsure } from '../tasks/unsure-reboot.js'
 import { otherVersions } from '../tasks/versions.js'
@@ -33,6 +34,7 @@ export const task: Goal = {
   assess: (facts, spec) => {
     const { members, outsiders, leads } = asWholeHosts(facts)
     const round = roundOf(facts, spec.job ?? {})
+    const oldKernels = new Set(facts.pools.flatMap(({ name }) => oldKernelsOf(facts, round, name) ?? []))
     const withNeed = (member: PooledMachine): Member => {
       const change = round.find(({ pool }) => pool === member.pool)
       const due = leads(member.machine) ? dueOf(member, change, spec, facts.task) : null
@@ -40,7 +42,8 @@ export const task: Goal = {
       // With an empty `oldBoot`, nothing on the machine proves the change.
       const wants = { ...NO_SETTINGS, anyModel: true as const, oldBoot: '' }
       const need = { strategy: 'task' as const, wants, behind, differences: behind, drains: true }
-      return { ...member, need, ...(due?.goesFirst && { isBroken: true }) }
+      const keepsKernel = oldKernels.has(keyOf(member.machine.id))
+      return { ...member, need, ...(due?.goesFirst && { isBroken: true }), ...(keepsKernel && { keepsKernel }) }
     }
     const pools = facts.pools.map((pool) => ({ ...pool, settings: NO_SETTINGS }))
     return { pools, outsiders, members: members.map(withNeed) }
@@ -80,6 +83,7 @@ export const task: Goal = {
       models: {},
       due: Object.fromEntries(due),
       versions: union(change?.versions ?? [], versionsOf(facts, name)),
+      oldKernels: oldKernelsOf(facts, round, name),
       sources: sourcesOfTask(taskOf(spec), id),
       beginsAgain: change === undefined && !isUnproven,
     }
@@ -121,6 +125,7 @@ function progressAtStart(member: Member, change: Change | undefined, read: TaskF
 function* taskWarnings({ members, task: read }: GoalFacts, spec: JobSpec): Iterable<Finding> {
   const { name, reboot } = taskOf(spec)
   yield* taskRemarks(name, read?.answers)
+  yield* exclusionWarnings(taskOf(spec), read?.answers)
   const due = members.filter((member) => isIncluded(spec.only, member) && isOutOfDate(member))
   const unsure = due.filter(({ machine }) => isRebootUnsure(name, read?.answers.get(machine.name)?.reboot))
   if (reboot === 'ifRequired' && unsure.length > 0)

@@ -47,6 +47,8 @@ export interface BatchNode extends Pick<Machine, 'providerId'>, Pick<Member, 'po
   readonly zone?: string | undefined
   /** Names of the other etcd or control-plane hosts that noderoll changes at the same time. */
   readonly besides?: readonly string[]
+  /** True if the node must go first, but gets less than the others. It counts for no stage and no slow start. */
+  readonly isNoCanary?: true
   /** Set if a failed change has verified this node before. Its next turn must not excuse what it has lost since. */
   readonly owes?: VerifiedOffer
 }

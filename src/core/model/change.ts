@@ -46,6 +46,8 @@ export interface Change {
   readonly due: Readonly<Record<MachineKey, string>>
   /** For a task: the keys of the versions that its approvals and soaks cover. */
   readonly versions?: readonly string[] | undefined
+  /** For a task: the hosts that keep their kernel, while others get a new one. */
+  readonly oldKernels?: readonly MachineKey[] | undefined
   /** The machines that have had their turn before the progress expired. They go last. */
   readonly turns?: readonly { readonly at: string; readonly machines: readonly MachineKey[] }[] | undefined
   /** The machines that were down before the change touched them. */

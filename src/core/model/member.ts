@@ -30,6 +30,8 @@ export interface PooledMachine {
   readonly isDeferred?: true
   /** True if the node is not Ready or was never verified, and has settings that this rollout takes back. */
   readonly isBroken?: true
+  /** True if the host keeps its kernel, while others of its pool get a new one. It proves nothing about that kernel. */
+  readonly keepsKernel?: true
   /** True if the operator accepts that the API is down while the only control-plane node restarts. */
   readonly mayStopApi?: true
   /** Missing if no open change has reached the machine. */

@@ -3,6 +3,9 @@ import type { MachineType, RebootSignal } from './machine.js'
 /** The tasks that ship with noderoll. Each is a folder in `recipes`. */
 export const RECIPES = ['patch', 'kubeadm'] as const
 
+/** The pattern of `task.exclude` that leaves out each update. */
+export const ALL_PACKAGES = '*'
+
 /** Programs that run on each host, between its drain and its verification (docs/tasks.md). */
 export interface Task {
   /** The name of the recipe, or of the folder. Tasks with the same name continue each other's work. */
@@ -49,6 +52,10 @@ export interface CheckDetails {
   readonly updates?: readonly PendingUpdate[]
   readonly reverted?: readonly RevertedUpdate[]
   readonly warnings?: readonly string[]
+  /** `new`: the task installs a kernel. `kept`: the host refuses new kernels, because of a pin or a hold. */
+  readonly kernel?: 'new' | 'kept'
+  /** The patterns of `task.exclude` for which the host knows no package. */
+  readonly unmatched?: readonly string[]
 }
 
 export interface HostAnswer extends CheckAnswer, CheckDetails {

@@ -41,7 +41,11 @@ export function detailsIn(output: string): CheckDetails {
   const warnings = [...output.matchAll(/^noderoll-warning: +(\S.*)/gm)].map(([, text = '']) =>
     shown(text, LONGEST_ADVICE),
   )
+  const kernel = (['kept', 'new'] as const).find((word) => output.split('\n').includes(`noderoll-kernel: ${word}`))
+  const unmatched = [...output.matchAll(/^noderoll-unmatched: +(\S+) *$/gm)].map(([, pattern = '']) => pattern)
   return {
+    ...(kernel && { kernel }),
+    ...(unmatched.length > 0 && { unmatched }),
     ...(updates.length > 0 && { updates }),
     ...(reverted.length > 0 && { reverted }),
     ...(warnings.length > 0 && { warnings: warnings.slice(0, MOST_WARNINGS) }),

@@ -8,10 +8,10 @@ import type { GoalFacts } from '../goals/goal.js'
 import { type Change, union } from '../model/change.js'
 import { type Member, nameOf } from '../model/member.js'
 import type { JobSpec } from '../model/spec.js'
-import { type HostAnswer, type RevertedUpdate, type Task, taskOf } from '../model/task.js'
+import { ALL_PACKAGES, type HostAnswer, type RevertedUpdate, type Task, taskOf } from '../model/task.js'
 import { isShortCommand } from '../remedies/again.js'
 import { skip } from '../remedies/for-nodes.js'
-import { bounded, sayNames } from '../text/lists.js'
+import { bounded, MOST_NAMES, sayNames } from '../text/lists.js'
 import { inShell } from '../text/shell-word.js'
 import { roundOf } from './round.js'
 
@@ -98,11 +98,20 @@ function spreadOf(hosts: readonly Host[], { job }: JobSpec, gets: (answer: HostA
 }
 
 function exclusion({ versions }: Spread, task: Task, change: Change | undefined): Remedy {
-  const exclude = bounded(union(versions.map(({ name }) => name)))
-  const command = change?.again && ['noderoll', ...withExcluded(change.again, union(task.exclude ?? [], exclude))]
+  const names = union(versions.map(({ name }) => name))
+  const commandWith = (patterns: readonly string[]): string[] => [
+    'noderoll',
+    ...withExcluded(change?.again ?? [], patterns),
+  ]
+  const byName = commandWith(union(task.exclude ?? [], names))
+  const areFew = names.length <= MOST_NAMES && isShortCommand(change?.again ? byName : names)
+  const exclude = areFew ? names : [ALL_PACKAGES]
+  const command = change?.again && (areFew ? byName : commandWith(exclude))
   return {
     kind: 'repair',
-    text: `leave that out on all hosts, with task.exclude: [${exclude.join(', ')}]`,
+    text: areFew
+      ? `leave that out on all hosts, with task.exclude: [${exclude.join(', ')}]`
+      : `finish this patch without any update, with task.exclude: ['${ALL_PACKAGES}']`,
     ...(command && isShortCommand(command) && { command }),
     spec: { task: { ...(task.path === null ? { name: task.name } : { path: task.path }), exclude } },
   }

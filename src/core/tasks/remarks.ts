@@ -1,6 +1,7 @@
 import { byCause } from '../findings/by-cause.js'
 import { type Finding, warning } from '../findings/finding.js'
-import type { HostAnswer } from '../model/task.js'
+import type { HostAnswer, Task } from '../model/task.js'
+import { sayNames } from '../text/lists.js'
 
 /**
  * `patch` puts one of these labels before a colon if a host gets no updates. Long lists keep their start, and some
@@ -24,6 +25,18 @@ export function taskRemarks(task: string, answers: ReadonlyMap<string, HostAnswe
   return byCause(remarks)
     .map(({ names, reason }) => warning(codeOf(reason), names, `task ${task} on ${names}: ${reason}`))
     .sort((a, b) => Number(a.code === OTHER) - Number(b.code === OTHER))
+}
+
+/** Only some hosts may have a package, such as a driver. So a pattern is wrong only if no host knows it. */
+export function exclusionWarnings(
+  { exclude = [] }: Task,
+  answers: ReadonlyMap<string, HostAnswer> | undefined,
+): Finding[] {
+  const all = [...(answers?.values() ?? [])]
+  const wrong = exclude.filter((pattern) => all.every(({ unmatched }) => unmatched?.includes(pattern)))
+  if (all.length === 0 || wrong.length === 0) return []
+  const remedy = 'correct the name. Upper and lower case differ, and only * stands for any text'
+  return [warning('unmatchedExclusion', 'task.exclude', `task.exclude: no package matches ${sayNames(wrong)}`, remedy)]
 }
 
 function remarksIn(task: string, { kind, why, warnings = [], reboot }: HostAnswer): readonly string[] {

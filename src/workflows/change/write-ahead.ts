@@ -14,7 +14,7 @@ export async function noteTouched(node: RollingNode): Promise<void> {
   const { change, steering, spec } = node.rollout
   const { pool, machineId, how } = node.job.node
   if (how === 'return') return
-  const usesStage = spec.steering !== undefined && takesDown(node.job.node)
+  const usesStage = spec.steering !== undefined && takesDown(node.job.node) && !node.job.node.isNoCanary
   const stage = usesStage && { stage: positionIn(steering.state, pool).index }
   change.apply({ kind: 'touched', pool, machineId, ...stage, lost: settingsLost(node.job.node) })
   const host = node.hasNode ? undefined : node.job.baseline.before?.host

@@ -58,5 +58,5 @@ export function countInStage({ rollout: { spec, change, steering }, job, chosenA
   const { machineId, pool } = job.node
   if (spec.steering === undefined || !(takesDown(job.node) || steering.state.unfinished.includes(machineId))) return
   change.observe({ kind: 'finished', machineId })
-  steering.countNode(pool, (Date.now() - chosenAtMs) / 1000)
+  if (!job.node.isNoCanary) steering.countNode(pool, (Date.now() - chosenAtMs) / 1000)
 }

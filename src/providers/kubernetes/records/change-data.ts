@@ -165,6 +165,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   sources: TEXT_BY_NAME,
   due: TEXT_BY_NAME,
   versions: TEXTS.optional(),
+  oldKernels: TEXTS.optional(),
   turns: z.array(z.object({ at: z.string(), machines: TEXTS })).optional(),
   foundDown: TEXTS.optional(),
   touched: TEXTS,

@@ -72,7 +72,7 @@ code=0
 cat "$out" "$log" > "$task/check.log"
 echo "exit $code"
 printf 'said %s\\n' "$(tail -c 65536 "$out" | sed '/^[[:space:]]*$/d' | tail -n 1 | cut -c 1-2000)"
-grep -aE '^noderoll-(update|reverted|warning): ' "$out" | head -n ${MOST_DETAILS} | cut -c 1-1000
+grep -aE '^noderoll-(update|reverted|warning|kernel|unmatched): ' "$out" | head -n ${MOST_DETAILS} | cut -c 1-1000
 `
 
 /** The main process of the unit. Arguments: the folder of the run, the files, the program, and the id of the change. */

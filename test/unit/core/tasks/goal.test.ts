@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { whyUncleared } from '../../../../src/core/change/verdict.js'
 import { showChanges } from '../../../../src/core/change/view.js'
+import { nextBatch } from '../../../../src/core/choice/next-batch.js'
 import { planRollout } from '../../../../src/core/choice/plan.js'
 import type { RolloutFacts } from '../../../../src/core/choice/work.js'
 import { describeChange } from '../../../../src/core/description/describe.js'
@@ -261,6 +262,19 @@ describe('a host that went back from an update', () => {
     })
   })
 
+  it.each([70, 200])('leaves out all packages if the names of %i do not fit into a command', (count) => {
+    const names = Array.from({ length: count }, (_, at) => `libexample-${100 + at}`)
+    const reverted = names.map((name) => ({ name, version: '2', change: 'id-1' }))
+    const updates = names.map((name) => ({ name, from: '1', to: '2' }))
+    const { facts, spec } = seen({ change, answers: { 'w-1': { ...OUTDATED, reverted, updates } } })
+
+    expect([...jobRefusals(facts, spec, '')][0]?.remedies?.[0]).toMatchObject({
+      text: expect.not.stringContaining('libexample'),
+      command: ['noderoll', 'run', '--file', 'SPEC', '--strict', '--exclude-package', '*'],
+      spec: { task: { exclude: ['*'] } },
+    })
+  })
+
   it.each([
     ['done', ['w-2']],
     ['due', []],
@@ -270,6 +284,48 @@ describe('a host that went back from an update', () => {
 
     expect(goneBackWarnings(facts, spec).map(({ subject }) => subject)).toEqual(names)
   })
+})
+
+describe('a host that keeps its kernel', () => {
+  const members = ['w-1', 'w-2', 'w-3'].map((name) => aHost(name))
+  const pinned: HostAnswer = { ...OUTDATED, kernel: 'kept', reboot: { kind: 'yes', nextKernel: '1' } }
+  const getsKernel = { 'w-1': pinned, 'w-2': { ...OUTDATED, kernel: 'new' } } as const
+  const startsKernel = { 'w-1': pinned, 'w-2': { ...CURRENT, reboot: { kind: 'yes', nextKernel: '3' } } } as const
+  const change = anOpenTask({ 'w-1': 'begun', 'w-2': 'due' })
+  const stored = { ...change, oldKernels: [keyOf('worker/w-1')] }
+
+  it.each<[string, Situation, string, boolean]>([
+    ['goes after a host that installs a kernel', { answers: getsKernel }, 'w-2', false],
+    ['goes after a host that starts a kernel', { answers: startsKernel }, 'w-2', false],
+    ['is not the one host of a trial', { answers: getsKernel, job: { limit: 1 } }, 'w-2', false],
+    ['keeps its place if no host gets a kernel', { answers: { 'w-1': pinned, 'w-2': OUTDATED } }, 'w-1', false],
+    ['is no canary if it must go first', { answers: getsKernel, change }, 'w-1', true],
+    [
+      'is no canary after a failed soak',
+      { answers: getsKernel, change: anOpenTask({ 'w-1': 'done' }, { failure: FAILURE }), job: { nodes: ['w-1'] } },
+      'w-1',
+      true,
+    ],
+    ['is no canary after the start either', { job: { hasBegun: true }, change: stored }, 'w-1', true],
+    ['is a canary if no host gets a kernel now', { answers: { 'w-1': pinned }, change: stored }, 'w-1', false],
+  ])('%s', (_, situation, first, isNoCanary) => {
+    const next = nextBatch(seen({ members, ...situation }).facts, START_POSITION)
+    const [node] = next.kind === 'batch' ? next.batch.nodes : []
+
+    expect([node?.node, node?.isNoCanary ?? false]).toEqual([first, isNoCanary])
+  })
+})
+
+it('warns only of an exclusion that matches no package on any host', () => {
+  const answers = {
+    'w-1': { ...CURRENT, unmatched: ['OpenSSL', 'nvidia-*'] },
+    'w-2': { ...CURRENT, unmatched: ['OpenSSL'] },
+  }
+  const { facts, spec } = seen({ answers, task: { exclude: ['OpenSSL', 'nvidia-*', 'zlib'] } })
+
+  expect([...goal.warnings(facts, { ...spec, pools: [] })].map(sayFinding)).toEqual([
+    expect.stringMatching(/^task.exclude: no package matches OpenSSL;/),
+  ])
 })
 
 describe('the hosts of a failed task', () => {
