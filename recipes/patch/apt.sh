@@ -226,6 +226,14 @@ installed_versions() {
   dpkg-query -W -f '${db:Status-Status} ${Package} ${Version}\n' | awk '$1 !~ /^(not-installed|config-files)$/ { print $2, $3 }' | sort -u
 }
 
+installed_sources() {
+  dpkg-query -W -f '${Package} ${source:Package}\n'
+}
+
+known_packages() {
+  apt-cache -o "Dir::State::Lists=$CACHE/lists" -o "Dir::Cache=$CACHE" pkgnames
+}
+
 offered_versions() {
   apt-cache -o "Dir::State::Lists=$CACHE/lists" -o "Dir::Cache=$CACHE" madison "$@" | awk '/ Packages$/ { print $1, $3 }'
 }

@@ -15,7 +15,9 @@
 #   unused_kernels        prints the releases that `install_updates` removes
 #   lost_modules          prints the packages of modules that the running kernel has, and the next one would lack
 #   installed_versions    prints `NAME VERSION` for each installed package
-#   offered_versions      does the same for each version of its arguments that a repository has
+#   installed_sources     prints `NAME SOURCE_PACKAGE` for each of them
+#   known_packages        prints the names of the installed packages, and of those in the repositories
+#   offered_versions      prints `NAME VERSION` for each version of its arguments that a repository has
 #   version_in            does the same for a file
 #   other_source          prints how `downgrade` gets a version whose file is not kept, or fails
 #   boot_kernel           makes a release the default of the boot loader, until `boot_newest_kernel`
@@ -23,6 +25,7 @@
 
 . ./repositories.sh
 . ./kernels.sh
+. ./services.sh
 
 export LC_ALL=C
 umask 022
@@ -190,9 +193,14 @@ refuse_kubernetes() {
   refuse "$2 ($(say_names "$found")); $3"
 }
 
-# without LINES ALL: prints the lines of ALL that are not in LINES.
+# without LINES ALL: prints the lines of ALL that are not in LINES. Both can be too long for the argument of a program.
 without() {
-  echo "$2" | grep -vxF -e "$1" || :
+  printf '%s\n-\n%s\n' "$1" "$2" | awk 'past { if (!($0 in known)) print; next } $0 == "-" { past = 1; next } { known[$0] }'
+}
+
+# Takes the options of `sort`. For rpm, 553.el8 is older than 553.16.el8, but `sort -V` has the other order.
+sort_versions() {
+  sed -E 's/[.](el|fc|amzn)([0-9])/~~\1\2/' | sort "$@" | sed -E 's/~~(el|fc|amzn)/.\1/'
 }
 
 # Prints the lines that begin with the four most important names, and the number of the others.

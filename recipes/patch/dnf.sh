@@ -68,7 +68,7 @@ unfinished_packages() {
 # dnf ends with 1 after the answer "no", as after an error. dnf 4 continues a row with a long name on the next line.
 pending_changes() {
   plan=$(upgrade --assumeno) || echo "$plan" | grep -q '^Transaction Summary' || return 1
-  { rpm -qa --queryformat '= %{name} %{evr}\n' | sort -V && echo "$plan"; } | awk '
+  { rpm -qa --queryformat '= %{name} %{evr}\n' | sort_versions -V && echo "$plan"; } | awk '
     $1 == "=" { installed[$2] = $3; next }
     /^[^ ]/ { listed = /^(Installing|Upgrading|Downgrading|Removing)/ && !/[Gg]roups:/; removes = /^Removing/; row = ""; next }
     !listed || NF == 0 { next }
@@ -215,6 +215,17 @@ with_all_scripts() {
 
 installed_versions() {
   rpm -qa --queryformat '%{name} %{evr}\n' | sort -u
+}
+
+installed_sources() {
+  rpm -qa --queryformat '%{name} %{sourcerpm}\n'
+}
+
+# An exclusion of dnf also matches a name with its version or architecture.
+known_packages() {
+  format='%{name}\n%{name}.%{arch}\n%{name}-%{version}\n%{name}-%{version}-%{release}\n'
+  rpm -qa --queryformat "$format"
+  frozen_dnf -q --setopt='disable_excludes=all,*' repoquery --available --queryformat "$format"
 }
 
 offered_versions() {

@@ -9,7 +9,7 @@ pinned_kernel() {
 
 # Prints the releases in /boot, the oldest first.
 installed_kernels() {
-  for image in /boot/vmlinu[xz]-[1-9]*; do [ ! -f "$image" ] || echo "${image#*-}"; done | sed '/[.]dpkg-/d' | sort -V
+  for image in /boot/vmlinu[xz]-[1-9]*; do [ ! -f "$image" ] || echo "${image#*-}"; done | sed '/[.]dpkg-/d' | sort_versions -V
 }
 
 check_pinned_kernel() {
@@ -17,7 +17,17 @@ check_pinned_kernel() {
   [ -n "$pinned" ] || return 0
   { uname -r && installed_kernels; } | grep -qxF -e "$pinned" ||
     refuse "$PINNED_KERNEL names no installed kernel; write the output of 'uname -r' into that file, or delete it"
+  echo 'noderoll-kernel: kept'
   warn "pinned kernel: this host stays on $pinned, and gets no kernel updates; to end that, delete $PINNED_KERNEL"
+}
+
+# report_kernel LEFT_OUT: a host that holds its kernel is no canary for the next one, like a pinned host.
+report_kernel() {
+  if [ -n "$(new_kernels)" ]; then
+    echo 'noderoll-kernel: new'
+  elif matching 'linux-image-* kernel kernel*-core kernel-uek kernel-ml kernel-lt' "$1" >/dev/null; then
+    echo 'noderoll-kernel: kept'
+  fi
 }
 
 may_lose_modules() {

@@ -51,6 +51,18 @@ replaced_versions() {
   lines_of "$(echo "$now" | cut -d ' ' -f 1)" "$old"
 }
 
+# built_with NAMES OLD: prints these names, and the other parts of their libraries. Those have the same source, or have
+# made the same step from one version to the next.
+built_with() {
+  { printf '%s\n' "$1" | sed 's/^/named /' && printf '%s\n' "$2" | sed 's/^/old /' &&
+    installed_versions | sed 's/^/new /' && installed_sources | sed 's/^/source /'; } | awk '
+    $1 == "named" { named[$2] }
+    $1 == "old" { step[$2] = $3 }
+    $1 == "new" && $2 in step { step[$2] = step[$2] " " $3 }
+    $1 == "source" { source[$2] = $3 }
+    END { for (name in step) for (one in named) if (source[name] == source[one] || step[name] "" == step[one]) print name }'
+}
+
 # lines_of NAMES LINES: prints the lines that begin with one of the names.
 lines_of() {
   printf '%s\n-\n%s\n' "$1" "$2" | awk 'NF == 0 { next } $0 == "-" { past = 1 } !past { names[$1] } past && $1 in names'
@@ -65,7 +77,7 @@ reverted_versions() {
     echo "kernel $newest"
     now=$(without "$(lines_of "$(matching "$KERNEL_PACKAGES" "$(echo "$now" | cut -d ' ' -f 1)")" "$now")" "$now")
   fi
-  { echo "$now" | sed 's/$/ installed/' && sed 's/$/ applied/' "$APPLIED"; } | sort -k 1,1 -k 2,2Vr -k 3,3r |
+  { echo "$now" | sed 's/$/ installed/' && sed 's/$/ applied/' "$APPLIED"; } | sort_versions -k 1,1 -k 2,2Vr -k 3,3r |
     awk 'NF < 3 { next } $3 == "installed" { has[$1] } !($1 in has) { print $1, $2 }'
 }
 
@@ -82,6 +94,29 @@ keep_package_files() {
   done
   wanted=$({ installed_versions && at_start 3,\$; } | without_kernels | as_folder)
   without "$wanted" "$(ls "$KEPT")" | (cd "$KEPT" && xargs -r rm -r --)
+}
+
+# Runs `download_updates`, and returns 2 if it lacks space.
+try_download() {
+  code=0
+  said=$(download_updates 2>&1) || code=$?
+  printf '%s\n' "$said"
+  [ $code != 0 ] || return 0
+  echo "$said" | grep -qiE 'no space left|enough free space|more space needed|curl error \(23\)' || exit $code
+  return 2
+}
+
+# The files from before the last change may go early, because `apply` deletes them anyway. A retry still needs them.
+download_beside_kept() {
+  ! try_download || return 0
+  older=$(without "$(installed_versions | as_folder)" "$(ls "$KEPT" 2>/dev/null)")
+  if [ -n "$older" ] && [ "$(at_start 1)" != "$CHANGE" ]; then
+    echo "$older" | (cd "$KEPT" && xargs rm -r --)
+    ! try_download || return 0
+  fi
+  room='delete files, or enlarge that file system'
+  [ -z "$(ls "$KEPT" 2>/dev/null)" ] || room="$room. You may delete $KEPT, but revert-packages then lacks the old versions"
+  refuse "the updates do not fit, as the lines above show; $room"
 }
 
 # After the end of the pin, the newest kernel must start again.

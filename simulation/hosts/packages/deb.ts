@@ -10,13 +10,14 @@ const run = promisify(execFile)
 /** Packages for the apt and dpkg of this machine. */
 export const DEB: PackageFormat = {
   async build(
-    { name, version, needs = {}, files = {}, before = '', after = '', last = '', removed },
+    { name, version, source, needs = {}, files = {}, before = '', after = '', last = '', removed },
     work,
     repository,
   ) {
     const depends = Object.entries(needs).map(([other, lowest]) => `${other} (>= ${lowest})`)
     const control = lines([
       `Package: ${name}`,
+      ...(source ? [`Source: ${source}`] : []),
       `Version: ${version}`,
       'Architecture: all',
       `Installed-Size: ${Math.ceil(Object.values(files).reduce((sum, { length }) => sum + length, 0) / 1024)}`,

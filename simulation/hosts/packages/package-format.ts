@@ -5,6 +5,8 @@ import type { SimulatedHost } from '../simulated-hosts.js'
 export interface ExamplePackage {
   readonly name: string
   readonly version: string
+  /** The source package that it is built from, if that has another name. */
+  readonly source?: string
   /** The lowest version of each package that this one needs. */
   readonly needs?: Readonly<Record<string, string>>
   /** The content of each file, by its path on the host. Files in `/etc` are configuration files; all others are programs. */

@@ -11,24 +11,28 @@ const run = promisify(execFile)
 export function rpmFormat(programs: string | null): PackageFormat {
   const env = programs === null ? process.env : environmentFor(programs)
   return {
-    async build({ name, version, needs = {}, files = {}, before = '', after = '', last, removed }, work, repository) {
+    async build(one, work, repository) {
+      const { name, version, source, needs = {}, files = {}, before = '', after = '', last, removed } = one
+      // rpmbuild writes no file for a main package without `%files`.
+      const of = source ? ` -n ${name}` : ''
       const spec = [
-        `Name: ${name}`,
+        `Name: ${source ?? name}`,
         `Version: ${version}`,
         'Release: 1',
         'Summary: an example',
         'License: none',
         'BuildArch: noarch',
+        ...(source ? ['%description', `%package${of}`, 'Summary: an example'] : []),
         'AutoReqProv: no',
         // The scripts need a shell, and no package of the host contains one.
         'Provides: /bin/sh',
         ...Object.entries(needs).map(([other, lowest]) => `Requires: ${other} >= ${lowest}`),
-        '%description',
-        `%pre\n${before}`,
-        `%post\n${after}`,
-        ...(last ? [`%posttrans\n${last}`] : []),
-        ...(removed ? [`%postun\n${removed}`] : []),
-        '%files',
+        `%description${of}`,
+        `%pre${of}\n${before}`,
+        `%post${of}\n${after}`,
+        ...(last ? [`%posttrans${of}\n${last}`] : []),
+        ...(removed ? [`%postun${of}\n${removed}`] : []),
+        `%files${of}`,
         ...Object.keys(files).map((path) => (isConfiguration(path) ? `%config(noreplace) ${path}` : path)),
       ]
       await writeFiles(join(work, 'root'), files)

@@ -12,7 +12,7 @@ import { aPackage } from '../../support/ssh/example-packages.js'
 import { followFile } from '../../support/ssh/follow-file.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
 import { commandAfter, operatorOf } from '../../support/ssh/operator.js'
-import { installPackages, startWithPackages } from '../../support/ssh/patch-bed.js'
+import { installOnAll, installPackages, startWithPackages } from '../../support/ssh/patch-bed.js'
 
 const LONG = { timeout: 900_000 }
 
@@ -58,6 +58,28 @@ describeRollout('a bad month of patching', { judgesItself: true }, (bed) => {
     expect(end).toMatchObject({ code: 0, text: expect.stringContaining('done') })
     expect(await installed()).toEqual(['openssl=2 zlib=2', 'openssl=2 zlib=2'])
     expect((await bed.nodes()).filter(isCordoned)).toEqual([])
+  })
+
+  it('ends as done by the printed commands after 200 updates, and does not count as a patch', LONG, async () => {
+    const all = (version: number) =>
+      Array.from({ length: 200 }, (_, at) => ({ name: `libexample-${at}`, version: `${version}` }))
+    const ssh = new HostsBed(bed)
+    await ssh.start({ nodes: ['w-1'] })
+    const host = ssh.hosts.host('w-1')
+    const repository = await installOnAll(bed, ssh.hosts, 'apt', ...all(1), aPackage('tool', 1))
+    const before = await repository.installedOn(host)
+    const spec = bed.spec({ machines: { provider: 'ssh', nodes: [`w-1=${host.address}`] }, machineTimeout: '240s' })
+    const paste = await operatorOf({ ...spec, task: { name: 'patch', reboot: 'never' } }, ssh.hosts)
+    repository.keepsOldVersions = true
+    await repository.publish([...all(2), aPackage('tool', 2, { after: 'exit 1' })])
+
+    const stop = await paste('noderoll run')
+    await paste(commandAfter('old packages on w-1', stop))
+    const refusal = await paste(commandAfter('Next:', stop))
+    const end = await paste(commandAfter('task.exclude', refusal))
+
+    expect(end).toMatchObject({ code: 0, text: expect.stringContaining('does not count for the alert') })
+    expect([await repository.installedOn(host), (await bed.nodes()).filter(isCordoned)]).toEqual([before, []])
   })
 
   it('does not spread the package that has crashed an application', LONG, async () => {

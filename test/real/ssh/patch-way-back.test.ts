@@ -10,6 +10,15 @@ import { ubuntuKernel } from '../../support/ssh/ubuntu-kernels.js'
 
 const [APT, DEBIAN_13, DNF] = PATCHED_SYSTEMS
 
+/** One package shares only its versions with openssl, and one only its source. */
+function openssl(version: number): ExamplePackage[] {
+  return [
+    aPackage('libssl3', version),
+    aPackage('openssl', version, { needs: { libssl3: '1' } }),
+    aPackage('ssl-doc', version + 10, { source: 'openssl' }),
+  ]
+}
+
 describe.each([APT, DNF, ...variants(DEBIAN_13)])('the way back from a patch, with %s on %s', (manager, system) => {
   const patch = new PatchHost(manager, system)
   const { run } = patch
@@ -48,6 +57,37 @@ describe.each([APT, DNF, ...variants(DEBIAN_13)])('the way back from a patch, wi
     expect(await host.run('cd /var/cache/noderoll-patch/kept; echo *')).toBe(
       `libstdc++_${v(2)} old_${v(3)} old_${v(4)} tool_${v(2)}`,
     )
+  })
+
+  it('takes the packages of a library back together', async () => {
+    const { host, repository } = await patch.has(...openssl(1), aPackage('zlib', 1))
+    await month('may', ...openssl(2))
+    await month('june', ...openssl(3), aPackage('zlib', 2))
+
+    expect(await revert('packages openssl')).toMatch(/The old versions are installed/)
+
+    expect(await repository.installedOn(host)).toBe('libssl3=2 openssl=2 ssl-doc=12 zlib=2')
+  })
+
+  it('drops older files for the room of a download, and names the folder if that is not enough', async () => {
+    const firmware = (version: number, sizeMiB = 8): ExamplePackage =>
+      aPackage('linux-firmware', version, { files: { '/opt/firmware': Buffer.alloc(sizeMiB * 2 ** 20) } })
+    const { host, repository } = await patch.has(firmware(1))
+    const kept = (): Promise<string> => host.run('cd /var/cache/noderoll-patch/kept; echo *')
+    await host.run('mount --mkdir -t tmpfs -o size=22m tmpfs /var/cache/noderoll-patch')
+    for (const version of [2, 3]) await month(`month-${version}`, firmware(version))
+    await repository.publish([firmware(4, 16)])
+
+    // A retry needs both files.
+    await expect(run('prepare', 'month-3')).rejects.toMatchObject({ code: 1 })
+    expect(await kept()).toBe(`linux-firmware_${v(2)} linux-firmware_${v(3)}`)
+    await expect(run('prepare', 'month-4')).rejects.toMatchObject({
+      stdout: expect.stringContaining('delete /var/cache/noderoll-patch/kept'),
+    })
+
+    await repository.publish([firmware(5)])
+    await run('prepare', 'month-4')
+    expect(await kept()).toBe(`linux-firmware_${v(3)}`)
   })
 
   it('keeps the last good kernel over bad ones, and starts it until the pin ends', async () => {
@@ -92,8 +132,46 @@ describe.each([APT, DNF, ...variants(DEBIAN_13)])('the way back from a patch, wi
       await host.run('echo disable_excludes=all >>/etc/dnf/dnf.conf')
       expect(await run('check')).toMatch(/^refused: the updates would install openssl despite task.exclude/)
     })
+
+    it('knows that the first kernel of a minor release is older than its updates', async () => {
+      const [first, next] = ['4.18.0-553.el8_10.x86_64', '4.18.0-553.16.1.el8_10.x86_64']
+      const kernel = (version: string, release: string): ExamplePackage => ({
+        name: 'kernel',
+        version,
+        files: { [`/boot/vmlinuz-${release}`]: 'image' },
+      })
+      const tool = (version: string): ExamplePackage => ({ name: 'tool', version })
+      const { host, repository } = await patch.has(tool('553.el8'), kernel('1', first))
+      repository.keepsOldVersions = true
+      await pretendBootLoader(host)
+      await pretendBootTools(host)
+      await month('june', tool('553.16.el8'), kernel('2', next))
+
+      await revert('kernel')
+      await revert('packages')
+      expect(await boot()).toBe(first)
+      expect(await reverted()).toEqual(expect.arrayContaining([`kernel ${next} june`, 'tool 553.16.el8-1 june']))
+
+      await host.run('rm /etc/noderoll/pinned-kernel')
+      await month('july')
+      expect(await boot()).toBe(next)
+    })
     return
   }
+
+  it('keeps no files of kernels on a host with 4,000 packages', async () => {
+    const { host } = await patch.has(aPackage('tool', 1), ...ubuntuKernel(55))
+    await pretendBootLoader(host)
+    const fields = 'Status: install ok installed\\nArchitecture: all\\nMaintainer: x\\nDescription: x'
+    const entry = `Package: libexample-%s\\n${fields}\\nVersion: 1.22.3-1ubuntu0.24\\n\\n`
+    await host.run(`printf '${entry}' $(seq 1000 4999) >>/var/lib/dpkg/status`)
+
+    await month('june', aPackage('tool', 2), ...ubuntuKernel(56))
+
+    expect(await host.run('cd /var/cache/noderoll-patch/kept; echo * /srv/state/revert-*')).toBe(
+      'tool_2 /srv/state/revert-kernel /srv/state/revert-packages',
+    )
+  })
 
   it("takes a half-installed package back from apt's own cache, and reports no older hold", async () => {
     const { host, repository } = await patch.has(aPackage('held', 1), aPackage('kubelet', 1), aPackage('tool', 1))
