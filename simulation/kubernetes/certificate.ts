@@ -30,15 +30,19 @@ export class CertificateAuthority {
     ])
   }
 
-  /** Issues a server certificate for these host names and IPv4 addresses. */
-  issue(commonName: string, hosts: readonly string[]): Certificate {
+  /** Issues a server certificate for these host names and IPv4 addresses, or a client's for the user `commonName`. */
+  issue(commonName: string, hosts: readonly string[], use: 'serverAuth' | 'clientAuth' = 'serverAuth'): Certificate {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
     const names = hosts.map((host) => new x509.GeneralName(isIPv4(host) ? { iPAddress: host } : { dNSName: host }))
     const keyIdentifier = keyId(this.#keys.publicKey)
     const cert = this.#signed(nameOf(commonName), publicKey, [
       extension(x509.id_ce_basicConstraints, true, new x509.BasicConstraints()),
       extension(x509.id_ce_keyUsage, true, new x509.KeyUsage(digitalSignature)),
-      extension(x509.id_ce_extKeyUsage, false, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth])),
+      extension(
+        x509.id_ce_extKeyUsage,
+        false,
+        new x509.ExtendedKeyUsage([use === 'serverAuth' ? x509.id_kp_serverAuth : x509.id_kp_clientAuth]),
+      ),
       extension(x509.id_ce_subjectAltName, false, new x509.SubjectAlternativeName(names)),
       extension(x509.id_ce_authorityKeyIdentifier, false, new x509.AuthorityKeyIdentifier({ keyIdentifier })),
     ])

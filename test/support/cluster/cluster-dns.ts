@@ -15,6 +15,7 @@ const COREFILE = `. {
     lameduck 5s
   }
   kubernetes ${DOMAIN} in-addr.arpa
+  prometheus :9153
   forward . /etc/resolv.conf
 }
 `

@@ -12,11 +12,14 @@ export const WORKER = 'system:serviceaccount:noderoll:noderoll'
 const ADDRESS_FOR_PODS = '10.96.0.1'
 
 export const kubeletUser = (node: string): string => `system:node:${node}`
+/** The API server calls the kubelets as this user. */
+export const KUBELET_CLIENT = 'kube-apiserver-kubelet-client'
 
 /** The certificate of the API server, and a token for each of its users. */
 export class Credentials {
   readonly authority = new CertificateAuthority('real cluster')
   readonly server: Certificate
+  readonly kubeletClient = this.authority.issue(KUBELET_CLIENT, ['kube-apiserver'], 'clientAuth')
   /** The content of the API server's `--token-auth-file`. */
   readonly tokenFile: string
   readonly #url: string

@@ -44,6 +44,8 @@ export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup
     `--tls-cert-file=${ETC}/server.crt --tls-private-key-file=${ETC}/server.key --token-auth-file=${ETC}/tokens.csv`,
     `--service-account-key-file=${ETC}/server.crt --service-account-signing-key-file=${ETC}/server.key`,
     `--service-account-issuer=https://kubernetes.default.svc --service-cluster-ip-range=${SERVICE_RANGE}`,
+    `--kubelet-client-certificate=${ETC}/client.crt --kubelet-client-key=${ETC}/client.key`,
+    '--kubelet-preferred-address-types=InternalIP',
     '--authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction',
   ]
   await install(host, nodes, {
@@ -56,6 +58,8 @@ export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup
       [`${ETC}/ca.crt`]: credentials.authority.cert,
       [`${ETC}/server.crt`]: credentials.server.cert,
       [`${ETC}/server.key`]: credentials.server.key,
+      [`${ETC}/client.crt`]: credentials.kubeletClient.cert,
+      [`${ETC}/client.key`]: credentials.kubeletClient.key,
       [`${ETC}/tokens.csv`]: credentials.tokenFile,
       [PROXY_KUBECONFIG]: credentials.kubeconfigOf(KUBE_PROXY),
       [`${ETC}/admin.conf`]: credentials.kubeconfigOf(ADMIN),
@@ -74,12 +78,14 @@ export async function setUpControlPlane(host: SimulatedHost, setup: ClusterSetup
 export async function setUpNode(host: SimulatedHost, providerId: string, setup: ClusterSetup): Promise<void> {
   const { programs, credentials, nodes } = setup
   const kubelet = `kubelet --config=${KUBELET_CONFIG} --kubeconfig=${KUBELET_KUBECONFIG} --node-ip=${host.address}`
+  const authentication = { x509: { clientCAFile: `${ETC}/ca.crt` } }
   await install(host, nodes, {
     programs: ['kubelet', 'kube-proxy'].map((name) => join(programs.oldNode, name)),
     files: {
       [PROXY_KUBECONFIG]: credentials.kubeconfigOf(KUBE_PROXY),
       [KUBELET_KUBECONFIG]: credentials.kubeconfigOf(kubeletUser(host.name)),
-      [KUBELET_CONFIG]: stringify({ ...KUBELET_SETTINGS, providerID: providerId }),
+      [`${ETC}/ca.crt`]: credentials.authority.cert,
+      [KUBELET_CONFIG]: stringify({ ...KUBELET_SETTINGS, providerID: providerId, authentication }),
       [CONTAINERD_CONFIG]: containerdSettings(IMAGE),
       '/etc/cni/net.d/pods.conflist': podNetwork(host),
       '/var/lib/image.tar': await readFile(join(programs.image, 'image.tar')),

@@ -39,6 +39,11 @@ export function blockOverlay(host: SimulatedHost): Promise<void> {
   return runAtBoot(host, 'firewall', [`iptables -I ${FIREWALL_RULE}`])
 }
 
+/** Begins with the next boot. The network below the overlay then loses each large packet, and tells no sender. */
+export function dropLargePackets(host: SimulatedHost): Promise<void> {
+  return runAtBoot(host, 'firewall', [`iptables -I ${FIREWALL_RULE} -m length --length 1300:65535`])
+}
+
 /** Opens the firewall now, and for each later boot. */
 export async function unblockOverlay(host: SimulatedHost): Promise<void> {
   await runAtBoot(host, 'firewall', [])
