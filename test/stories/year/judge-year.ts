@@ -15,7 +15,6 @@ interface Memory {
   readonly pools?: Spec['pools']
   /** The last change was a trial, or has failed. The next request continues it. */
   readonly isUnfinished: boolean
-  readonly isSpecStale: boolean
   /** The size of the root disks that a spec has asked for, until its undo. */
   readonly disk?: number | undefined
 }
@@ -28,7 +27,7 @@ export function judgeYear(year: Year, all: readonly After[]): string[] {
 }
 
 export function faultsBySteps({ steps, bad }: Year, all: readonly After[]): string[][] {
-  let memory: Memory = { wayBack: {}, mayBeGone: false, isUnfinished: false, isSpecStale: false }
+  let memory: Memory = { wayBack: {}, mayBeGone: false, isUnfinished: false }
   return steps.map((step, at) => {
     const [before, after] = [all[at], all[at + 1]] as [After, After]
     const hasFaultySize = [before, after].some(({ sizes }) => bad && sizes.includes(bad.size))
@@ -39,17 +38,18 @@ export function faultsBySteps({ steps, bad }: Year, all: readonly After[]): stri
 }
 
 function remembered(memory: Memory, step: Step, before: After, after: After): Memory {
-  if (step.do === 'init') return { ...memory, isSpecStale: false }
-  if (step.do === 'remove' || step.do === 'rename') return { ...memory, isSpecStale: true }
   if (step.do === 'undo') return { ...memory, pools: undefined, isUnfinished: false, disk: undefined }
   if (!appliesSpec(step) || after.type === 'SettingsRefused') return memory
   const { pools, limit } = after.spec ?? {}
   const disk = step.do === 'grow disks' ? step.to : memory.disk
-  const isUnfinished = limit !== undefined || after.type !== 'done'
-  const resized = Object.entries(before.machines).filter(([name, { size }]) => after.machines[name]?.size !== size)
-  const isRepeated = JSON.stringify(pools) === JSON.stringify(memory.pools)
-  if (resized.length === 0) return { ...memory, mayBeGone: memory.mayBeGone || !isRepeated, isUnfinished, disk }
-  const taken = Object.fromEntries(resized.map(([, one]) => [one.id, one.size]))
+  const changed = Object.entries(before.machines).filter(
+    ([name, old]) => after.machines[name]?.size !== old.size || after.machines[name]?.disk !== old.disk,
+  )
+  const isUnfinished = (limit !== undefined || after.type !== 'done') && (memory.isUnfinished || changed.length > 0)
+  const isRepeated = Object.entries(pools ?? {}).every(([name, pool]) => asksTheSame(pool, memory.pools?.[name]))
+  if (changed.length === 0) return { ...memory, mayBeGone: memory.mayBeGone || !isRepeated, isUnfinished, disk }
+  const lostSize = changed.filter(([name, old]) => after.machines[name]?.size !== old.size)
+  const taken = Object.fromEntries(lostSize.map(([, one]) => [one.id, one.size]))
   const continues = memory.isUnfinished || isRepeated
   const wayBack = memory.isUnfinished
     ? { ...taken, ...memory.wayBack }
@@ -57,16 +57,24 @@ function remembered(memory: Memory, step: Step, before: After, after: After): Me
   return { ...memory, wayBack, mayBeGone: continues && memory.mayBeGone, pools, isUnfinished, disk }
 }
 
+function asksTheSame({ select, offering, rootDiskGiB = 0 }: WrittenPool, earlier: WrittenPool | undefined): boolean {
+  if (earlier === undefined || rootDiskGiB > (earlier.rootDiskGiB ?? 0)) return false
+  return JSON.stringify([select, offering ?? earlier.offering]) === JSON.stringify([earlier.select, earlier.offering])
+}
+
 function appliesSpec(step: Step): boolean {
   return step.do === 'resize' || step.do === 'run' || step.do === 'grow disks'
 }
 
 function faultsOf(step: Step, before: After, after: After, memory: Memory): string[] {
-  const [{ type, said, spec = {} }, { wayBack, mayBeGone, isSpecStale }] = [after, memory]
+  const [{ type, said, spec = {} }, { wayBack, mayBeGone }] = [after, memory]
   if (type === '') return []
   const isUnchanged = after.sizes === before.sizes
   const canUndo = Object.values(before.machines).some(({ id, size }) => (wayBack[id] ?? size) !== size)
-  const mayRefuse = step.do === 'undo' ? !canUndo || mayBeGone : appliesSpec(step) && isSpecStale
+  const listed = Object.values(spec.pools ?? {}).flatMap(({ select }) => select?.machines ?? [])
+  const isSpecStale = listed.some((name) => before.machines[name] === undefined)
+  const endsTrialOfDisk = memory.disk !== undefined && memory.isUnfinished
+  const mayRefuse = step.do === 'undo' ? (!canUndo || mayBeGone) && !endsTrialOfDisk : appliesSpec(step) && isSpecStale
   if (type !== 'done') return mayRefuse && isUnchanged && FAIR_REFUSAL.test(said) ? [] : [`${type}: ${said}`]
   const ofMachines = Object.entries(after.machines).flatMap(([name, { id, size, disk, isControl, isPatched }]) => {
     const { size: old = '', disk: oldDisk } = before.machines[name] ?? {}
