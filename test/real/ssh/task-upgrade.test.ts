@@ -4,7 +4,15 @@ import { expect, it } from 'vitest'
 import { DEFAULT_KERNEL } from '../../../simulation/hosts/boot-loader.js'
 import type { SimulatedHost } from '../../../simulation/hosts/simulated-hosts.js'
 import { releasesFrom, testedReleases } from '../../compatibility/releases.js'
-import { beginAndKill, describeUpgrade, doneWith, expectReleased } from '../../compatibility/upgrade-bed.js'
+import {
+  beginAndKill,
+  describeUpgrade,
+  doneWith,
+  expectReleased,
+  killWorker,
+  startWorkerOf,
+} from '../../compatibility/upgrade-bed.js'
+import { leftOpenBy } from '../../support/open-change/ends.js'
 import { aKernel, installKernel } from '../../support/ssh/example-kernels.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
@@ -56,6 +64,24 @@ for (const release of testedReleases('19967ced')) {
       await bed.startWorker()
 
       expect(await roll()).toMatchObject({ result: { done: { count: 0 } } })
+    })
+
+    if (!releasesFrom('f5479211').includes(release)) return
+
+    it('goes back to a package whose file the release has kept', async () => {
+      const { repository, first, roll } = await startWithPackages(ssh, 'apt', aPackage('openssl', 1))
+      await repository.publish([aPackage('openssl', 2)])
+      const old = await startWorkerOf(bed, release)
+      expect(await roll()).toMatchObject(doneWith(2))
+      await killWorker(bed, old)
+      await first.run('rm -f /var/cache/apt/archives/*.deb')
+      await repository.publish([aPackage('openssl', 3, { after: 'exit 1' })])
+      await bed.startWorker()
+
+      const [host] = leftOpenBy(await roll())[0]?.failure?.hosts ?? []
+      await first.run(host?.waysBack[0]?.command.at(-1) ?? 'false')
+
+      expect(await repository.installedOn(first)).toBe('openssl=2')
     })
   })
 }
