@@ -21,6 +21,7 @@ const KUBEADM_UPGRADES = {
 const MORE_PROGRAMS = {
   'test/cluster/blocked-overlay.test.ts': [ensureCoreDns],
   'test/cluster/cloudnative-pg.test.ts': [ensureOperatorImage, ensureDnsmasq],
+  'test/cluster/large-packets.test.ts': [ensureCoreDns],
   'test/cluster/shared-volume.test.ts': [ensurePostgresImage],
   'test/cluster/singleton.test.ts': [ensurePostgresImage],
 }
