@@ -19,6 +19,7 @@ const LAYERS = {
   },
   providers: { layers: ['core', 'ports', 'spec', 'files', 'http'], packages: null },
   client: { layers: ['core', 'api', 'spec', 'files'], packages: null },
+  check: { layers: ['core', 'ports', 'spec'], packages: null },
   drivers: { layers: ['core', 'ports', 'http'], packages: null },
   agent: { layers: ['core', 'ports'], packages: null },
   local: { layers: ['core', 'api', 'spec', 'ports', 'http', 'providers', 'client', 'worker'], packages: null },
@@ -53,7 +54,7 @@ const FLOORS = {
     'strategies',
     'tasks',
   ],
-  views: ['account', 'description', 'monitoring', 'report'],
+  views: ['account', 'check', 'description', 'monitoring', 'report'],
 }
 
 /** Packages that only one provider may import, each with a pattern for the name of this provider. */
@@ -95,7 +96,12 @@ const PROVIDER_ENTRIES = [
 
 /** What a layer may import from the folders that are otherwise closed to it. */
 const SINGLE_PARTS = {
-  client: [PROVIDER_TABLE, PROXY_RULES],
+  client: [PROVIDER_TABLE, PROXY_RULES, '^src/check/run-check\\.ts$'],
+  check: [
+    '^src/providers/kubernetes/',
+    '^src/activities/(run/reading|plan/daemon-sets|drain/move-obstacles|workloads/workload-reader)\\.ts$',
+    '^src/client/noderoll-error\\.ts$',
+  ],
   providers: ['^src/drivers/(driver-error|http-driver|[^/]+/driver)\\.ts$'],
 }
 

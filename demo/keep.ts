@@ -43,5 +43,6 @@ function commandsFor({ fail, notice, task, twoClusters, workloads }: DemoArgumen
   if (task !== null) return ['noderoll init', `noderoll plan --task ${task}`, `noderoll run --task ${task}`]
   if (twoClusters) return ['staging', 'prod'].map((name) => `noderoll init --context ${name} --file ${name}.yaml`)
   const plan = workloads === 'home' ? 'noderoll plan      # remove its two blockers with kubectl' : 'noderoll plan'
-  return ['noderoll init', `vi rollout.yaml    # ${example}`, plan, 'noderoll run']
+  const check = workloads === 'home' ? ['noderoll check     # what would a drain break?'] : []
+  return [...check, 'noderoll init', `vi rollout.yaml    # ${example}`, plan, 'noderoll run']
 }

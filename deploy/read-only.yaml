@@ -1,4 +1,4 @@
-# An account that is enough for `noderoll init` and `noderoll plan`. It can change nothing, and reads no Secret.
+# An account that is enough for `noderoll check`, `init` and `plan`. It can change nothing, and reads no Secret.
 # rbac.yaml explains each permission.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -6,7 +6,7 @@ metadata:
   name: noderoll-read-only
 rules:
   - { apiGroups: [''], resources: [nodes], verbs: [get, list] }
-  - { apiGroups: [''], resources: [pods, persistentvolumes, services], verbs: [list] }
+  - { apiGroups: [''], resources: [pods, persistentvolumes, resourcequotas, services], verbs: [list] }
   - { apiGroups: [''], resources: [persistentvolumeclaims], verbs: [get] }
   - { apiGroups: [''], resources: [namespaces], resourceNames: [kube-system], verbs: [get] }
   - { apiGroups: [''], resources: [configmaps], resourceNames: [noderoll], verbs: [get] }

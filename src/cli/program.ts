@@ -2,6 +2,7 @@ import { createRequire } from 'node:module'
 import { Command } from 'commander'
 import { addAccept } from './accept.js'
 import { addAgent } from './agent.js'
+import { addCheck } from './check.js'
 import { addCompletion } from './completion.js'
 import { addControls } from './controls.js'
 import { addInit } from './init.js'
@@ -26,6 +27,7 @@ import { addWorker } from './worker.js'
 
 /** The headings of `--help`, with their commands. */
 const COMMANDS: Readonly<Record<string, readonly ((program: Command) => void)[]>> = {
+  'Find out what a drain would break:': [addCheck],
   'Change nodes:': [addInit, addPlan, addRun, addStatus, addUndo],
   'Follow and steer a running rollout:': [addControls],
   'See past rollouts:': [addList, addReport],

@@ -6,7 +6,9 @@ import { HOME_SIZE, startHomeWorkloads } from '../../demo/home/workloads.js'
 import { simulatedMachines } from '../../demo/machines.js'
 import { KubeApi, type KubeApiAccess } from '../../simulation/kube-api.js'
 import type { EmbeddedKubernetes } from '../../simulation/kubernetes/embedded-kubernetes.js'
+import type { PlanReport } from '../../src/api/activities.js'
 import { foldLines } from '../../src/cli/output/layout.js'
+import type { CheckFinding, CheckReport, Finding } from '../../src/client/index.js'
 import { READER, startWithReader } from '../support/kubernetes/with-reader.js'
 import { succeeded } from '../support/recipes/demo-bed.js'
 import { CommandBed } from '../support/rollout/command.js'
@@ -50,6 +52,38 @@ it('plans a reboot of the home cluster with a read-only kubeconfig', async () =>
 
   await expect(foldLines(stdout, COLUMNS)).toMatchFileSnapshot('home-plan-read-only.txt')
   expect(code).toBe(3)
+})
+
+it('checks the home cluster on one screen, with a read-only kubeconfig', async () => {
+  const KUBECONFIG = await commands.file('kubeconfig', embedded.kubeconfig({ user: READER, name: 'home' }))
+
+  const screen = commands.screen(['check'], { KUBECONFIG }, { cols: 80, rows: 24 })
+
+  expect(await screen.ended).toBe(0)
+  await screen.shows('noderoll init')
+  await expect(`${screen.everything().join('\n')}\n`).toMatchFileSnapshot('home-check.txt')
+  expect(screen.everything().length).toBeLessThanOrEqual(22)
+})
+
+it("agrees in check's column for noderoll with the plan for the spec from init", async () => {
+  const env = await initAs('admin', 'small')
+
+  const plan: PlanReport = JSON.parse(succeeded(await commands.run(['plan', '--reboot', '-o', 'json'], env)))
+  const check: CheckReport = JSON.parse(succeeded(await commands.run(['check', '-o', 'json'], env)))
+
+  const sorted = (subjects: readonly string[]): string[] => subjects.map((one) => one.replace(/^\S+ /, '')).sort()
+  const inPlan = (is: (finding: Finding) => boolean): string[] =>
+    sorted((plan.findings ?? []).filter(is).map(({ subject }) => subject))
+  const inCheck = (is: (finding: CheckFinding) => boolean): string[] =>
+    sorted(check.findings.filter((one) => one.noderoll === 'yes' && is(one)).map(({ subject }) => subject))
+  const pairs = [
+    [inCheck(({ kind }) => kind === 'block'), inPlan(({ fails }) => fails !== undefined)],
+    [inCheck(({ kind }) => kind === 'outage'), inPlan(({ code }) => code === 'workloadDown')],
+    [inCheck(({ code }) => code === 'noOtherNode'), inPlan(({ reason }) => reason.includes('no other node can take'))],
+    [inCheck(({ kind }) => kind === 'data'), inPlan(({ code }) => /Erased$|^jobEnds$/.test(code))],
+  ]
+  for (const [checked, planned] of pairs) expect(checked).toEqual(planned)
+  expect(pairs.map(([checked]) => checked?.length)).toEqual([2, 17, 3, 8])
 })
 
 it('plans a resize of the home cluster, and expects no failure after its remedies', async () => {

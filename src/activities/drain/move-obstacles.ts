@@ -6,13 +6,13 @@ import type { DrainPolicy } from '../../core/model/spec.js'
 import type { WorkloadId } from '../../core/model/workload-state.js'
 import { portErrorKind } from '../../ports/errors.js'
 import { inParallel } from '../../ports/in-parallel.js'
-import type { Step } from '../run/define-step.js'
+import type { Reading } from '../run/reading.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
 import { deploymentOf, isOfWebhook, sayRefusal, whyEvictedFirst } from './successors.js'
 
 /** Finds out for a plan why `drain.startFirst` could not move these workloads, also if the spec lacks it. Changes nothing. */
 export async function moveObstacles(
-  step: Step,
+  step: Reading,
   workloads: readonly Exposed[],
   policy: DrainPolicy,
 ): Promise<{ readonly obstacles: Map<WorkloadId, string>; readonly mayEndFirst: Set<WorkloadId> }> {

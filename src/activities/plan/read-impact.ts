@@ -3,7 +3,6 @@ import type { Resize } from '../../core/capacity/resize.js'
 import { shortageFindings, undoShortageWarnings } from '../../core/capacity/shortage.js'
 import { poolsWithSpares } from '../../core/choice/room.js'
 import type { RolloutFacts, Work } from '../../core/choice/work.js'
-import { daemonSetOf } from '../../core/drain/filters.js'
 import { asReturned, asWorking } from '../../core/drain/ties.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { firstOfEachReason } from '../../core/findings/summaries.js'
@@ -28,14 +27,13 @@ import {
   uncheckedKind,
   workloadPolicy,
 } from '../../core/workloads/workload.js'
-import { inParallel } from '../../ports/in-parallel.js'
 import type { ReadBudgets } from '../batch/budgets.js'
 import { readResizes } from '../capacity/read-resizes.js'
 import { moveObstacles } from '../drain/move-obstacles.js'
 import { readExternalServices } from '../drain/route-reader.js'
 import type { Step } from '../run/define-step.js'
 import { asSlice, withPauses } from '../run/with-pauses.js'
-import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+import { existingDaemonSets } from './daemon-sets.js'
 import type { PlanPods } from './plan-pods.js'
 import { writersInPlan } from './writers-in-plan.js'
 
@@ -66,6 +64,7 @@ const NO_IMPACT: Impact = {
     outages: new Map(),
     tied: [],
     guessed: new Set(),
+    contested: new Set(),
     dependsOnScheduler: false,
     preemptsBelow: -Infinity,
     displaced: [],
@@ -148,15 +147,6 @@ function plannedDrains(
     drains.set(node.name, { hasSpare, erasesDisk: isErased(need), size: machine, newSizes })
   }
   return drains
-}
-
-async function existingDaemonSets({ connections, attempt }: Step, pods: readonly PodRecord[]): Promise<Set<string>> {
-  const owners = [...new Set(pods.flatMap((pod) => daemonSetOf(pod) ?? []))]
-  const exists = await inParallel(owners, READS_AT_ONCE, (owner) => {
-    const [namespace = '', name = ''] = owner.split('/')
-    return connections.cluster.daemonSetExists(namespace, name, attempt.signal)
-  })
-  return new Set(owners.filter((_, index) => exists[index]))
 }
 
 /** Reads one workload of each kind. */

@@ -1,4 +1,7 @@
 const EXAMPLES = `
+noderoll check
+noderoll check --node w-1 --verbose
+noderoll check --context prod-eu -l pool=db --strict  # in CI
 noderoll init
 noderoll init --context prod-eu --file prod-eu.yaml
 noderoll init --program proxmox --target https://pve1:8006

@@ -11,7 +11,7 @@ const GUESSES: Readonly<Record<string, string>> = {
   'reimage image --image': `set the imageVersion of a pool in ${DEFAULT_SPEC}, then run: noderoll run`,
   'rollback revert --rollback': 'to go back to the settings before the last change, run: noderoll undo',
   'diff preview --dry-run --check': 'to see what a rollout would do, run: noderoll plan',
-  'check lint': 'to check the spec, run: noderoll validate',
+  lint: 'to check the spec, run: noderoll validate',
   'stop abort': 'to stop a rollout safely, run: noderoll cancel',
   'continue retry': 'after a pause, use the command resume. After a failure or a crash, run: noderoll run',
   'get show describe': 'to see the state of the cluster, run: noderoll status',

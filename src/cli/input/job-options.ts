@@ -19,7 +19,7 @@ export interface JobOptions extends TaskOptions {
   readonly undo?: true
 }
 
-function names(text: string, others: readonly string[] = []): string[] {
+export function names(text: string, others: readonly string[] = []): string[] {
   return [...others, ...text.split(',')]
 }
 

@@ -18,6 +18,7 @@ export const EXIT = {
 /** `noderoll --help` ends with this text. */
 export const LAST_HELP = `
 Examples:
+  noderoll check                    # needs only a kubeconfig
   noderoll init                     # writes rollout.yaml, the default spec
   noderoll plan
   noderoll run
@@ -35,8 +36,8 @@ Exit codes:
        or Temporal returned an error
   5    the rollout was cancelled
   6    the rollout does not exist or has ended
-  7    with --strict: the plan expects a failure, or leaves out a node
-       because of its Ansible group; nothing changed
+  7    with --strict: a drain would be blocked, or the plan expects a failure
+       or leaves out a node because of its Ansible group; nothing changed
   8    with --require-all: done, but a node is out of date or not included
   130  the command was interrupted with Ctrl-C; the rollout continues`
 

@@ -32,20 +32,50 @@ export interface PodsToDrain {
   readonly unready?: readonly PodRecord[]
 }
 
-/** Finds the disruption budgets that would block the planned drains, however long these wait. */
+export interface BlockedByBudget {
+  readonly budget: BudgetRecord
+  readonly nodes: readonly string[]
+  readonly obstacle: BudgetObstacle
+  readonly isCertain: boolean
+}
+
+/** The eviction API refuses each pod that several budgets select. */
+export interface Overlap {
+  readonly budgets: readonly string[]
+  readonly pods: readonly [PodRecord, ...PodRecord[]]
+}
+
+export interface BudgetForecast {
+  readonly blocked: readonly BlockedByBudget[]
+  readonly overlaps: readonly Overlap[]
+  /** The budgets that block a drain until their operator lifts them, each with that operator. */
+  readonly operators: ReadonlyMap<BudgetRecord, string>
+}
+
 export function blockingBudgets(
-  { pods, moved, tied, guessed, all, unready = [] }: PodsToDrain,
+  toDrain: PodsToDrain,
   budgets: readonly BudgetRecord[],
   policy: DrainPolicy,
   gates?: readonly Gate[],
 ): Finding[] {
+  const { blocked, overlaps, operators } = forecastBudgets(toDrain, budgets, policy)
+  const findings = [...blocked.map(blocking), ...overlaps.map(overlapping), ...operatorWarnings(operators, gates)]
+  return policy.onBlocked === 'force' ? withoutPredictions(findings) : findings
+}
+
+/** Finds the disruption budgets that would block the planned drains, however long these wait. */
+export function forecastBudgets(
+  { pods, moved, tied, guessed, all, unready = [] }: PodsToDrain,
+  budgets: readonly BudgetRecord[],
+  policy: DrainPolicy,
+): BudgetForecast {
   const spared = [...policy.skip, ...policy.waitCompleted]
   const isEvictedFirst = (pod: PodRecord): boolean =>
     !startsFirst(pod, policy) && !moved.has(pod.uid) && !spared.some((selector) => selectsPod(selector, pod))
   const evicted = pods.flatMap((one) => one.pods.filter(isEvictedFirst).map((pod) => ({ node: one.node, pods: [pod] })))
   const protects = protectionsOf(budgets, evicted)
   const broken = unready.filter((pod) => staysUnready(pod, policy))
-  const findingsOf = ({ budget, users }: Protection): Finding[] => {
+  const blocksOf = ({ budget, users }: Protection): BlockedByBudget[] => {
     if (users.length === 0) return []
     const own = missedBy(budget, broken)
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
@@ -59,36 +89,32 @@ export function blockingBudgets(
     // The remedy for the node with the most tied pods also works for the others.
     const [worst] = [...blocked].sort((a, b) => b.count - a.count)
     if (worst === undefined) return []
-    const nodes = sayNames(blocked.map(({ node }) => node))
-    return blocked.some(({ isCertain }) => isCertain)
-      ? [failingAt('budget', blocking(budget, `cannot drain ${nodes}`, worst.obstacle))]
-      : [blocking(budget, `may be unable to drain ${nodes}`, worst.obstacle)]
+    const nodes = blocked.map(({ node }) => node)
+    return [{ budget, nodes, obstacle: worst.obstacle, isCertain: blocked.some(({ isCertain }) => isCertain) }]
   }
   const known: Protection[] = []
-  const lonePrimaries: Finding[] = []
+  const lonePrimaries: BlockedByBudget[] = []
   const operators = new Map<BudgetRecord, string>()
   const siblings = all ?? new ListedPods(pods.flatMap((one) => one.pods))
   const shared = budgetsByPod(protects)
   for (const one of protects) {
-    const own = one.users.flatMap((user) => user.pods)
-    const operator = operatorOf(one.budget, [...own, ...[...byWorkload(own).keys()].flatMap((id) => siblings.of(id))])
-    const lone = lonePrimaryObstacle(one.budget, own, siblings)
-    if (lone !== null) lonePrimaries.push(blocking(one.budget, `cannot drain ${one.users[0]?.node}`, lone))
+    const { budget, users } = one
+    const own = users.flatMap((user) => user.pods)
+    const operator = operatorOf(budget, [...own, ...[...byWorkload(own).keys()].flatMap((id) => siblings.of(id))])
+    const lone = lonePrimaryObstacle(budget, own, siblings)
+    if (lone !== null) lonePrimaries.push({ budget, nodes: [users[0]?.node ?? ''], obstacle: lone, isCertain: true })
     else if (operator === null) known.push(one)
-    else if (findingsOf(one).length > 0 || own.some((pod) => shared.get(pod)?.length !== 1))
-      operators.set(one.budget, operator)
+    else if (blocksOf(one).length > 0 || own.some((pod) => shared.get(pod)?.length !== 1))
+      operators.set(budget, operator)
   }
-  const findings = [
-    ...known.flatMap(findingsOf),
-    ...[...lonePrimaries, ...overlaps(known)].map((one) => failingAt('budget', one)),
-    ...operatorWarnings(operators, gates),
-  ]
-  return policy.onBlocked === 'force' ? withoutPredictions(findings) : findings
+  return { blocked: [...known.flatMap(blocksOf), ...lonePrimaries], overlaps: overlapsIn(known), operators }
 }
 
-function blocking(budget: BudgetRecord, what: string, { code, why, remedies }: BudgetObstacle): Finding {
-  const name = podName(budget)
-  return withRemedies(warning(code, name, `noderoll ${what}: disruption budget ${name} ${why}`), remedies)
+function blocking({ budget, nodes, obstacle: { code, why, remedies }, isCertain }: BlockedByBudget): Finding {
+  const [name, what] = [podName(budget), isCertain ? 'cannot drain' : 'may be unable to drain']
+  const reason = `noderoll ${what} ${sayNames(nodes)}: disruption budget ${name} ${why}`
+  const finding = withRemedies(warning(code, name, reason), remedies)
+  return isCertain ? failingAt('budget', finding) : finding
 }
 
 /** The extra pod of an update can stay Pending while the budget has all its pods. */
@@ -118,22 +144,20 @@ function budgetsByPod(protects: readonly Protection[]): Map<PodRecord, string[]>
   return budgetsOf
 }
 
-/** The eviction API refuses each pod that several budgets select. Names one pod for each set of budgets. */
-function overlaps(protects: readonly Protection[]): Finding[] {
-  const lines = new Map<string, Finding>()
-  for (const [pod, names] of budgetsByPod(protects)) {
-    const key = [pod.namespace, ...names].join()
-    if (names.length < 2 || lines.has(key)) continue
-    const why = `pod ${podName(pod)} has several disruption budgets (${sayNames(names)}), which blocks every eviction`
-    lines.set(
-      key,
-      expectedFailure(
-        'overlappingBudgets',
-        podName(pod),
-        `noderoll cannot drain ${pod.nodeName}: ${why}`,
-        'Change their selectors, or delete all but the strictest',
-      ),
-    )
+function overlapsIn(protects: readonly Protection[]): Overlap[] {
+  const found = new Map<string, Overlap>()
+  for (const [pod, budgets] of budgetsByPod(protects)) {
+    const key = [pod.namespace, ...budgets].join()
+    const earlier = found.get(key)?.pods
+    if (budgets.length > 1) found.set(key, { budgets, pods: earlier ? [...earlier, pod] : [pod] })
   }
-  return [...lines.values()]
+  return [...found.values()]
+}
+
+/** Names one pod for each set of budgets. */
+function overlapping({ budgets, pods: [pod] }: Overlap): Finding {
+  const why = `pod ${podName(pod)} has several disruption budgets (${sayNames(budgets)}), which blocks every eviction`
+  const remedy = 'Change their selectors, or delete all but the strictest'
+  const reason = `noderoll cannot drain ${pod.nodeName}: ${why}`
+  return failingAt('budget', expectedFailure('overlappingBudgets', podName(pod), reason, remedy))
 }

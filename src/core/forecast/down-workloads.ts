@@ -130,6 +130,14 @@ function isGuarded({ serving, pod }: Exposed, facts: ImpactFacts, hasRoom: boole
 
 /** Names the workloads whose pods the scheduler may gather on one node, or preempt, while the room is short. */
 export function furtherOutages(facts: ImpactFacts, trial: DrainTrial, named: ReadonlySet<string>): Finding[] {
+  const ids = crowdedWorkloads(facts, trial).filter((id) => !named.has(id))
+  if (ids.length === 0) return []
+  const reason = `the nodes are so full that these workloads may be down while a node is out of service, depending on where the scheduler puts their pods: ${sayNames(ids, MOST_NAMES)}`
+  const finding = impact('workloadsMayBeDown', 'cluster', reason, ADD_NODE)
+  return [withSummary(finding, 'perhaps down, because the nodes are nearly full', ids.map(withoutKind))]
+}
+
+export function crowdedWorkloads(facts: ImpactFacts, trial: DrainTrial): WorkloadId[] {
   const mayGather = (serving: readonly PodRecord[]): boolean => {
     const staysApart = ({ avoids, labels, volumes }: PodRecord): boolean =>
       avoids.some((selector) => selectsLabels(selector, labels)) || !!volumes?.some(({ isNodePath }) => isNodePath)
@@ -140,16 +148,10 @@ export function furtherOutages(facts: ImpactFacts, trial: DrainTrial, named: Rea
   const mayBePreempted = (serving: readonly PodRecord[]): boolean =>
     serving.every(({ priority, nodeName }) => priority < trial.preemptsBelow && nodeName === serving[0]?.nodeName)
   if (!trial.dependsOnScheduler) return []
-  const ids = [...byWorkload(facts.pods.filter((pod) => isServing(pod) && !belongsToNode(pod)))]
-    .filter(
-      ([id, serving]) => !named.has(id) && ((mayGather(serving) && !hasBudget(serving)) || mayBePreempted(serving)),
-    )
+  return [...byWorkload(facts.pods.filter((pod) => isServing(pod) && !belongsToNode(pod)))]
+    .filter(([, serving]) => (mayGather(serving) && !hasBudget(serving)) || mayBePreempted(serving))
     .sort(([, a], [, b]) => a.length - b.length)
     .map(([id]) => id)
-  if (ids.length === 0) return []
-  const reason = `the nodes are so full that these workloads may be down while a node is out of service, depending on where the scheduler puts their pods: ${sayNames(ids, MOST_NAMES)}`
-  const finding = impact('workloadsMayBeDown', 'cluster', reason, ADD_NODE)
-  return [withSummary(finding, 'perhaps down, because the nodes are nearly full', ids.map(withoutKind))]
 }
 
 /** `drain.startFirst: auto` gives up on such a successor, because it may need a lock of the old pod. */

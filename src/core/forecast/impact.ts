@@ -55,7 +55,7 @@ export function planImpact(facts: ImpactFacts, trial: DrainTrial): Finding[] {
 }
 
 /** KubeVirt pins this pod to the node of its VM, and creates another on the node to which the VM migrates. */
-function holdsDiskOfVm({ controller, labels }: PodRecord): boolean {
+export function holdsDiskOfVm({ controller, labels }: PodRecord): boolean {
   return controller?.kind === 'Pod' && labels['kubevirt.io'] === 'hotplug-disk'
 }
 
@@ -67,7 +67,7 @@ export function movedPods(facts: ImpactFacts, { tied }: DrainTrial): Set<string>
   return new Set(moved.flatMap(({ serving }) => serving.map(({ uid }) => uid)).filter((uid) => !staying.has(uid)))
 }
 
-function roomsOf({ nodes, pods }: ImpactFacts): Room[] {
+export function roomsOf({ nodes, pods }: ImpactFacts): Room[] {
   const podsOn = new Map(nodes.map(({ name }) => [name, [] as PodRecord[]]))
   for (const pod of pods) if (!isFinished(pod)) podsOn.get(pod.nodeName ?? '')?.push(pod)
   return nodes.map((node) => roomOn(node, podsOn.get(node.name) ?? []))
@@ -114,7 +114,7 @@ function* protectedPods(facts: ImpactFacts): Iterable<Finding> {
 }
 
 /** `protectedPods` names the jobs that have an annotation. */
-function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
+export function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
   for (const pod of facts.pods.filter(({ nodeName, runsToEnd }) => runsToEnd && facts.drains.has(nodeName ?? ''))) {
     if (!pod.hasStarted || isFinished(pod) || doNotDisruptKey(pod) !== null) continue
     if (podVerdict(pod, facts.policy, facts).kind !== 'evict') continue

@@ -28,6 +28,8 @@ export interface DrainTrial {
   readonly tied: readonly PodRecord[]
   /** The UIDs of the tied pods that may still find room: after an earlier drain, by a new node, or by preemption. */
   readonly guessed: ReadonlySet<string>
+  /** The UIDs of the pods that may find no room if all pods of their node leave at once. */
+  readonly contested: ReadonlySet<string>
   /** True if the room is short at a time when noderoll cannot know where each pod is. */
   readonly dependsOnScheduler: boolean
   /** The highest priority of the pods that may find no room. The scheduler preempts lower ones, also despite a budget. */
@@ -44,6 +46,7 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
   const mayPreempt = ({ priority }: PodRecord): boolean => priority > lowest
   const [outages, guessed, tied] = [new Map<WorkloadId, Outage>(), new Set<string>(), [] as PodRecord[]]
   const [queue, displaced] = [yield* waitingForRoom(facts.pods, [...rooms.values()]), [] as PodRecord[]]
+  const contested = new Set<string>()
   let [isFirst, wasShort, dependsOnScheduler] = [true, false, false]
   let preemptsBelow = -Infinity
 
@@ -57,6 +60,7 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
     })
     // An anti-affinity keeps a pod from its twins on nodes of any size.
     const crowded = found.unsure.filter((pod) => found.isScarce || pod.avoids.length === 0)
+    for (const { uid } of crowded) contested.add(uid)
     const staysForSure = (pod: PodRecord): boolean => {
       const comeback = found.byUid.get(pod.uid)
       if (comeback?.kind !== 'onlyHere') return false
@@ -76,7 +80,7 @@ export function* tryDrains(facts: Omit<ImpactFacts, 'obstacles'>): Pausable<Drai
     displaced.push(...admitPending(name, queue, staying, { pods, rooms }))
     yield
   }
-  return { outages, tied, guessed, dependsOnScheduler, preemptsBelow, displaced }
+  return { outages, tied, guessed, contested, dependsOnScheduler, preemptsBelow, displaced }
 }
 
 /** Returns the workloads that have all their Ready pods in this drain, and none that is sure of another node. */

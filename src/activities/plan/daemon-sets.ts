@@ -1,0 +1,17 @@
+import { daemonSetOf } from '../../core/drain/filters.js'
+import type { PodRecord } from '../../core/model/pods.js'
+import { inParallel } from '../../ports/in-parallel.js'
+import type { Reading } from '../run/reading.js'
+import { READS_AT_ONCE } from '../workloads/workload-reader.js'
+
+export async function existingDaemonSets(
+  { connections, attempt }: Reading,
+  pods: readonly PodRecord[],
+): Promise<Set<string>> {
+  const owners = [...new Set(pods.flatMap((pod) => daemonSetOf(pod) ?? []))]
+  const exists = await inParallel(owners, READS_AT_ONCE, (owner) => {
+    const [namespace = '', name = ''] = owner.split('/')
+    return connections.cluster.daemonSetExists(namespace, name, attempt.signal)
+  })
+  return new Set(owners.filter((_, index) => exists[index]))
+}

@@ -1,0 +1,9 @@
+import type { Connections } from '../../ports/connections.js'
+import type { Attempt } from './attempt.js'
+import type { Step } from './define-step.js'
+
+/** The part of a step that reads Kubernetes. `noderoll check` has only this, and no Temporal. */
+export interface Reading extends Pick<Step, 'spec'> {
+  readonly connections: Pick<Connections, 'cluster'>
+  readonly attempt: Pick<Attempt, 'signal'>
+}

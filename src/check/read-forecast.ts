@@ -1,0 +1,107 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { moveObstacles } from '../activities/drain/move-obstacles.js'
+import { existingDaemonSets } from '../activities/plan/daemon-sets.js'
+import type { Reading } from '../activities/run/reading.js'
+import { READS_AT_ONCE } from '../activities/workloads/workload-reader.js'
+import { checkReport } from '../core/check/check-report.js'
+import { isReserved, isVirtual } from '../core/check/chosen-nodes.js'
+import type { CheckReport } from '../core/check/report.js'
+import { onOwnSystem, type TwoDrains, tryBothDrains } from '../core/check/two-drains.js'
+import { withListedDevices, withVolumes } from '../core/drain/ties.js'
+import { exposedWorkloads, wouldMove } from '../core/forecast/down-workloads.js'
+import { holdsDiskOfVm } from '../core/forecast/impact.js'
+import { isEvicted, type PlannedDrain } from '../core/forecast/impact-facts.js'
+import { mayKeepPods } from '../core/forecast/kept-pods.js'
+import type { PodRecord } from '../core/model/pods.js'
+import { type Count, countOf } from '../core/workloads/count.js'
+import { WHOLE } from '../core/workloads/past.js'
+import { timingOf } from '../core/workloads/pod-health.js'
+import { ListedPods } from '../core/workloads/pod-lookup.js'
+import { surroundingsOf } from '../core/workloads/surroundings.js'
+import { DEFAULT_POLICY, isFinished } from '../core/workloads/workload.js'
+import type { Deadline } from '../ports/deadline.js'
+import { inParallel } from '../ports/in-parallel.js'
+import type { KubernetesApi } from '../providers/kubernetes/client/api.js'
+import { kubernetesCluster } from '../providers/kubernetes/cluster.js'
+import { shareEqualParts } from '../providers/kubernetes/pods/shared-parts.js'
+import { drain, toDrainPolicy } from '../spec/drain.js'
+import { Rights } from './rights.js'
+import { type Asked, selectedNodes } from './selected-nodes.js'
+
+const SAME_SIZE: PlannedDrain = { hasSpare: false, size: { cpu: null, memoryMiB: null }, newSizes: new Map() }
+
+export async function readForecast(api: KubernetesApi, asked: Asked, signal: Deadline): Promise<CheckReport> {
+  const rights = new Rights()
+  const cluster = rights.guard(kubernetesCluster(api))
+  const reading: Reading = { connections: { cluster }, attempt: { signal } }
+  const [known, listed, budgets, workloads] = await Promise.all([
+    rights.read('nodes', () => cluster.nodes(signal), null),
+    readPods(reading),
+    rights.read('poddisruptionbudgets', () => cluster.budgets(null, signal), []),
+    cluster.allWorkloads(signal),
+  ])
+  const hasClaims = listed.some(({ claims }) => claims.length > 0)
+  const volumes = hasClaims ? await rights.read('persistentvolumes', () => cluster.volumes(signal), []) : []
+  const nodes = known ?? []
+  const pods = onOwnSystem(withVolumes(withListedDevices(listed, nodes), volumes), nodes)
+
+  const [byName, lookup] = [new Map(nodes.map((node) => [node.name, node])), new ListedPods(pods)]
+  const wanted =
+    (await selectedNodes(api, asked, known && [...byName.keys()], signal)) ??
+    known?.flatMap((node) => (isReserved(node, lookup) ? [] : node.name)) ??
+    [...new Set(pods.flatMap(({ nodeName }) => nodeName ?? []))].sort()
+  const virtual = new Set(nodes.filter(isVirtual).map(({ name }) => name))
+  const names = wanted.filter((name) => !virtual.has(name))
+  // A drain does not repair a node, so the trial must not give pods to it afterwards.
+  const working = names.filter((name) => (byName.get(name)?.ready ?? 'ready') === 'ready')
+  const drains = new Map(working.map((name) => [name, SAME_SIZE]))
+
+  const policy = toDrainPolicy(drain.parse({ startFirst: 'auto' }))
+  const daemonSets = await existingDaemonSets(reading, pods)
+  const facts = { nodes, pods, drains, daemonSets, budgets, policy, workloads: DEFAULT_POLICY, silentSeconds: 0 }
+  const movable = exposedWorkloads(facts).filter((one) => wouldMove(one, facts))
+  // With `auto`, this would try the rights of a rollout with a dry run.
+  const obstacles = await moveObstacles(reading, movable, { ...policy, startFirst: [] })
+  if (workloads === 'forbidden') rights.denied.add('workloads')
+  const refused = workloads === 'forbidden' ? [] : workloads.flatMap((one) => (one.getsNoSuccessors ? one.id : []))
+
+  const trying = tryBothDrains({ ...facts, ...obstacles }, rights.denied)
+  let tried = trying.next()
+  for (; !tried.done; tried = trying.next()) await nextTurn()
+  return checkReport(tried.value, {
+    context: asked.context,
+    nodes: names,
+    virtualNodes: wanted.filter((name) => virtual.has(name)),
+    chosen: names.flatMap((name) => byName.get(name) ?? []),
+    counts: await readCounts(reading, tried.value, new Set(refused), rights),
+  })
+}
+
+/** The cache of a rollout would also start a watch. */
+async function readPods({ connections, attempt }: Reading): Promise<PodRecord[]> {
+  const pods: PodRecord[] = []
+  const keep = (pod: PodRecord): void => {
+    if (isFinished(pod) || holdsDiskOfVm(pod)) return
+    shareEqualParts(pod, pods.at(-1) ?? pod)
+    pods.push(pod)
+  }
+  await connections.cluster.searchPods({ namespace: null, selector: null, mostPods: Infinity }, keep, attempt.signal)
+  return pods
+}
+
+async function readCounts(
+  { connections, attempt }: Reading,
+  { noderoll, lookup }: TwoDrains,
+  refused: ReadonlySet<string>,
+  { denied }: Rights,
+): Promise<Count[]> {
+  const around = surroundingsOf(noderoll.nodes, timingOf(noderoll.workloads), Date.now())
+  const drained = noderoll.pods.filter((pod) => isEvicted(pod, noderoll))
+  const counts = await inParallel(mayKeepPods(drained, lookup, refused, around), READS_AT_ONCE, async (id) => {
+    const workload = denied.has('workloads') ? 'forbidden' : await connections.cluster.workload(id, attempt.signal)
+    if (workload === 'forbidden') denied.add('workloads')
+    if (typeof workload === 'string') return []
+    return countOf({ id, workload, pods: lookup.of(id), past: { ...WHOLE, before: 'asItIs' } }, around)
+  })
+  return counts.flat()
+}

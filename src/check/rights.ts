@@ -1,0 +1,32 @@
+import type { Resource } from '../core/check/report.js'
+import type { Cluster } from '../ports/cluster.js'
+import { PortError } from '../ports/errors.js'
+
+/** Notes what the user may not read. */
+export class Rights {
+  readonly denied = new Set<Resource>()
+
+  /** Returns `instead` if the read is forbidden. Does not ask again, because each refusal takes seconds. */
+  async read<T>(resource: Resource, read: () => Promise<T>, instead: T): Promise<T> {
+    if (this.denied.has(resource)) return instead
+    try {
+      return await read()
+    } catch (error) {
+      // An expired login is also `notAllowed`.
+      if (!(error instanceof PortError && error.notAllowed && error.message.includes('(403)'))) throw error
+      this.denied.add(resource)
+      return instead
+    }
+  }
+
+  /** For the functions of the plan, which would take a refusal for an obstacle of the rollout. */
+  guard(cluster: Cluster): Cluster {
+    return {
+      ...cluster,
+      daemonSetExists: (...of) => this.read('daemonsets', () => cluster.daemonSetExists(...of), true),
+      deploymentOf: (...of) => this.read('deployments', () => cluster.deploymentOf(...of), null),
+      accessModesOf: (...of) => this.read('persistentvolumeclaims', () => cluster.accessModesOf(...of), []),
+      quotaRooms: (...of) => this.read('resourcequotas', () => cluster.quotaRooms(...of), []),
+    }
+  }
+}

@@ -1,0 +1,36 @@
+import { NoderollError } from '../client/noderoll-error.js'
+import { sayNames } from '../core/text/lists.js'
+import { PortError } from '../ports/errors.js'
+import type { KubernetesApi } from '../providers/kubernetes/client/api.js'
+import { list } from '../providers/kubernetes/client/objects.js'
+import { readNode } from '../providers/kubernetes/nodes/node-record.js'
+
+export interface Asked {
+  readonly context: string
+  readonly nodes: readonly string[]
+  readonly selector: string | undefined
+}
+
+/** Returns the nodes that the user has asked for, or null for all. `known` is null if the nodes are not readable. */
+export async function selectedNodes(
+  api: KubernetesApi,
+  { context, nodes, selector }: Asked,
+  known: readonly string[] | null,
+  signal: AbortSignal,
+): Promise<readonly string[] | null> {
+  const none = (what: string): NoderollError =>
+    new NoderollError('usage', `the context ${context} has no node ${what}; check that option, and --context`)
+  if (selector && nodes.length > 0) throw new NoderollError('usage', 'use either --node or --selector, not both')
+  const unknown = nodes.filter((name) => known?.includes(name) === false)
+  if (unknown.length > 0) throw none(`for --node ${sayNames(unknown)}`)
+  if (!selector) return nodes.length > 0 ? [...new Set(nodes)] : null
+  const call = { doing: `list the nodes for --selector ${selector}`, path: '/api/v1/nodes' }
+  const { items } = await list(api, { ...call, query: { labelSelector: selector } }, readNode, signal).catch(
+    (cause) => {
+      const isInvalid = cause instanceof PortError && cause.message.endsWith('(400)')
+      throw isInvalid ? new NoderollError('usage', `${cause.message}; write, for example, pool=db`, { cause }) : cause
+    },
+  )
+  if (items.length === 0) throw none(`for --selector ${selector}`)
+  return items.map(({ name }) => name)
+}

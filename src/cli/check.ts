@@ -1,0 +1,40 @@
+import { type Command, Option } from 'commander'
+import { checkCluster } from '../client/check-cluster.js'
+import { names } from './input/job-options.js'
+import { kubectlOptions } from './input/kubectl-options.js'
+import type { GlobalOptions } from './input/options.js'
+import type { PlanViewOptions } from './input/plan-options.js'
+import { checkText } from './output/check-text.js'
+import { EXIT } from './output/exit-codes.js'
+import { createOutput } from './output/output.js'
+
+interface CheckFlags extends GlobalOptions, PlanViewOptions {
+  readonly kubeconfig?: string
+  readonly context?: string
+  readonly node?: readonly string[]
+  readonly selector?: string
+}
+
+export function addCheck(program: Command): void {
+  program
+    .command('check')
+    .description('Show what a drain of each node would block, erase or take down')
+    .option('--context <name>', 'Read this context instead of the current one')
+    .option('--kubeconfig <path>', 'Read this kubeconfig (KUBECONFIG)')
+    .addOption(new Option('--node <name>', 'Check only this node; repeat it for several').argParser(names))
+    .option('-l, --selector <labels>', 'Check only the nodes with these labels')
+    .option('--verbose', 'List each finding with its cause and its remedy')
+    .option('--strict', 'Exit with 7 if a plain drain would be blocked')
+    .action((_, command: Command) => check(command.optsWithGlobals<CheckFlags>()))
+}
+
+async function check({ kubeconfig, context, node, selector, verbose, strict, ...options }: CheckFlags): Promise<void> {
+  const report = await checkCluster({ kubeconfig, context, nodes: node, selector })
+  const toCluster = kubectlOptions({ kubernetes: { kubeconfig, context } })
+  options.knownSpec.useKubectl(toCluster)
+  const output = createOutput(options.output, options.knownSpec)
+  output.answer(report, (printable) => checkText(printable, verbose === true, toCluster))
+  if (!strict || report.isBlocked === false) return
+  if (report.isBlocked === null) output.note('noderoll: --strict fails, because a missing permission can hide a block')
+  process.exitCode = report.isBlocked ? EXIT.predictedFailure : EXIT.refused
+}

@@ -1,0 +1,120 @@
+import { usersOf } from '../drain/disruption-budgets.js'
+import { isAwaitedJob, podVerdict } from '../drain/filters.js'
+import { sayOperatorDecides } from '../drain/operator-budgets.js'
+import { sayRemedies } from '../findings/remedy.js'
+import { type BudgetForecast, forecastBudgets } from '../forecast/blocking-budgets.js'
+import { movedPods } from '../forecast/impact.js'
+import type { NodeRecord } from '../model/node.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
+import { sayNames } from '../text/lists.js'
+import { isUnschedulable } from '../workloads/pod-health.js'
+import { belongsToNode } from '../workloads/room.js'
+import { isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
+import type { Found } from './report.js'
+import { drainedAmong, type TwoDrains } from './two-drains.js'
+
+/** A kubelet needs a moment after the grace period. */
+const STUCK_SECONDS = 60
+
+export function* blockingPods({ plain }: TwoDrains): Iterable<Found> {
+  for (const pod of plain.pods.filter(({ nodeName }) => plain.drains.has(nodeName ?? ''))) {
+    const { kind } = podVerdict(pod, plain.policy, plain)
+    if (kind === 'evict' || kind === 'skip') continue
+    const about = { subject: `pod ${podName(pod)}`, nodes: [pod.nodeName ?? ''], plain: 'yes' } as const
+    if (!pod.terminating)
+      yield {
+        ...about,
+        code: 'podWithoutController',
+        reason: 'no controller would create it again, so the drain refuses to evict it',
+        remedy: 'Delete the pod if you can do without it, or run it in a Deployment or a Job',
+        noderoll: isAwaitedJob(pod, plain.policy) ? 'maybe' : 'yes',
+      }
+    else if ((pod.overdueSeconds ?? 0) > STUCK_SECONDS)
+      yield {
+        ...about,
+        code: 'podStuck',
+        reason: 'it is still terminating after its grace period, and the drain waits for its end',
+        remedy: `Check ${pod.finalizers.length > 0 ? `the controller of finalizer ${sayNames(pod.finalizers)}` : 'its kubelet'}`,
+        noderoll: 'yes',
+      }
+  }
+}
+
+export function brokenNodes(nodes: readonly NodeRecord[], { lookup }: TwoDrains): Found[] {
+  return nodes
+    .filter(({ name }) => !lookup.on(name).every(belongsToNode))
+    .map(({ name, ready }) => ({
+      code: 'nodeNotReady',
+      subject: `node ${name}`,
+      nodes: [name],
+      reason: 'it is not Ready, and the drain waits until its kubelet confirms the end of each pod',
+      remedy: 'Repair the node. If its machine is gone, delete the Node',
+      plain: ready === 'unknown' ? 'yes' : 'maybe',
+      noderoll: 'maybe',
+    }))
+}
+
+export function* blockingBudgetsOfBoth(drains: TwoDrains): Iterable<Found> {
+  const { plain, trial, tied, lookup, doubted, ifMoved } = drains
+  const pods = [...plain.drains.keys()].map((node) => ({ node, pods: lookup.on(node) }))
+  const toDrain = {
+    pods,
+    all: lookup,
+    unready: unreadyPods(drains),
+    tied: new Set([...tied, ...doubted]),
+    guessed: new Set([...trial.guessed, ...[...doubted].filter((uid) => !tied.has(uid))]),
+  }
+  const forecast = (moved: ReadonlySet<string>): BudgetForecast =>
+    forecastBudgets({ ...toDrain, moved }, plain.budgets, plain.policy)
+  const { blocked, overlaps, operators } = forecast(new Set())
+  const remaining = new Set(blocked.length > 0 ? forecast(movedPods(drains.noderoll, trial)).blocked.map(budgetOf) : [])
+
+  for (const { budget, nodes, obstacle, isCertain } of blocked) {
+    const remedies = obstacle.remedies.filter(({ spec }) => spec === undefined)
+    const answer = isCertain ? 'yes' : 'maybe'
+    yield {
+      code: obstacle.code,
+      subject: `PodDisruptionBudget ${podName(budget)}`,
+      nodes,
+      reason: `it ${obstacle.why}`,
+      remedy: sayRemedies(remedies),
+      remedies,
+      plain: answer,
+      noderoll: remaining.has(budget) && ifMoved !== 'unknown' ? answer : ifMoved,
+    }
+  }
+  for (const { budgets, pods: selected } of overlaps)
+    yield {
+      code: 'overlappingBudgets',
+      subject: `pod ${podName(selected[0])}`,
+      nodes: drainedAmong(selected, plain),
+      reason: `several PDBs select it (${sayNames(budgets)}), so the API server refuses each eviction`,
+      remedy: 'Change their selectors, or delete all but the strictest',
+      plain: 'yes',
+      noderoll: 'yes',
+    }
+  for (const [budget, operator] of operators)
+    yield {
+      code: 'budgetOfOperator',
+      subject: `PodDisruptionBudget ${podName(budget)}`,
+      nodes: usersOf(budget, pods).map(({ node }) => node),
+      reason: sayOperatorDecides(operator, [budget]),
+      remedy: 'Follow the guide of that operator for node maintenance',
+      plain: 'maybe',
+      noderoll: 'maybe',
+    }
+}
+
+/** A plain drain repairs nothing. So even a new pod stays away if it has no node, or if its node is dead. */
+function unreadyPods({ plain: { nodes, pods } }: TwoDrains): PodRecord[] {
+  const dead = new Set(nodes.flatMap(({ name, ready }) => (ready === 'ready' ? [] : name)))
+  return pods.flatMap((pod) => {
+    const isStranded = dead.has(pod.nodeName ?? '') && !(pod.terminating && isReplacedAtOnce(workloadOf(pod) ?? ''))
+    if (isStranded || isUnschedulable(pod)) return { ...pod, ageSeconds: Infinity }
+    return pod.ready || pod.terminating ? [] : pod
+  })
+}
+
+function budgetOf({ budget }: { readonly budget: BudgetRecord }): BudgetRecord {
+  return budget
+}

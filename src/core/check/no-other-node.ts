@@ -1,0 +1,25 @@
+import type { Cause } from '../findings/finding.js'
+import type { NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../model/pods.js'
+import { allowsNode, isAllowedOn, mayFit, roomOn, sayResources } from '../workloads/room.js'
+
+/** Explains why the trial of the drains has left this pod without a node. */
+export function whyNoOtherNode(pod: PodRecord, nodes: readonly NodeRecord[]): Cause & { readonly remedy: string } {
+  const others = nodes.filter((node) => node.name !== pod.nodeName && node.ready === 'ready' && !node.unschedulable)
+  if (others.length === 0) return { reason: 'no other node takes pods', remedy: 'Add or uncordon a node' }
+  if (!others.some((node) => (pod.volumes ?? []).every((volume) => allowsNode(volume, node))))
+    return { reason: 'no other node can use its volume', remedy: 'Move the data to storage that other nodes can use' }
+  if (!others.some((node) => isAllowedOn(pod, node)))
+    return {
+      reason: 'its node selector, affinity, tolerations or operating system rule out all other nodes',
+      remedy: 'Add a node that suits it, or relax those rules',
+    }
+  const isExclusive = pod.avoids.length > 0 || pod.hostPorts !== undefined
+  if (isExclusive && others.some((node) => mayFit(pod, roomOn(node, []))))
+    return {
+      reason: 'the other nodes lack room, or its anti-affinity or host port keeps it from them',
+      remedy: 'Add a node, or relax that rule',
+    }
+  const needs = [sayResources(pod.requests), ...(pod.extendedResources ?? [])].join(', and ')
+  return { reason: `the other nodes lack room for its requests (${needs})`, remedy: 'Add a node, or lower requests' }
+}

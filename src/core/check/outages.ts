@@ -1,0 +1,131 @@
+import { candidatesAmong } from '../capacity/candidates.js'
+import { mayGetReplica } from '../drain/start-first.js'
+import type { Finding } from '../findings/finding.js'
+import {
+  crowdedWorkloads,
+  downWorkloads,
+  type Exposed,
+  exposedWorkloads,
+  possibleStandbys,
+  wouldMove,
+} from '../forecast/down-workloads.js'
+import { roomsOf } from '../forecast/impact.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { keepsOneOf, limitOf } from '../workloads/limit.js'
+import { isServing } from '../workloads/pod-health.js'
+import { belongsToNode } from '../workloads/room.js'
+import { byWorkload } from '../workloads/workload.js'
+import { whyNoOtherNode } from './no-other-node.js'
+import type { Answer, Found } from './report.js'
+import { drainedAmong, type TwoDrains } from './two-drains.js'
+
+const ADD_BUDGET = 'Add a PDB with maxUnavailable: 1'
+
+/** Names each workload once, with its longest outage. */
+export function outagesOfBoth(drains: TwoDrains): Found[] {
+  const found = new Map<WorkloadId, Found>()
+  for (const one of [...exposedOutages(drains), ...gatheredOutages(drains), ...crowdedOutages(drains)])
+    if (!found.has(one.subject)) found.set(one.subject, one)
+  // A budget could turn each of these outages into a blocked drain.
+  const isUnknown = drains.denied.has('poddisruptionbudgets')
+  return [...found.values()].map((one) => (isUnknown ? { ...one, plain: 'unknown', noderoll: 'unknown' } : one))
+}
+
+function* exposedOutages({ plain, noderoll, trial, ifMoved, doubted }: TwoDrains): Iterable<Found> {
+  const rooms = roomsOf(plain)
+  const subjectsOf = (findings: readonly Finding[]): Set<string> => new Set(findings.map(({ subject }) => subject))
+  const down = subjectsOf(downWorkloads(plain, rooms, trial))
+  const stillDown = subjectsOf(downWorkloads(noderoll, rooms, trial))
+  const standbys = subjectsOf(possibleStandbys(noderoll, stillDown))
+  const isMovable = (one: Exposed): boolean => wouldMove(one, noderoll) && !noderoll.obstacles.has(one.id)
+  const withNoderoll = (exposed: Exposed): Answer => {
+    const { id, serving } = exposed
+    const outage = trial.outages.get(id)
+    if (outage?.isCertain) return 'yes'
+    if (ifMoved === 'unknown' && wouldMove(exposed, noderoll)) return 'unknown'
+    const mayMoveWithRoom = serving.length > 1 || isMovable(exposed)
+    if (stillDown.has(id)) return outage && mayMoveWithRoom ? 'maybe' : 'yes'
+    return standbys.has(id) || serving.some(({ uid }) => doubted.has(uid)) ? 'maybe' : ifMoved
+  }
+  for (const exposed of exposedWorkloads(plain).filter(({ id }) => down.has(id))) {
+    const { id, node, pod, serving } = exposed
+    const about = { subject: id, nodes: [node], plain: 'yes', noderoll: withNoderoll(exposed) } as const
+    if (trial.outages.get(id)?.isCertain) {
+      const { reason, remedy } = whyNoOtherNode(pod, plain.nodes)
+      yield { ...about, code: 'noOtherNode', reason: `it is down until its node is back: ${reason}`, remedy }
+    } else if (serving.length === 1) {
+      const remedy = mayGetReplica(pod, 1)
+        ? 'If it can run twice, add a replica on another node, and a PDB'
+        : 'A second replica would write to the same volume, so drain at a quiet time'
+      yield { ...about, code: 'singleReplica', reason: 'it has one Ready pod, and is down while that moves', remedy }
+    } else {
+      const reason = `all its ${serving.length} Ready pods run on one node, and are evicted together`
+      yield { ...about, code: 'replicasOnOneNode', reason, remedy: `${ADD_BUDGET}, and spread the pods` }
+    }
+  }
+}
+
+/** With two nodes, the first drain moves all pods to the second. */
+function* gatheredOutages({ plain, noderoll, trial, tied, doubted }: TwoDrains): Iterable<Found> {
+  const open = plain.nodes.filter(({ ready, unschedulable }) => ready === 'ready' && !unschedulable)
+  const nodesFor = candidatesAmong(open, (node) => node)
+  const order = [...plain.drains.keys()]
+  for (const [id, serving] of byWorkload(plain.pods.filter((pod) => isServing(pod) && !belongsToNode(pod)))) {
+    if (serving.some((pod) => nodesFor(pod).length > 2 || !plain.drains.has(pod.nodeName ?? ''))) continue
+    const targets = new Set(serving.flatMap((pod) => nodesFor(pod).map(({ name }) => name)))
+    const last = order.findLast((name) => targets.has(name))
+    const moving = serving.filter(({ nodeName }) => nodeName !== last)
+    const staysApart = moving.some(({ uid }) => tied.has(uid) && !trial.guessed.has(uid))
+    const hasRefuge = targets.size > 2 || [...targets].some((name) => !plain.drains.has(name))
+    if (last === undefined || staysApart || hasRefuge || keepsOneOf(serving, limitOf(serving, plain))) continue
+    const isSure = !moving.some(({ uid }) => tied.has(uid) || doubted.has(uid))
+    const isPaced = keepsOneOf(serving, limitOf(serving, noderoll)) && trial.contested.size === 0
+    yield {
+      code: 'replicasGather',
+      subject: id,
+      nodes: [last],
+      reason: 'the earlier drains move all its pods to one node, whose drain evicts them together',
+      remedy: ADD_BUDGET,
+      plain: isSure ? 'yes' : 'maybe',
+      noderoll: isPaced ? 'no' : 'maybe',
+    }
+  }
+}
+
+function crowdedOutages({ plain, trial, lookup }: TwoDrains): Found[] {
+  return crowdedWorkloads(plain, trial).map((id) => ({
+    code: 'nodesTooFull',
+    subject: id,
+    nodes: drainedAmong(lookup.of(id), plain),
+    reason: 'the nodes are so full that the scheduler may gather its pods on one node, or preempt them',
+    remedy: 'Add a node before the drains',
+    plain: 'maybe',
+    noderoll: 'maybe',
+  }))
+}
+
+/** `named` have a finding that says so already. */
+export function* podsWithoutNode(
+  { plain, trial, tied, doubted }: TwoDrains,
+  named: ReadonlySet<string>,
+): Iterable<Found> {
+  const spread = plain.pods.filter(({ uid }) => doubted.has(uid) && !tied.has(uid) && !trial.contested.has(uid))
+  for (const [id, pods] of byWorkload([...trial.tied, ...spread.filter((pod) => !belongsToNode(pod))])) {
+    const sure = pods.find(({ uid }) => tied.has(uid) && !trial.guessed.has(uid))
+    const [pod, nodes] = [sure ?? pods[0], drainedAmong(pods, plain)]
+    if (pod === undefined || nodes.length === 0 || named.has(id)) continue
+    const { reason, remedy } = tied.has(pod.uid)
+      ? whyNoOtherNode(pod, plain.nodes)
+      : { reason: 'it has a strict rule for spreading', remedy: 'Add a node, or make that rule a preference' }
+    const answer = sure ? 'yes' : 'maybe'
+    yield {
+      code: 'podWithoutNode',
+      subject: id,
+      nodes,
+      reason: `a pod ${sure ? 'stays' : 'may stay'} Pending until its node is back: ${reason}`,
+      remedy,
+      plain: answer,
+      noderoll: answer,
+    }
+  }
+}

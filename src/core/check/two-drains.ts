@@ -1,0 +1,84 @@
+// The facts of a plan, once for `kubectl drain` and once for noderoll's drain (docs/adr/0055).
+
+import { autoscalerAmong } from '../capacity/shortage.js'
+import type { ImpactFacts } from '../forecast/impact-facts.js'
+import { isLoneInDomain } from '../forecast/spread.js'
+import { type DrainTrial, tryDrains } from '../forecast/trial.js'
+import type { NodeRecord } from '../model/node.js'
+import type { PodRecord } from '../model/pods.js'
+import type { Pausable } from '../time/pausable.js'
+import { ListedPods, type PodLookup } from '../workloads/pod-lookup.js'
+import { workloadOf } from '../workloads/workload.js'
+import type { Answer, Resource } from './report.js'
+
+const OS = 'kubernetes.io/os'
+
+export interface TwoDrains {
+  readonly plain: ImpactFacts
+  readonly noderoll: ImpactFacts
+  readonly trial: DrainTrial
+  /** The UIDs of the tied pods of the trial. */
+  readonly tied: ReadonlySet<string>
+  readonly lookup: PodLookup
+  /** The UIDs of the pods that may stay Pending, but only by a rule or a race of the scheduler. */
+  readonly doubted: ReadonlySet<string>
+  readonly denied: ReadonlySet<Resource>
+  /** The answer for what noderoll prevents by starting the new pod first. */
+  readonly ifMoved: Answer
+}
+
+export function* tryBothDrains(noderoll: ImpactFacts, denied: ReadonlySet<Resource>): Pausable<TwoDrains> {
+  const { startFirst: _, ...policy } = noderoll.policy
+  const plain: ImpactFacts = {
+    ...noderoll,
+    policy: { ...policy, order: { by: 'together' } },
+    workloads: { ...noderoll.workloads, recovery: 'ignore' },
+  }
+  const found = yield* tryDrains(denied.has('nodes') ? { ...plain, drains: new Map() } : plain)
+  const mayGetNode = autoscalerAmong(plain.pods) !== null || plain.nodes.some(({ managedBy }) => managedBy)
+  // kubectl has no order of evictions, so a pod that has found room in the trial can lose it to one that has not.
+  const tied = new Set(found.tied.map(({ uid }) => uid))
+  const winners = plain.pods.filter(({ uid }) => found.contested.has(uid) && !tied.has(uid))
+  const races = new Set(winners.map(({ nodeName }) => nodeName))
+  const mayFindRoom = ({ uid, nodeName }: PodRecord): boolean =>
+    found.contested.has(uid) && (races.has(nodeName) || denied.has('persistentvolumes'))
+  const isGuess = (pod: PodRecord): boolean => mayFindRoom(pod) || (mayGetNode && !isPinned(pod))
+  const trial = withGuesses(found, found.tied.filter(isGuess))
+  const lookup = new ListedPods(plain.pods)
+  const spread = plain.pods.filter(isLoneInDomain(plain.nodes, lookup)).map(({ uid }) => uid)
+  const needed: Resource[] = ['nodes', 'deployments', 'persistentvolumeclaims', 'resourcequotas', 'persistentvolumes']
+  const ifMoved = needed.some((one) => denied.has(one)) ? 'unknown' : trial.contested.size > 0 ? 'maybe' : 'no'
+  return { plain, noderoll, trial, tied, lookup, denied, ifMoved, doubted: new Set([...trial.contested, ...spread]) }
+}
+
+function withGuesses(trial: DrainTrial, pods: readonly PodRecord[]): DrainTrial {
+  const ids = new Set(pods.map(workloadOf))
+  return {
+    ...trial,
+    guessed: new Set([...trial.guessed, ...pods.map(({ uid }) => uid)]),
+    outages: new Map([...trial.outages].map(([id, one]) => [id, { ...one, isCertain: one.isCertain && !ids.has(id) }])),
+  }
+}
+
+/** No new node can take such a pod. */
+function isPinned({ nodeTerms, volumes = [] }: PodRecord): boolean {
+  const terms = [...nodeTerms, ...volumes.flatMap((one) => one.nodeTerms)]
+  const keys = terms.flatMap((one) => [...Object.keys(one.matchLabels), ...one.matchExpressions.map(({ key }) => key)])
+  return keys.some((key) => /hostname$|\/node(name)?$|^metadata\.name$/.test(key))
+}
+
+/** The scheduler gives a Windows node to a Linux pod without a selector, but the pod cannot start there. */
+export function onOwnSystem(pods: readonly PodRecord[], nodes: readonly NodeRecord[]): readonly PodRecord[] {
+  const systems = new Map(nodes.map(({ name, labels }) => [name, labels[OS]]))
+  if (![...systems.values()].includes('windows')) return pods
+  return pods.map((pod) => {
+    const system = systems.get(pod.nodeName ?? '')
+    if (system === undefined) return pod
+    const terms = pod.nodeTerms.length > 0 ? pod.nodeTerms : [{ matchLabels: {}, matchExpressions: [] }]
+    return { ...pod, nodeTerms: terms.map((one) => ({ ...one, matchLabels: { ...one.matchLabels, [OS]: system } })) }
+  })
+}
+
+export function drainedAmong(pods: readonly PodRecord[], { drains }: ImpactFacts): string[] {
+  return [...new Set(pods.flatMap(({ nodeName }) => (nodeName !== null && drains.has(nodeName) ? nodeName : [])))]
+}

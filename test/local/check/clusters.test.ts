@@ -1,0 +1,176 @@
+import { describe, expect, it } from 'vitest'
+import { type CheckReport, checkCluster } from '../../../src/client/index.js'
+import { type Fixed, fixedCluster } from './fixed-cluster.js'
+
+const THREE = { a: {}, b: {}, c: {} }
+const EKS = { labels: { 'eks.amazonaws.com/nodegroup': 'main' } }
+const CONTROL = {
+  labels: { 'node-role.kubernetes.io/control-plane': '' },
+  taint: 'node-role.kubernetes.io/control-plane',
+}
+const FULL: Fixed['apps'] = {
+  db: { on: ['a'], kind: 'StatefulSet', cpu: 3 },
+  agent: { on: ['b'], kind: 'DaemonSet', cpu: 3 },
+}
+const REFUSED = {
+  type: 'ReplicaFailure',
+  status: 'True',
+  reason: 'FailedCreate',
+  message: 'admission webhook denied it',
+}
+
+/** One line for each finding: its code, subject and nodes, and the answers for kubectl and noderoll. */
+function linesOf({ findings }: CheckReport): string[] {
+  return findings.map(({ code, subject, nodes, plain, noderoll = '-' }) =>
+    [code, subject.replace(/^\S+ (default\/)?/, ''), nodes, `${plain}/${noderoll}`].join(' '),
+  )
+}
+
+const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partial<CheckReport>][] = [
+  ['an empty cluster', { nodes: {} }, [], { nodes: [], isBlocked: false }],
+  ['replicas on several nodes', { nodes: THREE, apps: { web: { on: ['a', 'b'] } } }, []],
+  ['a single replica', { nodes: THREE, apps: { web: { on: ['b'] } } }, ['singleReplica web b yes/no']],
+  [
+    'replicas on one node, with and without a budget',
+    { nodes: THREE, apps: { web: { on: ['a', 'a'] }, api: { on: ['a', 'a'], minAvailable: 1 } } },
+    ['replicasOnOneNode web a yes/no'],
+  ],
+  ['two nodes', { nodes: { a: {}, b: {} }, apps: { web: { on: ['a', 'b'] } } }, ['replicasGather web b yes/no']],
+  [
+    'a budget for a single pod, which only a Deployment can pass',
+    {
+      nodes: THREE,
+      apps: { db: { on: ['a'], kind: 'StatefulSet', minAvailable: 1 }, web: { on: ['b'], minAvailable: 1 } },
+    },
+    ['budgetNeverAllows db a yes/yes', 'budgetNeverAllows web b yes/no'],
+    { isBlocked: true },
+  ],
+  [
+    'a single node',
+    {
+      nodes: { a: { labels: CONTROL.labels } },
+      apps: { web: { on: ['a'] }, api: { on: ['a', 'a'], minAvailable: 1 } },
+    },
+    ['budgetNeedsNode api a yes/yes', 'noOtherNode web a yes/yes', 'podWithoutNode api a yes/yes'],
+  ],
+  [
+    'a control node without applications',
+    { nodes: { ...THREE, control: CONTROL }, apps: { agent: { on: ['control'], kind: 'DaemonSet' } } },
+    [],
+    { nodes: ['a', 'b', 'c'] },
+  ],
+  [
+    'a cordoned node',
+    { nodes: { a: {}, b: { isCordoned: true } }, apps: { web: { on: ['a'] } } },
+    ['noOtherNode web a yes/yes'],
+  ],
+  [
+    'a dead node, which takes no pods after its drain',
+    { nodes: { a: { ready: 'Unknown' }, b: {} }, apps: { old: { on: ['a'] }, web: { on: ['b'] } } },
+    ['nodeNotReady a a yes/maybe', 'noOtherNode web b yes/yes'],
+  ],
+  [
+    'a budget whose other pod is terminating on a dead node',
+    {
+      nodes: { ...THREE, d: { ready: 'Unknown' } },
+      apps: { db: { on: ['a', 'd'], kind: 'StatefulSet', minAvailable: 1 } },
+    },
+    ['budgetUnhealthy db a yes/yes', 'nodeNotReady d d yes/maybe'],
+  ],
+  [
+    'a budget whose other pod is new, and has no node',
+    { nodes: THREE, apps: { db: { on: ['a', ''], kind: 'StatefulSet', minAvailable: 1 } } },
+    ['budgetUnhealthy db a yes/yes'],
+  ],
+  [
+    'a Windows node without a taint',
+    { nodes: { a: {}, b: { labels: { 'kubernetes.io/os': 'windows' } } }, apps: { web: { on: ['a'] } } },
+    ['noOtherNode web a yes/yes'],
+  ],
+  [
+    'Fargate and a virtual kubelet',
+    {
+      nodes: {
+        ...THREE,
+        fargate: { labels: { 'eks.amazonaws.com/compute-type': 'fargate' }, taint: 'eks.amazonaws.com/compute-type' },
+        virtual: { taint: 'virtual-kubelet.io/provider' },
+      },
+      apps: { web: { on: ['fargate'], minAvailable: 1 }, debug: { on: ['virtual'], kind: 'Pod' } },
+    },
+    [],
+    { nodes: ['a', 'b', 'c'], virtualNodes: ['fargate', 'virtual'], managedBy: [] },
+  ],
+  ['full nodes', { nodes: { a: {}, b: {} }, apps: FULL }, ['noOtherNode db a yes/yes']],
+  [
+    'full nodes and an autoscaler',
+    { nodes: { a: {}, b: {} }, apps: { ...FULL, 'cluster-autoscaler': { on: ['a', 'b'], minAvailable: 1 } } },
+    ['singleReplica db a yes/yes', 'podWithoutNode db a maybe/maybe'],
+  ],
+  [
+    'full managed nodes, where no new node helps a local volume',
+    { nodes: { a: EKS, b: EKS }, apps: { ...FULL, logs: { on: ['b'], isLocal: true } } },
+    ['noOtherNode logs b yes/-', 'singleReplica db a yes/-', 'podWithoutNode db a maybe/-'],
+    { managedBy: ['EKS'] },
+  ],
+  [
+    'a Deployment whose new pods are refused',
+    { nodes: THREE, apps: { web: { on: ['a', 'b'], status: { conditions: [REFUSED] } } } },
+    ['podNotRecreated web a,b yes/stops'],
+  ],
+]
+
+describe('checkCluster', () => {
+  it.each(CLUSTERS)('%s', async (_, cluster, findings, more = {}) => {
+    const report = await checkCluster({ kubeconfig: await fixedCluster(cluster) })
+
+    expect(linesOf(report)).toEqual(findings)
+    expect(report).toMatchObject({ unchecked: [], ...more })
+  })
+
+  it('drains only the selected nodes, and moves their pods to all others', async () => {
+    const nodes = { a: { labels: { pool: 'db' } }, b: {} }
+    const kubeconfig = await fixedCluster({
+      nodes,
+      apps: { one: { on: ['a'] }, two: { on: ['b'] }, web: { on: ['a', 'b'] } },
+    })
+
+    expect(linesOf(await checkCluster({ kubeconfig, selector: 'pool in (db)' }))).toEqual([
+      'singleReplica one a yes/no',
+    ])
+    expect(linesOf(await checkCluster({ kubeconfig, nodes: ['b'] }))).toEqual(['singleReplica two b yes/no'])
+    expect(linesOf(await checkCluster({ kubeconfig, nodes: ['b', 'a'] }))).toContain('replicasGather web a yes/no')
+  })
+})
+
+describe('checkCluster without a permission', () => {
+  const apps: Fixed['apps'] = {
+    agent: { on: ['a', 'b', 'c'], kind: 'DaemonSet' },
+    api: { on: ['a', 'a'], minAvailable: 1 },
+    db: { on: ['b'], isLocal: true },
+    debug: { on: ['c'], kind: 'Pod' },
+    web: { on: ['c'] },
+  }
+  const BARE = 'podWithoutController debug-0 c yes/yes'
+
+  it.each([
+    ['secrets', [], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/no']],
+    ['nodes', ['nodes'], [BARE, 'singleReplica db b yes/unknown', 'singleReplica web c yes/unknown']],
+    ['daemonsets', ['daemonsets', 'workloads'], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/no']],
+    ['resourcequotas', ['resourcequotas'], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/unknown']],
+    [
+      'poddisruptionbudgets',
+      ['poddisruptionbudgets'],
+      [
+        BARE,
+        'noOtherNode db b unknown/unknown',
+        'singleReplica web c unknown/unknown',
+        'replicasOnOneNode api a unknown/unknown',
+      ],
+    ],
+  ])('%s', async (resource, unchecked, findings) => {
+    const report = await checkCluster({ kubeconfig: await fixedCluster({ nodes: THREE, apps, without: [resource] }) })
+
+    expect(linesOf(report)).toEqual(findings)
+    expect(report.unchecked.map((one) => one.resource)).toEqual(unchecked)
+  })
+})

@@ -1,0 +1,86 @@
+import { readdir, readFile } from 'node:fs/promises'
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
+import { standIn, writeKubeconfig } from '../../support/kubernetes/stand-in.js'
+import { CommandBed } from '../../support/rollout/command.js'
+import { fixedCluster } from './fixed-cluster.js'
+
+const nodes = { a: {}, b: {}, c: {} }
+const BLOCKED = { nodes, apps: { web: { on: ['a', 'b'], minAvailable: 2 } } }
+
+let commands: CommandBed
+beforeEach(async () => {
+  commands = await CommandBed.open()
+})
+afterEach(() => commands.close())
+
+it('reports a block with 0, and with 7 if it is strict. It writes no file', async () => {
+  const KUBECONFIG = await fixedCluster(BLOCKED)
+
+  const text = await commands.run(['check'], { KUBECONFIG })
+  const json = await commands.run(['check', '--strict', '-o', 'json'], { KUBECONFIG })
+  const free = await commands.run(['check', '--strict', '--node', 'c'], { KUBECONFIG })
+
+  expect([text.code, json.code, free.code]).toEqual([0, 7, 0])
+  expect(text.stdout).toMatch(/^prod: if 3 nodes are drained in turn, kubectl drain fails on a, b\n/)
+  expect(JSON.parse(json.stdout)).toMatchObject({ isBlocked: true, findings: [{ code: 'budgetNeverAllows' }] })
+  expect(free.stdout).toMatch(/^prod: if c is drained, no drain is blocked, and nothing goes down\n/)
+  // This is also the home folder.
+  expect(await readdir(commands.folder)).toEqual([])
+})
+
+it('names the same cluster in the commands that it advises', async () => {
+  const path = await fixedCluster(BLOCKED)
+
+  const { stdout } = await commands.run(['check', '--verbose', '--kubeconfig', path, '--context', 'prod'])
+
+  expect(stdout).toContain(`kubectl --kubeconfig ${path} --context prod patch pdb web -n default`)
+  expect(stdout).toContain(`noderoll init --kubeconfig ${path} --context prod`)
+})
+
+it('does not pass --strict if it may not read the budgets', async () => {
+  const KUBECONFIG = await fixedCluster({ ...BLOCKED, without: ['poddisruptionbudgets'] })
+
+  const { code, stdout } = await commands.run(['check', '--strict'], { KUBECONFIG })
+
+  expect(code).toBe(3)
+  expect(stdout).toMatch(/unknown whether a drain fails.*you may not read poddisruptionbudgets/s)
+})
+
+it('names a wrong context, node or selector', async () => {
+  const KUBECONFIG = await fixedCluster({ nodes })
+  const failure = async (...args: string[]): Promise<string> => {
+    const { code, stdout, stderr } = await commands.run(['check', ...args], { KUBECONFIG })
+    return `${code} ${stdout}${stderr}`
+  }
+
+  expect(await failure('--context', 'test')).toMatch(/^2 noderoll: .* has no context test; correct --context\n$/)
+  expect(await failure('--node', 'a,x')).toMatch(/^2 noderoll: the context prod has no node for --node x;.*\n$/)
+  expect(await failure('-l', 'pool=x')).toMatch(/^2 noderoll: the context prod has no node for --selector pool=x;.*\n$/)
+})
+
+it('reports an expired login as one error, and not as missing permissions', async () => {
+  const valid = await readFile(await fixedCluster(BLOCKED), 'utf8')
+  const KUBECONFIG = await commands.file('kubeconfig', valid.replace(/token: .*/, 'token: expired'))
+
+  expect(await commands.run(['check'], { KUBECONFIG })).toEqual({
+    code: 3,
+    stdout: '',
+    stderr: expect.stringMatching(
+      /^noderoll: .* does not accept the credentials \(401\)\. Log in again.*\n +kubectl get nodes\n$/,
+    ),
+  })
+})
+
+it('gives up on a silent server', async () => {
+  const server = await standIn(() => undefined)
+  onTestFinished(() => server.stop())
+  const { path } = await writeKubeconfig(commands.folder, { server: server.url })
+
+  expect(await commands.run(['check'], { KUBECONFIG: path })).toEqual({
+    code: 4,
+    stdout: '',
+    stderr: expect.stringMatching(
+      /^noderoll: could not list .*: no answer within 10 s; check --context, and the .*\n$/,
+    ),
+  })
+})

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest'
+import { checkText } from '../../../src/cli/output/check-text.js'
+import { type CheckFinding, type CheckKind, type CheckReport, CODES } from '../../../src/core/check/report.js'
+
+const nodes = Array.from({ length: 30 }, (_, index) => `ip-10-0-100-${index}.eu-central-1.compute.internal`)
+const findings = (Object.keys(CODES) as CheckKind[]).flatMap((kind) =>
+  CODES[kind].flatMap((code) =>
+    nodes.map((node, index): CheckFinding => {
+      const subject = `Deployment ${'long-name-'.repeat(4)}/${code}-${index}`
+      return {
+        kind,
+        code,
+        subject,
+        nodes: [node],
+        reason: 'a cause',
+        remedy: 'A remedy',
+        plain: 'yes',
+        noderoll: 'maybe',
+      }
+    }),
+  ),
+)
+const WORST: CheckReport = {
+  context: 'arn:aws:eks:eu-central-1:000000000000:cluster/production',
+  nodes,
+  virtualNodes: ['fargate'],
+  managedBy: [],
+  isBlocked: true,
+  findings,
+  unchecked: [{ resource: 'resourcequotas', question: 'a question' }],
+}
+
+it('fits each kind of finding into 80 by 24, beside the command and the next prompt', () => {
+  const text = checkText(WORST, false, [])
+
+  expect(text.split('\n').length).toBeLessThanOrEqual(22)
+  expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([])
+  expect(text).toMatch(/Blocks a drain.*allows no eviction.* 30 +0-30\n.*Loses data\n {2}An.*Goes down\n {2}Until/s)
+  expect(text).toMatch(/Incomplete: you may not read resourcequotas/)
+})
+
+it('lists each finding with --verbose', () => {
+  const text = checkText(WORST, true, [])
+
+  expect(findings.filter(({ subject }) => !text.includes(`${subject} `))).toEqual([])
+  expect(text.match(/Why: a cause\.\n +Fix: A remedy/g)).toHaveLength(findings.length)
+})
+
+it('does not offer noderoll for managed nodes', () => {
+  const managed = { ...WORST, managedBy: ['EKS'], findings: findings.map(({ noderoll: _, ...one }) => one) }
+
+  for (const isVerbose of [false, true]) expect(checkText(managed, isVerbose, [])).not.toContain('noderoll')
+})
