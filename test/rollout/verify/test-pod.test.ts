@@ -94,6 +94,15 @@ describeRollout('the test pod', { keepsWorker: true }, (bed) => {
     expect(await codes()).toEqual(['testPodNeedsLinux'])
   })
 
+  it('gets a warning in the plan if its image is a URL', async () => {
+    const pool = await startOldPool(bed, 'restart', 2)
+    await bed.startWorker()
+
+    const plan = await planOf(bed, pool.spec(1, { verify: { testPod: { image: 'https://example.com/busybox' } } }))
+
+    expect([plan.refusals, plan.warnings]).toEqual([[], expect.arrayContaining([expect.stringMatching(/is a URL/)])])
+  })
+
   it('is advised in the plan, and stops nothing without its role', async () => {
     const pool = await startOldPool(bed, 'restart', 2)
     await bed.startWorker()
