@@ -76,7 +76,8 @@ function* gatheredOutages({ plain, noderoll, trial, tied, doubted }: TwoDrains):
     const last = order.findLast((name) => targets.has(name))
     const moving = serving.filter(({ nodeName }) => nodeName !== last)
     const staysApart = moving.some(({ uid }) => tied.has(uid) && !trial.guessed.has(uid))
-    const hasRefuge = targets.size > 2 || [...targets].some((name) => !plain.drains.has(name))
+    const leavesLater = moving.some(({ nodeName }) => order.indexOf(nodeName ?? '') > order.indexOf(last ?? ''))
+    const hasRefuge = leavesLater || targets.size > 2 || [...targets].some((name) => !plain.drains.has(name))
     if (last === undefined || staysApart || hasRefuge || keepsOneOf(serving, limitOf(serving, plain))) continue
     const isSure = !moving.some(({ uid }) => tied.has(uid) || doubted.has(uid))
     const isPaced = keepsOneOf(serving, limitOf(serving, noderoll)) && trial.contested.size === 0

@@ -37,6 +37,11 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
   ],
   ['two nodes', { nodes: { a: {}, b: {} }, apps: { web: { on: ['a', 'b'] } } }, ['replicasGather web b yes/no']],
   [
+    'a replica on a cordoned node that goes last',
+    { nodes: { ...THREE, c: { isCordoned: true } }, apps: { web: { on: ['a', 'c'] } } },
+    [],
+  ],
+  [
     'a budget for a single pod, which only a Deployment can pass',
     {
       nodes: THREE,
