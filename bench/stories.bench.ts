@@ -68,6 +68,9 @@ async function measure({ seed, count, threads, verbose }: Options): Promise<void
 
 async function compare(commit: string, { seed, count, years, threads, same, verbose }: Options): Promise<void> {
   const draw = { seed, threads, stories: upTo(count), years: upTo(years ?? Math.ceil(count / STORIES_PER_YEAR)) }
+  console.error(
+    `playing ${count} stories and ${draw.years.length} years, with ${commit.slice(0, 8)} and with this checkout`,
+  )
   const { figures, otherTimelines, ...found } = await compareWith(commit, draw)
   report(figures, verbose)
   figure('stories', 'years', draw.years.length, 'years')
