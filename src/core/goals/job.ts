@@ -9,17 +9,12 @@ import { type Finding, warning } from '../findings/finding.js'
 import { withHostRules } from '../hosts/host-rules.js'
 import type { Change } from '../model/change.js'
 import { isOutOfDate, type Member, type PooledMachine } from '../model/member.js'
-import type { ClusterRecord } from '../model/record.js'
-import { isIncluded, type Job, type JobSpec } from '../model/spec.js'
+import { isIncluded, type JobSpec } from '../model/spec.js'
 import type { PooledNodes } from '../pools/settings.js'
 import { withApiDowntime } from '../safety/api-downtime.js'
 import type { GoalFacts, GoalSpec } from './goal.js'
 import { withLimit, withSelection } from './selection.js'
 import { goalOf } from './table.js'
-
-export function withoutRemovedPools(record: ClusterRecord, { removePools = [] }: Job): ClusterRecord {
-  return { ...record, poolOrder: record.poolOrder.filter((name) => !removePools.includes(name)) }
-}
 
 /** Selects the machines of a job, and gives each machine the need that the goal of the job sees. */
 export function assessJob(facts: GoalFacts<PooledMachine>, spec: JobSpec): PooledNodes {

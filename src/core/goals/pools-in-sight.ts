@@ -3,8 +3,7 @@ import type { Change } from '../model/change.js'
 import type { Machine } from '../model/machine.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { JobSpec } from '../model/spec.js'
-import { isRole, poolsOfHosts, poolsOfSettings, poolsOfVms } from '../pools/stored-pools.js'
-import { withoutRemovedPools } from './job.js'
+import { isRole, poolsOfHosts, poolsOfSettings, poolsOfVms, withoutRemovedPools } from '../pools/stored-pools.js'
 import { goalOf } from './table.js'
 
 /** Returns the record with the stored pools that count for this spec. */

@@ -2,9 +2,8 @@ import { HOST_OFFERING } from '../model/machine.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { JobSpec } from '../model/spec.js'
 import { type EffectivePool, poolsToStore } from '../pools/settings.js'
-import { poolsOfSettings, poolsOfVms, unaskedIn } from '../pools/stored-pools.js'
+import { poolsOfSettings, poolsOfVms, unaskedIn, withoutRemovedPools } from '../pools/stored-pools.js'
 import type { GoalFacts } from './goal.js'
-import { withoutRemovedPools } from './job.js'
 
 type StoredPools = Pick<ClusterRecord, 'pools' | 'poolOrder' | 'unasked'>
 

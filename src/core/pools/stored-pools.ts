@@ -4,6 +4,7 @@ import type { PoolSelection } from '../cluster/membership.js'
 import { HOST_OFFERING, TYPE_ORDER } from '../model/machine.js'
 import { NO_SETTINGS, type PoolSettings, type Selector } from '../model/pool.js'
 import type { ClusterRecord, StoredPool, Unasked } from '../model/record.js'
+import type { Job } from '../model/spec.js'
 
 const SETTINGS = ['offerings', 'rootDiskGiB', 'affinityGroups'] as const
 
@@ -14,6 +15,10 @@ export function askedSettings({ pools, unasked }: ClusterRecord, name: string): 
   const stored = pools[name]?.settings
   if (stored === undefined || isOfHosts(stored)) return NO_SETTINGS
   return withOnly(stored, (setting) => !isEqual(stored[setting], unasked?.[name]?.seen[setting]))
+}
+
+export function withoutRemovedPools(record: ClusterRecord, { removePools = [] }: Job): ClusterRecord {
+  return { ...record, poolOrder: record.poolOrder.filter((name) => !removePools.includes(name)) }
 }
 
 /** Leaves out the pools that stand for the roles of hosts. */

@@ -9,7 +9,11 @@ import { cordonedOf, testPodsOf } from '../../support/strategies/cut-off-nodes.j
 import { PATIENT } from '../upgrade-bed.js'
 import { Recorder } from './recorder.js'
 
-const listed = (machine: string, more: object = {}) => ({ type: 'worker', select: { machines: [machine] }, ...more })
+const listed = (machine: string, more: object = {}) => ({
+  type: 'worker' as const,
+  select: { machines: [machine] },
+  ...more,
+})
 const LARGE = { offering: 'large' }
 
 describeRollout('the scenes of pools and of the test pod', {}, (bed) => {

@@ -12,7 +12,6 @@ import {
   killWorker,
   startWorkerOf,
 } from '../../compatibility/upgrade-bed.js'
-import { leftOpenBy } from '../../support/open-change/ends.js'
 import { aKernel, installKernel } from '../../support/ssh/example-kernels.js'
 import { aPackage, Barrier, SCRIPT_LOG } from '../../support/ssh/example-packages.js'
 import { HostsBed } from '../../support/ssh/hosts-bed.js'
@@ -78,8 +77,8 @@ for (const release of testedReleases('19967ced')) {
       await repository.publish([aPackage('openssl', 3, { after: 'exit 1' })])
       await bed.startWorker()
 
-      const [host] = leftOpenBy(await roll())[0]?.failure?.hosts ?? []
-      await first.run(host?.waysBack[0]?.command.at(-1) ?? 'false')
+      const [printed = 'false'] = JSON.stringify(await roll()).match(/[\w/]+revert-packages/) ?? []
+      await first.run(printed)
 
       expect(await repository.installedOn(first)).toBe('openssl=2')
     })
