@@ -218,7 +218,7 @@ installed_versions() {
 }
 
 installed_sources() {
-  rpm -qa --queryformat '%{name} %{sourcerpm}\n'
+  rpm -qa --queryformat '%{name} %{sourcerpm}\n' | sed 's/-[^- ]*-[^- ]*$//'
 }
 
 # An exclusion of dnf also matches a name with its version or architecture.

@@ -7,9 +7,10 @@ const UNAME = `#!/bin/sh
 [ "$*" != -r ] || exec cat /run/kernel
 exec /usr/bin/uname.real "$@"
 `
+/** As for rpm, a number is newer than letters: 553.16.el8 follows 553.el8. */
 const CHOOSE = `#!/bin/sh
 [ ! -e /run/kernel ] || exit 0
-{ cat ${DEFAULT_KERNEL} || ls /boot | sed -n 's/^vmlinuz-//p' | sort -V | tail -n 1; } >/run/kernel 2>/dev/null
+{ cat ${DEFAULT_KERNEL} || ls /boot | sed -n 's/^vmlinuz-//p' | sed 's/[.]el/~el/' | sort -V | tail -n 1 | sed 's/~el/.el/'; } >/run/kernel 2>/dev/null
 `
 
 /** Writes the entries as 10_linux of GRUB does, and chooses as GRUB does: an entry of the submenu needs both ids. */

@@ -146,6 +146,7 @@ describe.each([APT, DNF, ...variants(DEBIAN_13)])('the way back from a patch, wi
       await pretendBootLoader(host)
       await pretendBootTools(host)
       await month('june', tool('553.16.el8'), kernel('2', next))
+      expect(await boot()).toBe(next)
 
       await revert('kernel')
       await revert('packages')
