@@ -16,7 +16,8 @@ note_services() {
 # The start serves a host with `reboot: never`. Only a boot may repeat a oneshot service, such as cloud-init.
 restore_services() {
   grep -F "of-$(at_start 1) " $SERVICES | sort -u | while read -r _ service state; do
-    [ "$(systemctl is-active -- "$service")" = inactive ] && [ "$(systemctl is-enabled -- "$service" 2>&1)" = enabled ] || continue
+    [ "$(systemctl is-active -- "$service")" = inactive ] || continue
+    [ "$(systemctl is-enabled -- "$service" 2>&1)" = enabled ] || continue
     printf '%s was stopped, so the host needs a reboot\n' "$service"
     touch /run/reboot-required
     [ "$state" != running ] || systemctl start --no-block -- "$service" || :
