@@ -53,11 +53,17 @@ export async function compareWith(commit: string, { seed, stories, years, thread
       years,
       threads,
       () => new YearPlayer(from),
-      (player, number) => player.play(yearOf(seed, number)),
+      (player, number) => player.play(yearOf(seed, number)).catch((error: Error) => error),
     )
   const [oldYears, newYears] = [await playYears(source), await playYears()]
   for (const [at, number] of years.entries()) {
     const [year, then = [], now = []] = [yearOf(seed, number), oldYears[at], newYears[at]]
+    if (then instanceof Error || now instanceof Error) {
+      found.worse.push(
+        `year ${number}: ${now instanceof Error ? `it crashes: ${now}` : `the other version crashes: ${then}`}`,
+      )
+      continue
+    }
     const timeline = firstDifference(timelineOf(then), timelineOf(now))
     note(`year ${number}`, worseSteps(year, then, now), worseSteps(year, now, then), timeline)
   }

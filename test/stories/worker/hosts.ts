@@ -22,7 +22,12 @@ export function hostsOf(world: World): object {
         if (machine.isUp && machine.bootId === bootId) void asWorld(() => machine.stop().then(() => machine.start()))
       },
       rebootSignal: async () => ({ kind: 'no' }),
-      hostState: async (id: string) => ({ bootId: machineOf(id).bootId, services: new Map(), mounts: new Map() }),
+      hostState: async (id: string) => ({
+        bootId: machineOf(id).bootId,
+        services: new Map(),
+        mounts: new Map(),
+        notInBoot: [],
+      }),
     },
     tasks: {
       check: async ({ machineId }: TaskCall) =>
