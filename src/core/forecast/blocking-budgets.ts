@@ -16,7 +16,7 @@ import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { sayNames } from '../text/lists.js'
 import { ListedPods, type PodLookup } from '../workloads/pod-lookup.js'
-import { byWorkload } from '../workloads/workload.js'
+import { byWorkload, isReplacedAtOnce } from '../workloads/workload.js'
 
 export interface PodsToDrain {
   readonly pods: readonly NodePods[]
@@ -77,11 +77,12 @@ export function forecastBudgets(
   const broken = unready.filter((pod) => staysUnready(pod, policy))
   const blocksOf = ({ budget, users }: Protection): BlockedByBudget[] => {
     if (users.length === 0) return []
-    const own = missedBy(budget, broken)
+    const counted = all ? withoutReplaced({ budget, users }, all) : budget
+    const own = missedBy(counted, broken)
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
       const staying = pods.filter(({ ready, uid }) => ready && tied?.has(uid))
       const obstacleWith = ({ length }: readonly PodRecord[]): BudgetObstacle | null =>
-        budgetObstacle({ budget, pods, tied: length, broken: own })
+        budgetObstacle({ budget: counted, pods, tied: length, broken: own })
       const obstacle = obstacleWith(staying)
       const isCertain = obstacleWith(staying.filter(({ uid }) => !guessed?.has(uid))) !== null
       return obstacle === null ? [] : [{ node, count: staying.length, obstacle, isCertain }]
@@ -115,6 +116,16 @@ function blocking({ budget, nodes, obstacle: { code, why, remedies }, isCertain 
   const reason = `noderoll ${what} ${sayNames(nodes)}: disruption budget ${name} ${why}`
   const finding = withRemedies(warning(code, name, reason), remedies)
   return isCertain ? failingAt('budget', finding) : finding
+}
+
+/** With a number in `minAvailable`, Kubernetes also expects the failed and terminating pods that have a successor. */
+function withoutReplaced({ budget, users }: Protection, all: PodLookup): BudgetRecord {
+  if (typeof budget.minAvailable !== 'number' || budget.expectedPods <= budget.currentHealthy) return budget
+  const ids = [...byWorkload(users.flatMap(({ pods }) => pods)).keys()]
+  const living = ids.flatMap((id) => all.of(id)).filter((pod) => !pod.terminating && isUnderBudget(budget, pod))
+  const hasNoOtherPods = living.filter(({ ready }) => ready).length === budget.currentHealthy
+  const isKnown = hasNoOtherPods && ids.length > 0 && ids.every(isReplacedAtOnce)
+  return isKnown ? { ...budget, expectedPods: Math.min(budget.expectedPods, living.length) } : budget
 }
 
 /** The extra pod of an update can stay Pending while the budget has all its pods. */

@@ -3,6 +3,7 @@ import { listsOf } from '../../../../src/core/findings/lists.js'
 import { blockingBudgets, type PodsToDrain } from '../../../../src/core/forecast/blocking-budgets.js'
 import type { BudgetRecord, PodRecord } from '../../../../src/core/model/pods.js'
 import type { DrainPolicy } from '../../../../src/core/model/spec.js'
+import { ListedPods } from '../../../../src/core/workloads/pod-lookup.js'
 import { aPod, DRAIN_POLICY } from '../../../support/builders.js'
 
 const WEB = { namespace: 'shop', matchLabels: { app: 'web' }, matchExpressions: [] }
@@ -17,6 +18,8 @@ const SICK = { ...TWIN, ready: false }
 const CRASHING = { ...SICK, ageSeconds: 60, whyNotReady: 'CrashLoopBackOff' }
 const tied = new Set([POD.uid, TWIN.uid])
 const on = (...pods: PodRecord[]) => ({ pods: [{ node: 'w-1', pods }] })
+const COUNTS_ALL = { ...SHORT, minAvailable: 1 }
+const beside = (other: PodRecord) => ({ all: new ListedPods([POD, other]) })
 const OPERATOR = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg' }
 const MANAGED = on({ ...POD, controller: OPERATOR })
 const NEVER = expect.stringMatching(/cannot drain w-1: .*shop\/web never allows an eviction/)
@@ -32,6 +35,9 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
     [expect.stringContaining('(shop/web-2)')],
   ],
   ['waits for a pod that has just been created', [SHORT], { unready: [{ ...SICK, ageSeconds: 5 }] }, 0, []],
+  ['counts a replaced pod on a dead node', [COUNTS_ALL], beside({ ...SICK, terminating: true }), 1, [NEVER]],
+  ['counts a pod that has failed', [COUNTS_ALL], beside({ ...SICK, phase: 'Failed' }), 1, [NEVER]],
+  ['counts a pod that is starting', [COUNTS_ALL], beside(SICK), 0, []],
   ['can lose only its crashing pod', [SHORT], { ...on(CRASHING), unready: [CRASHING] }, 0, []],
   ['has no Ready pod', [DEAD], on(SICK), 1, [expect.stringContaining('AlwaysAllow')]],
   ['has no Ready pod, and allows their evictions', [{ ...DEAD, allowsUnhealthy: true }], on(SICK), 0, []],
