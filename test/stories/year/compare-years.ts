@@ -36,14 +36,14 @@ function differences(old: After, now: After): string[] {
   ]
 }
 
-function factsOf({ type, sizes, disks, stopped, approvals, machines }: After): Record<string, string> {
+function factsOf({ type, sizes, disks, stopped, approvals, machines, spec }: After): Record<string, string> {
   return {
     end: type,
     sizes,
     disks,
     stopped: stopped.toSorted().join(' '),
     patched: Object.keys(machines)
-      .filter((name) => machines[name]?.isPatched)
+      .filter((name) => spec?.task && machines[name]?.isPatched)
       .join(' '),
     'nodes before each approval': approvals.join(' '),
   }
