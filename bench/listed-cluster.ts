@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import type { SimulatedMachine, SimulatedOffering } from '../simulation/cloud/cloud-state.js'
+import { NO_TEST_PODS } from '../src/providers/kubernetes/test-pod/manifest.js'
 import type { ControlPlane } from '../test/support/kubernetes/control-plane.js'
 import { json, type StandIn, standIn } from '../test/support/kubernetes/stand-in.js'
 import { realNode } from './large-objects.js'
@@ -37,7 +38,8 @@ export async function listedCluster(
   }
   return await standIn(async (path, outgoing, incoming) => {
     const { pathname, searchParams: query } = new URL(path, kube.url)
-    const collection = path.includes('Selector=') ? undefined : collections[pathname]
+    const isWhole = !query.has('fieldSelector') && [null, NO_TEST_PODS].includes(query.get('labelSelector'))
+    const collection = isWhole ? collections[pathname] : undefined
     if (query.has('watch')) {
       outgoing.flushHeaders()
       setTimeout(() => outgoing.end(), Number(query.get('timeoutSeconds')) * 1000).unref()
