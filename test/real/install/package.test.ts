@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import packageJson from '../../../package.json' with { type: 'json' }
 import { run } from '../../../scripts/cache.mjs'
 import { ensureNode } from '../../../scripts/programs/current-node.mjs'
+import { fixedCluster } from '../../local/check/fixed-cluster.js'
 import { checkoutAsGit } from '../../support/checkout-as-git.js'
 import { CloudStackBed } from '../../support/cloudstack/cloudstack-bed.js'
 import { FakeProxmox } from '../../support/proxmox/fake-proxmox.js'
@@ -57,6 +58,21 @@ afterAll(async () => {
 
 it('the installed npm package provides the noderoll command', async () => {
   expect(await run('npx', ['noderoll', '--version'], { cwd: app, env })).toBe(version)
+})
+
+it('the installed command and client check a cluster, with only a kubeconfig', async () => {
+  const KUBECONFIG = await fixedCluster({ nodes: { a: {}, b: {} }, apps: { debug: { on: ['a'], kind: 'Pod' } } })
+  const empty = await CommandBed.open({ PATH: env.PATH ?? '', KUBECONFIG })
+  onTestFinished(() => empty.close())
+  const script = "import { checkCluster } from 'noderoll'; console.log(JSON.stringify(await checkCluster()))"
+
+  const command = await empty.runProgram(join(app, 'node_modules/.bin/noderoll'), ['check', '--strict', '-o', 'json'])
+  const client = await run('node', ['--input-type=module', '-e', script], { cwd: app, env: { ...env, KUBECONFIG } })
+
+  expect(command).toMatchObject({ code: 7, stderr: '' })
+  expect(JSON.parse(command.stdout)).toMatchObject({ findings: [{ code: 'podWithoutController' }] })
+  expect(JSON.parse(client)).toEqual(JSON.parse(command.stdout))
+  expect(await readdir(empty.folder)).toEqual([])
 })
 
 it('the installed npm package rehearses its example driver', async () => {
