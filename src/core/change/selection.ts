@@ -59,5 +59,9 @@ export function besideOtherChanges(members: readonly Member[], others: readonly 
 
 function withLastTurns(members: readonly Member[], changes: readonly Change[]): readonly Member[] {
   const turns = lastTurnsOf(changes)
-  return turns.size === 0 ? members : members.map((one) => ({ ...one, lastTurnMs: turns.get(keyOf(one.machine.id)) }))
+  if (turns.size === 0) return members
+  const turnOf = ({ machine }: Member): number | undefined => turns.get(keyOf(machine.id))
+  const latestIn = (name: string): number => Math.max(...members.map((one) => (one.pool === name && turnOf(one)) || 0))
+  // However long it has waited, a host that keeps its kernel must not become the canary of its pool.
+  return members.map((one) => ({ ...one, lastTurnMs: one.keepsKernel ? latestIn(one.pool) : turnOf(one) }))
 }

@@ -292,12 +292,15 @@ describe('a host that keeps its kernel', () => {
   const getsKernel = { 'w-1': pinned, 'w-2': { ...OUTDATED, kernel: 'new' } } as const
   const startsKernel = { 'w-1': pinned, 'w-2': { ...CURRENT, reboot: { kind: 'yes', nextKernel: '3' } } } as const
   const change = anOpenTask({ 'w-1': 'begun', 'w-2': 'due' })
+  const turns = [{ at: '2027-01-01T00:00:00Z', machines: ['worker/w-2', 'worker/w-3'].map(keyOf) }]
+  const afterTrial = anOpenTask({}, { turns })
   const stored = { ...change, oldKernels: [keyOf('worker/w-1')] }
 
   it.each<[string, Situation, string, boolean]>([
     ['goes after a host that installs a kernel', { answers: getsKernel }, 'w-2', false],
     ['goes after a host that starts a kernel', { answers: startsKernel }, 'w-2', false],
     ['is not the one host of a trial', { answers: getsKernel, job: { limit: 1 } }, 'w-2', false],
+    ['goes last although it has waited longest', { answers: getsKernel, change: afterTrial }, 'w-2', false],
     ['keeps its place if no host gets a kernel', { answers: { 'w-1': pinned, 'w-2': OUTDATED } }, 'w-1', false],
     ['is no canary if it must go first', { answers: getsKernel, change }, 'w-1', true],
     [
