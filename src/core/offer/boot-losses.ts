@@ -14,7 +14,10 @@ export function bootLossWarnings(states: ReadonlyMap<string, HostState>, mayLose
     const [fault, repair] =
       kind === 'service'
         ? [`runs on ${hosts}, but is disabled`, `run systemctl enable ${inShell(name)} there`]
-        : [`is mounted on ${hosts}, but no boot mounts it`, 'add it to /etc/fstab, without noauto']
+        : [
+            `is mounted on ${hosts}, but no boot mounts it`,
+            'unless a program mounts it, add it to /etc/fstab, without noauto',
+          ]
     const reason = `${name} ${fault}, so the rollout would stop after a reboot`
     return warning('lostInReboot', name, reason, `${repair}, or add it to verify.mayLose`)
   })

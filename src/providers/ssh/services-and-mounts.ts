@@ -24,8 +24,8 @@ systemctl show -p Id,Names,LoadState,ActiveState,SubState,Result,UnitFileState,T
 /** After a crash, a service must run for this long. */
 const STEADY_SECONDS = 10
 const OF_LOGIN = /^(user|.*getty)@/
-/** These fail in many boots of a healthy host, for example because a port has no cable. */
-const WAITS_FOR_NETWORK = /-wait-online[.@]/
+/** These fail in many boots of a healthy host, for example because a port has no cable, or the console has no font. */
+const OFTEN_FAILS = /-wait-online[.@]|^(console|keyboard)-setup[.]/
 /** The kubelet, container runtimes, storage drivers and people mount and unmount disks here. */
 const COMES_AND_GOES =
   /^\/(run|media|tmp|snap|var\/(lib\/[^/]+|snap)\/[^/]+)\/|\/(pods|plugins|kubelet|containerd|docker|\.zfs)\//
@@ -77,8 +77,7 @@ function stateOf(unit: Unit, nowSeconds: number): ServiceState {
   const { LoadState, ActiveState, SubState = '' } = unit
   if (LoadState === 'not-found' || LoadState === 'masked') return 'idle'
   if (SubState === 'running') return hasJustRestarted(unit, nowSeconds) ? 'restarted' : 'running'
-  if (SubState === 'exited' && unit.UnitFileState === 'enabled' && !WAITS_FOR_NETWORK.test(unit.Id ?? ''))
-    return 'finished'
+  if (SubState === 'exited' && unit.UnitFileState === 'enabled' && !OFTEN_FAILS.test(unit.Id ?? '')) return 'finished'
   if (ActiveState === 'failed') return 'failed'
   if (SubState.includes('auto-restart')) return unit.Result === 'success' ? 'idle' : 'failed'
   if (ActiveState === 'activating' || Number(unit.Job) > 0) return 'starting'

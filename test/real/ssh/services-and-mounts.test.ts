@@ -17,6 +17,7 @@ const HARMLESS = [
   oneshot('firewall', 'true'),
   oneshot('first-boot', 'true', '[Unit]\nConditionPathExists=!/etc/changed'),
   oneshot('network-wait-online', 'exit 1'),
+  oneshot('console-setup', 'exit 1'),
   oneshot('one-time', 'exit 1'),
   addService('needed', RUN),
   addService('needs', RUN, '[Unit]\nRequires=needed.service'),
