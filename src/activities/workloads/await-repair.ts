@@ -1,7 +1,7 @@
 import type { Broken } from '../../api/workloads.js'
 import { isOwn } from '../../core/change/events.js'
 import type { Change } from '../../core/model/change.js'
-import type { DrainPolicy } from '../../core/model/spec.js'
+import type { RolloutSpec } from '../../core/model/spec.js'
 import { toChanged } from '../../core/rescue/advice.js'
 import { afterRepairTests, neverTried, repairTestsIn } from '../../core/rescue/retry.js'
 import { sayNames } from '../../core/text/lists.js'
@@ -58,8 +58,10 @@ export async function lookAtRepair(
 export async function withoutRepairTest(
   { changes }: ChangedFacts,
   survey: Survey,
-  drain: DrainPolicy,
+  { drain, job }: RolloutSpec,
 ): Promise<Broken | null> {
+  // An exclusion is the way back from a patch, and may leave no host to drain.
+  if (job?.task?.exclude !== undefined) return null
   const { step, pods, around } = survey
   const judged = await survey.of(neverTried(changes, pods, around))
   if (judged.length === 0) return null

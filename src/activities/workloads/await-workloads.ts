@@ -111,7 +111,7 @@ async function lookAtWorkloads(job: RecoveryJob, step: Step, looks: Looks): Prom
   const isLast = occasion.kind === 'atEnd' && !spec.settles
   const repair = outcome.kind === 'passes' ? await lookAtRepair(looks.facts, survey, times.mostSeconds) : null
   if (repair !== null) return repair
-  const untried = isLast ? await withoutRepairTest(looks.facts, survey, spec.drain) : null
+  const untried = isLast ? await withoutRepairTest(looks.facts, survey, spec) : null
   if (untried !== null) return { done: untried }
   const hasRunPods = looks.hasRunPods && outcome.kind === 'passes'
   const pools = isLast ? poolsByProof(looks.facts, survey.pods, around) : null
