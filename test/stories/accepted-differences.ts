@@ -10,15 +10,7 @@ interface Accepted {
   readonly cases?: Readonly<Record<number, readonly string[]>>
 }
 
-const ACCEPTED: Partial<Record<Release, readonly Accepted[]>> = {
-  f5479211: [
-    {
-      reason:
-        'An undo also takes back the resize with which a late node has caught up. The release forgot that resize.',
-      cases: { 11601: ['year 74'] },
-    },
-  ],
-}
+const ACCEPTED: Partial<Record<Release, readonly Accepted[]>> = {}
 
 export function reasonFor(commit: string, seed: number, name: string, difference: string): string | undefined {
   const [, all = []] = Object.entries(ACCEPTED).find(([release]) => commit.startsWith(release)) ?? []

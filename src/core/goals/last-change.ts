@@ -53,7 +53,8 @@ export function lastChangeOf(facts: Facts, by: Pick<LastChange, 'rollout' | 'at'
     const requested = requestedChange(facts, pool)
     // The open change knows the last proven settings.
     const open = changeIn(facts.changes, pool.name, 'settings')
-    if (!hasWayBack(requested)) return open && isNewForMachines(open, facts.record.value.lastChange) ? [open] : []
+    if (!hasWayBack(requested))
+      return open && !open.isUndone && isNewForMachines(open, facts.record.value.lastChange) ? [open] : []
     return [
       open !== undefined && open.origin !== 'guess' && hasWayBack(open) ? open : { ...requested, pool: pool.name },
     ]
@@ -64,27 +65,22 @@ export function lastChangeOf(facts: Facts, by: Pick<LastChange, 'rollout' | 'at'
     !isUndone &&
     isSameRollout(rollout, by.rollout) &&
     facts.pools.some((one) => one.name === pool && asksAnything(one))
-  if (changed.length === 0) return null
-  const own = together([...facts.changes.filter(isContinued), ...changed])
-  const last = facts.record.value.lastChange
-  // `withWaysBack` adds the machines that catch up.
-  return last && repeats(facts, last) ? { ...last, pools: { ...own.pools, ...last.pools } } : { ...by, ...own }
+  // `withWaysBack` adds the machines that catch up to the last change.
+  if (changed.length === 0 || repeatsLastChange(facts, changed)) return null
+  return { ...by, ...together([...facts.changes.filter(isContinued), ...changed]) }
 }
 
 /** True if the request only applies the last change again, for example to a node that has joined with the old size. */
-function repeats(facts: Facts, last: LastChange): boolean {
-  const asksNothingNew = facts.pools.every(
-    (one) => !hasNewSelector(facts, one) && !hasWayBack(requestedChange(facts, one)),
-  )
-  const isOfRequest = (pool: EffectivePool): boolean =>
-    asksAnything(pool) || facts.changes.some((one) => one.pool === pool.name && isNewForMachines(one, last))
-  const sharesPool = facts.pools.some((pool) => isOfRequest(pool) && last.pools[pool.name] !== undefined)
-  return asksNothingNew && sharesPool && !last.isUndone
+function repeatsLastChange(facts: Facts, changed: readonly Pick<Change, 'pool'>[]): boolean {
+  const last = facts.record.value.lastChange
+  const asksSomethingNew = (pool: EffectivePool): boolean =>
+    hasNewSelector(facts, pool) || hasWayBack(requestedChange(facts, pool))
+  return !last?.isUndone && changed.every(({ pool }) => last?.pools[pool]) && !facts.pools.some(asksSomethingNew)
 }
 
 /** True for a result of `changeOfMachines` that no rollout has stored as the last change yet. */
-function isNewForMachines({ settings, isUndone, since }: Change, last: LastChange | undefined): boolean {
-  return settings !== null && isSame(settings.from, settings.to) && !isUndone && since > (last?.at ?? '')
+function isNewForMachines({ settings, since }: Change, last: LastChange | undefined): boolean {
+  return settings !== null && isSame(settings.from, settings.to) && since > (last?.at ?? '')
 }
 
 /**

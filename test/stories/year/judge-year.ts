@@ -13,6 +13,8 @@ interface Memory {
   readonly mayBeGone: boolean
   /** The pools of the last change, until its undo. */
   readonly pools?: Spec['pools']
+  /** Those of them in which it has changed a machine. */
+  readonly changedPools: readonly string[]
   /** The last change was a trial, or has failed. The next request continues it. */
   readonly isUnfinished: boolean
   /** The size of the root disks that a spec has asked for, until its undo. */
@@ -27,7 +29,7 @@ export function judgeYear(year: Year, all: readonly After[]): string[] {
 }
 
 export function faultsBySteps({ steps, bad }: Year, all: readonly After[]): string[][] {
-  let memory: Memory = { wayBack: {}, mayBeGone: false, isUnfinished: false }
+  let memory: Memory = { wayBack: {}, mayBeGone: false, changedPools: [], isUnfinished: false }
   return steps.map((step, at) => {
     const [before, after] = [all[at], all[at + 1]] as [After, After]
     const hasFaultySize = [before, after].some(({ sizes }) => bad && sizes.includes(bad.size))
@@ -50,11 +52,12 @@ function remembered(memory: Memory, step: Step, before: After, after: After): Me
   if (changed.length === 0) return { ...memory, mayBeGone: memory.mayBeGone || !isRepeated, isUnfinished, disk }
   const lostSize = changed.filter(([name, old]) => after.machines[name]?.size !== old.size)
   const taken = Object.fromEntries(lostSize.map(([, one]) => [one.id, one.size]))
-  const continues = memory.isUnfinished || isRepeated
-  const wayBack = memory.isUnfinished
-    ? { ...taken, ...memory.wayBack }
-    : { ...(isRepeated && memory.wayBack), ...taken }
-  return { ...memory, wayBack, mayBeGone: continues && memory.mayBeGone, pools, isUnfinished, disk }
+  const own = changed.map(([name, { isControl }]) => poolNameOf(after.spec ?? {}, name, isControl))
+  const catchesUp = isRepeated && own.every((name) => memory.changedPools.includes(name))
+  const continues = memory.isUnfinished || catchesUp
+  const wayBack = memory.isUnfinished ? { ...taken, ...memory.wayBack } : { ...(catchesUp && memory.wayBack), ...taken }
+  const changedPools = [...(continues ? memory.changedPools : []), ...own]
+  return { wayBack, mayBeGone: continues && memory.mayBeGone, pools, changedPools, isUnfinished, disk }
 }
 
 function asksTheSame({ select, offering, rootDiskGiB = 0 }: WrittenPool, earlier: WrittenPool | undefined): boolean {
@@ -99,8 +102,12 @@ function faultsOf(step: Step, before: After, after: After, memory: Memory): stri
   return [...ofMachines, skipsApproval].filter((fault) => fault !== false)
 }
 
-function poolOf({ pools = {} }: Spec, name: string, isControl: boolean): WrittenPool | undefined {
-  const listing = Object.values(pools).find(({ select }) => select?.machines?.includes(name))
-  const rest = pools[isControl ? 'control' : 'worker']
-  return listing ?? (rest?.select?.machines ? undefined : rest)
+function poolOf(spec: Spec, name: string, isControl: boolean): WrittenPool | undefined {
+  const pool = spec.pools?.[poolNameOf(spec, name, isControl)]
+  return pool?.select?.machines?.includes(name) === false ? undefined : pool
+}
+
+function poolNameOf({ pools = {} }: Spec, name: string, isControl: boolean): string {
+  const listing = Object.keys(pools).find((one) => pools[one]?.select?.machines?.includes(name))
+  return listing ?? (isControl ? 'control' : 'worker')
 }
