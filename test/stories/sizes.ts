@@ -2,6 +2,8 @@ import type { Story } from './story.js'
 
 export const NEW_SIZE = 'large'
 export const KEPT_SIZE = 'medium'
+/** As the `size` of a bad change: the fault comes with a patch instead. */
+export const PATCHED = 'patched'
 const OLD_SIZES = ['small', 'tiny', 'micro']
 
 /** Returns the sizes of w-1, w-2 and so on. */

@@ -6,7 +6,9 @@ import { type Change, type ChangeKind, needsApproval, sayKind } from '../model/c
 import type { PooledMachine } from '../model/member.js'
 import type { RolloutSpec } from '../model/spec.js'
 import { isRolled, type JobSpec } from '../model/spec.js'
+import { isRole } from '../pools/stored-pools.js'
 import { sayNames } from '../text/lists.js'
+import { isForNamedNodes } from './named-jobs.js'
 import { waysToEnd } from './ways-on.js'
 
 const ONLY_URGENT: Remedy = { kind: 'skip', text: 'name only the urgent nodes with --node (nodes)' }
@@ -104,6 +106,21 @@ function takesHostsFromRole(
   const isOfNamedRole = ({ machine: { host }, pool: own }: PooledMachine): boolean =>
     own === pool && host !== undefined && named.includes(host.role)
   return !named.includes(pool) && members.some(isOfNamedRole)
+}
+
+/** A spec for VMs can lack the pool in which a job on hosts has failed. It would still restart those hosts. */
+export function* failedHostJobRefusals(
+  { hiddenChanges = [], members, record }: GoalFacts,
+  spec: JobSpec,
+): Iterable<Finding> {
+  const isOfVms = members.every(({ machine }) => machine.host === undefined)
+  if (!isOfVms || spec.rollout === false || isForNamedNodes(spec.job)) return
+  for (const change of hiddenChanges) {
+    const isOfHosts = isRole(change.pool) && change.groups.length === 0
+    if (!isOfHosts || change.failure === null) continue
+    const reason = `over SSH, ${sayKind(change)} has failed (id ${change.failure.id})`
+    yield withRemedies(refusal('otherChangeOpen', change.pool, reason), waysToEnd(change, record.value.cluster))
+  }
 }
 
 /** Without its pool, nothing would check what a change has left unproven. */

@@ -15,6 +15,8 @@ export interface GoalFacts<M extends PooledMachine = Member> extends PooledNodes
   readonly changes: readonly Change[]
   /** The open changes that a job for named nodes neither continues nor edits. */
   readonly otherChanges?: readonly Change[]
+  /** Those, and the open changes of pools that only another spec has. */
+  readonly hiddenChanges?: readonly Change[]
   /** All that the provider lists, also those in no pool. */
   readonly machines?: readonly Machine[]
   readonly machineGroups: readonly { readonly id: string; readonly model: GroupModel }[]

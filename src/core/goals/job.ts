@@ -1,7 +1,7 @@
 import { withAccepted } from '../change/accepted-machines.js'
 import { closedIn } from '../change/closed.js'
 import { wantsOther } from '../change/opening.js'
-import { emptiedChangeRefusals, removedChangeRefusals } from '../change/other-specs.js'
+import { emptiedChangeRefusals, failedHostJobRefusals, removedChangeRefusals } from '../change/other-specs.js'
 import { mixedRuleRefusals } from '../change/rules.js'
 import { besideOtherChanges, withChanges } from '../change/selection.js'
 import { isEmpty } from '../change/verdict.js'
@@ -54,6 +54,7 @@ export function jobRefusals(facts: GoalFacts, spec: JobSpec, holder: string): Fi
     ...goalOf(spec).refusals(facts, spec, holder),
     ...removedChangeRefusals({ ...facts, changes: [...facts.changes, ...(facts.otherChanges ?? [])] }, spec),
     ...emptiedChangeRefusals(facts, spec),
+    ...failedHostJobRefusals(facts, spec),
     ...mixedRuleRefusals(
       changesOfGoal(facts, spec).filter((change) => !isEmpty(change, facts.members)),
       spec,

@@ -14,7 +14,7 @@ export function withPoolsInSight(
   holder: string,
 ): ClusterRecord {
   const record = withoutRemovedPools(whole, spec.job ?? {})
-  if (hasHosts(machines)) return poolsOfHosts(record, poolsToCheckOnHosts(record, spec, holder))
+  if (hasHosts(machines)) return poolsOfHosts(record, poolsToKeepOnHosts(record, spec, holder))
   const jobs = (record.changes ?? []).filter(({ kind }) => kind !== 'settings')
   // Some steps of a job get only a part of its spec.
   const isInJob = jobs.some((change) => isOwn(change, holder))
@@ -25,12 +25,18 @@ export function withPoolsInSight(
   )
 }
 
-/** A job on hosts continues its own progress in any pool, and gets past no change that lacks its proof. */
-function poolsToCheckOnHosts({ changes = [] }: ClusterRecord, spec: JobSpec, holder: string): string[] {
+/** A job on hosts gets past no change that lacks its proof. It continues a trial in any pool, unless it names a role. */
+function poolsToKeepOnHosts({ changes = [] }: ClusterRecord, spec: JobSpec, holder: string): string[] {
+  const { pools = [], only = [] } = spec
   const own = changes.find((change) => isOwn(change, holder))
+  // Some steps get only a part of the spec, and `status` shows each change.
   const kind = own?.kind ?? (spec.rollout === undefined ? null : goalOf(spec).kind(spec))
-  const isOfJob = (change: Change): boolean => kind === null || (change.kind === kind && kind !== 'settings')
-  return changes.filter((one) => isOwn(one, holder) || isOfJob(one) || isUnproven(one)).map(({ pool }) => pool)
+  const continuesTrials = kind !== 'settings' && ![...pools.map(({ name }) => name), ...only].some(isRole)
+  const isOfJob = (change: Change): boolean => kind === null || (change.kind === kind && continuesTrials)
+  return [
+    ...only,
+    ...changes.filter((one) => isOwn(one, holder) || isOfJob(one) || isUnproven(one)).map(({ pool }) => pool),
+  ]
 }
 
 function isUnproven({ provenAt, touched, failure }: Change): boolean {

@@ -2,7 +2,7 @@ import { HOST_OFFERING } from '../model/machine.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { JobSpec } from '../model/spec.js'
 import { type EffectivePool, poolsToStore } from '../pools/settings.js'
-import { poolsOfSettings, poolsOfVms, unaskedIn, withoutRemovedPools } from '../pools/stored-pools.js'
+import { isRole, poolsOfSettings, poolsOfVms, unaskedIn, withoutRemovedPools } from '../pools/stored-pools.js'
 import type { GoalFacts } from './goal.js'
 
 type StoredPools = Pick<ClusterRecord, 'pools' | 'poolOrder' | 'unasked'>
@@ -33,7 +33,7 @@ function poolsAfterJobOnHosts(facts: GoalFacts, spec: JobSpec): StoredPools {
   const pools = facts.pools.map((pool) => {
     const ofHosts = { ...pool.previous, offerings: [HOST_OFFERING] }
     const { settings = ofHosts, select = pool.select } = ofVms.pools[pool.name] ?? {}
-    return { ...pool, settings, select: isNamed(spec, pool.name) ? pool.select : select }
+    return { ...pool, settings, select: isNamed(spec, pool.name) && !isRole(pool.name) ? pool.select : select }
   })
   const own = stored(facts, pools, () => false)
   const others = ofVms.poolOrder.filter((name) => !(name in own.pools))

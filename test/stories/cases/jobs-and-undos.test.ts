@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { PATCHED } from '../sizes.js'
 import { playYear } from '../year/play-year.js'
 import type { Step, Year } from '../year/step.js'
 
@@ -9,7 +10,7 @@ const listed = (offering: string, ...machines: string[]) => ({ type: 'worker', s
 const spec = (pools: object, more: object = {}) => ({ do: 'spec', fields: { pools, ...more } }) as const
 const one = (offering: string, more?: object) => spec({ worker: { offering } }, more)
 const LISTS = { a: listed('small', 'w-1', 'w-2', 'w-3'), b: listed('large', 'w-4', 'w-5') }
-const STAGED: Step = { do: 'patch', fields: { pools: { worker: { stages: [{ nodes: 1 }, { approval: true }] } } } }
+const STAGED = { do: 'patch', fields: { pools: { worker: { stages: [{ nodes: 1 }, { approval: true }] } } } } as const
 const ONLY_WORKERS: Step = { do: 'patch', fields: { only: ['worker'] } }
 const [UNDO, AS_STORED] = [spec({}, { undo: true }), spec({})]
 
@@ -26,6 +27,7 @@ describe('a patch', () => {
     ['the trial of a resize', [spec(LISTS, { limit: 1 })]],
     ['a reboot with lists', [spec(LISTS, { reboot: true })]],
     ['the trial of a reboot', [spec(LISTS, { reboot: true, limit: 1 })]],
+    ['the trial of a patch in a pool of VMs', [spec(LISTS), { do: 'patch', fields: { only: ['a'], limit: 1 } }]],
   ])('after %s', (_, before) => {
     it('asks for the approval of its pool worker after one host', async () => {
       expect(await endOf(MIXED, [...before, STAGED])).toMatchObject({ type: 'done', approvals: [1], patched: 5 })
@@ -44,6 +46,18 @@ describe('a patch', () => {
     expect(refused).toMatchObject({ type: 'SettingsRefused', said: expect.stringContaining('finish it first') })
     expect(Object.values(refused?.machines ?? {}).filter(({ isPatched }) => isPatched)).toEqual([])
     expect(Object.values(again?.machines ?? {}).filter(({ isPatched }) => isPatched)).toHaveLength(5)
+  })
+
+  it('can still take a pool of the resize with --pool', async () => {
+    const patch: Step = { do: 'patch', fields: { only: ['b'] } }
+
+    expect(await endOf(MIXED, [spec(LISTS), patch])).toMatchObject({ type: 'done', patched: 2 })
+  })
+
+  it('leaves the list of a pool worker of VMs as it is', async () => {
+    const steps: Step[] = [spec({ worker: LISTS.b }), STAGED, spec({}, { reboot: true })]
+
+    expect(await endOf(MIXED, steps)).toMatchObject({ type: 'done', stopped: { length: 2 } })
   })
 
   it('keeps the pools of its own spec, also with the name of a pool of the resize', async () => {
@@ -78,6 +92,46 @@ describe('a patch', () => {
   })
 })
 
+it('asks for the approval of a reboot over SSH after the trial of a reboot of VMs', async () => {
+  const steps: Step[] = [spec(LISTS, { reboot: true, limit: 4 }), { ...STAGED, do: 'reboot hosts' }]
+
+  expect(await endOf(MIXED, steps)).toMatchObject({ type: 'done', approvals: [1] })
+})
+
+describe('a patch that has broken a database', () => {
+  const apps = [{ name: 'db', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' }] as const
+  const bad = { app: 'db', symptom: 'crash', size: PATCHED } as const
+  const afterIt = async (...steps: Step[]) =>
+    (await playYear({ sizes: MIXED, apps, bad, steps: [spec(LISTS), { do: 'patch' }, ...steps] })).slice(2)
+  const FAILED = { type: 'WorkloadsUnhealthy' }
+  const RESIZE = spec({ ...LISTS, a: { ...LISTS.a, offering: 'huge' } })
+
+  it.each([RESIZE, UNDO, spec(LISTS, { reboot: true })])('refuses a job on the VMs: %j', async (job) => {
+    const refused = {
+      type: 'SettingsRefused',
+      stopped: [],
+      said: expect.stringMatching(/has failed.*acceptFailure/s),
+    }
+
+    expect(await afterIt(job)).toMatchObject([FAILED, refused])
+  })
+
+  it('lets the user reboot a named VM', async () => {
+    expect(await afterIt(spec(LISTS, { reboot: true, nodes: ['w-5'] }))).toMatchObject([FAILED, { stopped: ['w-5'] }])
+  })
+
+  it('ends with the way back and an exclusion, although no pod has tried the host', async () => {
+    const retry: Step = { do: 'patch', fields: { task: { name: 'patch', exclude: ['*'] } } }
+
+    expect(await afterIt({ do: 'repair' }, retry, RESIZE)).toMatchObject([
+      FAILED,
+      {},
+      { type: 'done' },
+      { type: 'done' },
+    ])
+  })
+})
+
 it('ends the trial of a larger disk with an undo, so that no other disk grows', async () => {
   const larger = { worker: { rootDiskGiB: 200 } }
   const steps = [spec(larger, { limit: 1 }), spec(larger, { undo: true }), one('medium')]
@@ -90,9 +144,8 @@ it('ends the trial of a larger disk with an undo, so that no other disk grows', 
 
 describe('the undo of a resize', () => {
   const JOINS: Step = { do: 'add', node: 'w-4', size: 'small' }
-  const REVERTS: Step = { do: 'resize by hand', node: 'w-2', size: 'small' }
+  const REVERTS = { do: 'resize by hand', node: 'w-2', size: 'small' } as const
   const both = spec({ a: listed('huge', 'w-1', 'w-2', 'w-3'), b: LISTS.b })
-  const [onlyA, onlyB] = [spec({ a: LISTS.a }), spec({ b: LISTS.b })]
 
   it.each<[string, string[], Step[], string]>([
     ['a new node', SMALL, [one('large'), JOINS, one('large')], 'small small small small'],
@@ -105,13 +158,20 @@ describe('the undo of a resize', () => {
     expect(ends.slice(-3)).toMatchObject(Array(3).fill({ type: 'done', sizes: wanted }))
   })
 
-  it('leaves the pool of another spec, if only a node of its own pool has caught up since', async () => {
+  it('leaves its machines if only a node of another pool has caught up since', async () => {
     const grown: Step = { do: 'resize by hand', node: 'w-2', size: 'huge' }
-    const undo = spec({ a: LISTS.a }, { undo: true })
 
-    expect(await endOf(MIXED, [onlyA, onlyB, grown, onlyA, undo])).toMatchObject({
+    expect(await endOf(MIXED, [spec(LISTS), grown, spec(LISTS), UNDO])).toMatchObject({
       sizes: 'small huge small large large',
     })
+  })
+
+  it('leaves its other pools while it takes back the open change of a late node', async () => {
+    const trial = spec({ a: listed('huge', 'w-1', 'w-2', 'w-3'), b: LISTS.b }, { limit: 1 })
+
+    const end = await endOf(MIXED, [both, REVERTS, { ...REVERTS, node: 'w-3' }, trial, UNDO, UNDO])
+
+    expect(end).toMatchObject({ type: 'done', sizes: 'huge small small large large' })
   })
 
   it.each<[string, Step[]]>([

@@ -1,5 +1,6 @@
 import { HOST_OFFERING } from '../../../src/core/model/machine.js'
 import type { TaskCall, TaskRun } from '../../../src/ports/tasks.js'
+import { PATCHED } from '../sizes.js'
 import { asWorld, sleep } from '../virtual/clock.js'
 import type { Machine } from '../world/machine.js'
 import type { World } from '../world/world.js'
@@ -11,6 +12,11 @@ export function hostsOf(world: World): object {
   const machineOf = (id: string): Machine => world.machine(id.replace(/^.*\//, ''))
   const runs = new Set<string>()
   const keyOf = (call: TaskCall, run: TaskRun): string => `${call.machineId} ${run.program} ${run.id}`
+  const apply = (machine: Machine, call: TaskCall): void => {
+    machine.isPatched = !excludesAll(call)
+    if (machine.isPatched && world.story.bad?.size === PATCHED)
+      Object.assign(machine, { isChanged: true, bootedSize: PATCHED })
+  }
   return {
     list: async () => ({ machines: [...world.machines.values()].flatMap(rolesOf), groups: [] }),
     get: (id: string) => sleep(READ_MS).then(() => rolesOf(machineOf(id)).find((role) => role.id === id) ?? null),
@@ -30,11 +36,13 @@ export function hostsOf(world: World): object {
       }),
     },
     tasks: {
-      check: async ({ machineId }: TaskCall) =>
-        machineOf(machineId).isPatched ? { kind: 'current', why: '' } : { kind: 'outdated', why: '1 update' },
+      check: async (call: TaskCall) =>
+        machineOf(call.machineId).isPatched || excludesAll(call)
+          ? { kind: 'current', why: '' }
+          : { kind: 'outdated', why: '1 update' },
       start: async (call: TaskCall, run: TaskRun) => {
         runs.add(keyOf(call, run))
-        if (run.program === 'apply') machineOf(call.machineId).isPatched = true
+        if (run.program === 'apply') apply(machineOf(call.machineId), call)
       },
       stateOf: async (call: TaskCall, run: TaskRun) =>
         runs.has(keyOf(call, run))
@@ -43,6 +51,10 @@ export function hostsOf(world: World): object {
       effectOf: async () => ({}),
     },
   }
+}
+
+function excludesAll({ variables }: TaskCall): boolean {
+  return variables.NODEROLL_EXCLUDE === '*'
 }
 
 function rolesOf({ name, isUp, isControl, bootId }: Machine) {

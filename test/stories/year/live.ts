@@ -118,6 +118,8 @@ class Owner {
         )
         return this.#do({ do: 'spec', fields: step.fields }).finally(stop)
       }
+      case 'repair':
+        return void world.faults.repair()
       case 'add':
         return void world.machines.set(step.node, new Machine(world, step.node, step.size))
       case 'resize by hand':

@@ -27,6 +27,8 @@ export type Step =
   | { readonly do: 'add' | 'resize by hand'; readonly node: string; readonly size: string }
   | { readonly do: 'remove' | 'kill'; readonly node: string }
   | { readonly do: 'rename'; readonly node: string; readonly to: string }
+  /** Removes the fault of `bad`. */
+  | { readonly do: 'repair' }
   /** Like `spec`, but the owner cancels the rollout when this node stops. */
   | { readonly do: 'cancel'; readonly node: string; readonly fields: object }
   /** Edits the JSON in these keys of the ConfigMap, as an older version would have left it. */
