@@ -10,7 +10,19 @@ interface Accepted {
   readonly cases?: Readonly<Record<number, readonly string[]>>
 }
 
-const ACCEPTED: Partial<Record<Release, readonly Accepted[]>> = {}
+const ACCEPTED: Partial<Record<Release, readonly Accepted[]>> = {
+  f5479211: [
+    {
+      reason:
+        'Chance: other random names give the pods another order. With further names, both versions have both ends.',
+      cases: { 11601: ['story 138', 'story 1129'] },
+    },
+    {
+      reason: 'The app is down for as long as with the release. Only the run without moves has become shorter.',
+      cases: { 11601: ['story 1076'] },
+    },
+  ],
+}
 
 export function reasonFor(commit: string, seed: number, name: string, difference: string): string | undefined {
   const [, all = []] = Object.entries(ACCEPTED).find(([release]) => commit.startsWith(release)) ?? []
