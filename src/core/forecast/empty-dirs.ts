@@ -9,36 +9,45 @@ import type { ImpactFacts } from './impact-facts.js'
 
 const MOST_PATHS = 2
 
-/** Names the workloads that lose an emptyDir. Those that may keep data there come first. */
+type Volume = 'emptyDir' | 'ephemeral volume'
+
+/** Names the workloads that lose an emptyDir or a generic ephemeral volume. */
 export function erasedEmptyDirs(facts: ImpactFacts): Finding[] {
+  return [...erased('emptyDir', facts), ...erased('ephemeral volume', facts)]
+}
+
+/** The workloads that may keep data there come first. */
+function erased(volume: Volume, facts: ImpactFacts): Finding[] {
   const pathsOf = new Map<string, Set<string>>()
-  for (const pod of facts.pods.filter((one) => losesEmptyDir(one, facts))) {
+  for (const pod of facts.pods.filter((one) => loses(volume, one, facts))) {
     const id = workloadOf(pod) ?? `pod ${podName(pod)}`
-    const paths = withoutScratch(pod.emptyDirPaths)
+    const paths = withoutScratch(volume === 'emptyDir' ? pod.emptyDirPaths : pod.ephemeralPaths)
     pathsOf.set(id, new Set([...(pathsOf.get(id) ?? []), ...paths]))
   }
   return [
-    ...[...pathsOf].flatMap(([id, paths]) => (paths.size > 0 ? erasedData(id, sayNames([...paths], MOST_PATHS)) : [])),
-    ...[...pathsOf].flatMap(([id, paths]) => (paths.size > 0 ? [] : erasedScratch(id))),
+    ...[...pathsOf].flatMap(([id, paths]) =>
+      paths.size > 0 ? erasedData(id, volume, sayNames([...paths], MOST_PATHS)) : [],
+    ),
+    ...[...pathsOf].flatMap(([id, paths]) => (paths.size > 0 ? [] : erasedScratch(id, volume))),
   ]
 }
 
-function losesEmptyDir(pod: PodRecord, facts: ImpactFacts): boolean {
+function loses(volume: Volume, pod: PodRecord, facts: ImpactFacts): boolean {
   const drain = facts.drains.get(pod.nodeName ?? '')
-  if (drain === undefined || !pod.emptyDir) return false
+  if (drain === undefined || !(volume === 'emptyDir' ? pod.emptyDir : pod.ephemeralPaths)) return false
   // The plan has its own line for a job.
   const endsAnyway = pod.terminating || isFinished(pod) || pod.runsToEnd
   const { kind } = podVerdict(pod, facts.policy, facts)
-  return !endsAnyway && (kind === 'evict' || (kind === 'skip' && drain.erasesDisk === true))
+  return !endsAnyway && (kind === 'evict' || (kind === 'skip' && volume === 'emptyDir' && drain.erasesDisk === true))
 }
 
-function erasedData(id: string, paths: string): Finding {
-  const reason = `${id} will lose the data in its emptyDir (${paths})`
+function erasedData(id: string, volume: Volume, paths: string): Finding {
+  const reason = `${id} will lose the data in its ${volume} (${paths})`
   const finding = impact('emptyDirErased', id, reason, 'To keep that data, copy it to a PersistentVolume first')
-  return withSummary(finding, 'erased with their emptyDir', [`${withoutKind(id)} (${paths})`])
+  return withSummary(finding, `erased with their ${volume}`, [`${withoutKind(id)} (${paths})`])
 }
 
-function erasedScratch(id: string): Finding {
-  const finding = impact('scratchErased', id, `${id} will lose an emptyDir that probably has only scratch files`)
+function erasedScratch(id: string, volume: Volume): Finding {
+  const finding = impact('scratchErased', id, `${id} will lose an ${volume} that probably has only scratch files`)
   return withSummary(finding, 'erased, but probably only scratch files', [withoutKind(id)])
 }

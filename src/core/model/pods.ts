@@ -44,6 +44,8 @@ export interface PodRecord {
   readonly emptyDir: boolean
   /** Where it can write to an emptyDir that is not in memory. */
   readonly emptyDirPaths?: readonly string[]
+  /** Where it can write to a generic ephemeral volume. */
+  readonly ephemeralPaths?: readonly string[]
   /** Set if it writes to an emptyDir in memory, and the path does not look like scratch space. */
   readonly hasDataInMemory?: true
   /** Names of the pod's PersistentVolumeClaims, including those of generic ephemeral volumes. */
@@ -143,6 +145,8 @@ export interface BudgetRecord {
   readonly minAvailable?: number | string
   /** Set for `unhealthyPodEvictionPolicy: AlwaysAllow`. */
   readonly allowsUnhealthy?: true
+  /** Why Kubernetes cannot compute this budget. It then allows no disruption, and the other counts are old. */
+  readonly syncFailure?: string
   /** The object for which a controller has created this budget. */
   readonly owner?: NonNullable<PodRecord['controller']>
 }

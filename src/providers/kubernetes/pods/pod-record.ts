@@ -6,7 +6,7 @@ import { NEEDS, podNeeds } from './pod-needs.js'
 import { POD_STATUS, podStatus } from './pod-status.js'
 import { stoppedAtMsOf } from './pod-stop.js'
 import { declaresReadiness, runsToEnd } from './runs-to-end.js'
-import { emptyDirPathsOf, VOLUME, writtenVolume } from './written-volume.js'
+import { emptyDirPathsOf, VOLUME, writtenPaths, writtenVolume } from './written-volume.js'
 
 const TEXT = z.string().nullish()
 const COUNT = z.number().nullish()
@@ -62,6 +62,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number, ah
   const pendingSeconds = (startedAtMs - Date.parse(metadata.creationTimestamp ?? '')) / 1000
   const writesTo = writtenVolume(spec ?? {})
   const emptyDirPaths = emptyDirPathsOf(spec ?? {})
+  const ephemeralPaths = writtenPaths(spec ?? {}, ({ ephemeral }) => ephemeral)
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,
@@ -89,6 +90,7 @@ export function podRecord({ metadata, spec, status }: WirePod, nowMs: number, ah
         : { apiVersion: controller.apiVersion ?? '', kind: controller.kind, name: controller.name },
     emptyDir: volumes.some(({ emptyDir }) => emptyDir !== undefined && emptyDir !== null),
     ...(emptyDirPaths.length > 0 && { emptyDirPaths }),
+    ...(ephemeralPaths.length > 0 && { ephemeralPaths }),
     ...(withoutScratch(emptyDirPathsOf(spec ?? {}, 'Memory')).length > 0 && { hasDataInMemory: true }),
     claims: volumes.flatMap(({ name, ephemeral, persistentVolumeClaim }) => {
       if (persistentVolumeClaim) return [persistentVolumeClaim.claimName]

@@ -38,11 +38,16 @@ export function writtenVolume({ volumes, containers, initContainers }: Storage):
   return undefined
 }
 
+export function emptyDirPathsOf(storage: Storage, medium: '' | 'Memory' = ''): string[] {
+  return writtenPaths(storage, ({ emptyDir }) => emptyDir && (emptyDir.medium ?? '') === medium)
+}
+
 /** Init containers do not count, because the next pod runs them again. */
-export function emptyDirPathsOf({ volumes, containers }: Storage, medium: '' | 'Memory' = ''): string[] {
-  const names = (volumes ?? [])
-    .filter(({ emptyDir }) => emptyDir && (emptyDir.medium ?? '') === medium)
-    .map(({ name }) => name)
+export function writtenPaths(
+  { volumes, containers }: Storage,
+  is: (volume: z.infer<typeof VOLUME>) => unknown,
+): string[] {
+  const names = (volumes ?? []).filter(is).map(({ name }) => name)
   if (names.length === 0) return []
   return (containers ?? [])
     .flatMap(({ volumeMounts }) => volumeMounts ?? [])
