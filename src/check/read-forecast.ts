@@ -81,7 +81,7 @@ export async function readForecast(api: KubernetesApi, asked: Asked, signal: Dea
 async function readPods({ connections, attempt }: Reading): Promise<PodRecord[]> {
   const pods: PodRecord[] = []
   const keep = (pod: PodRecord): void => {
-    if (isFinished(pod) || holdsDiskOfVm(pod)) return
+    if ((isFinished(pod) && !pod.terminating) || holdsDiskOfVm(pod)) return
     shareEqualParts(pod, pods.at(-1) ?? pod)
     pods.push(pod)
   }

@@ -14,10 +14,11 @@ export interface Asked {
 /** Returns the nodes that the user has asked for, or null for all. `known` is null if the nodes are not readable. */
 export async function selectedNodes(
   api: KubernetesApi,
-  { context, nodes, selector }: Asked,
+  { context, nodes: given, selector }: Asked,
   known: readonly string[] | null,
   signal: AbortSignal,
 ): Promise<readonly string[] | null> {
+  const nodes = given.map((name) => name.replace(/^nodes?\//, ''))
   const none = (what: string): NoderollError =>
     new NoderollError('usage', `the context ${context} has no node ${what}; check that option, and --context`)
   if (selector && nodes.length > 0) throw new NoderollError('usage', 'use either --node or --selector, not both')

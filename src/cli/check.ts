@@ -18,6 +18,11 @@ interface CheckFlags extends GlobalOptions, PlanViewOptions {
 export function addCheck(program: Command): void {
   program
     .command('check')
+    .configureHelp({
+      ...program.configureHelp(),
+      // The other global options are for Temporal.
+      visibleGlobalOptions: () => program.options.filter(({ long }) => long === '--output'),
+    })
     .description('Show what a drain of each node would block, erase or take down')
     .option('--context <name>', 'Read this context instead of the current one')
     .option('--kubeconfig <path>', 'Read this kubeconfig (KUBECONFIG)')

@@ -65,7 +65,8 @@ it('checks the home cluster on one screen, with a read-only kubeconfig', async (
   expect(screen.everything().length).toBeLessThanOrEqual(22)
 })
 
-it("agrees in check's column for noderoll with the plan for the spec from init", async () => {
+/** Compares check's column for noderoll with the plan for the spec from init. Returns the length of each list. */
+async function compareWithPlan(): Promise<number[]> {
   const env = await initAs('admin', 'small')
 
   const plan: PlanReport = JSON.parse(succeeded(await commands.run(['plan', '--reboot', '-o', 'json'], env)))
@@ -74,16 +75,24 @@ it("agrees in check's column for noderoll with the plan for the spec from init",
   const sorted = (subjects: readonly string[]): string[] => subjects.map((one) => one.replace(/^\S+ /, '')).sort()
   const inPlan = (is: (finding: Finding) => boolean): string[] =>
     sorted((plan.findings ?? []).filter(is).map(({ subject }) => subject))
-  const inCheck = (is: (finding: CheckFinding) => boolean): string[] =>
-    sorted(check.findings.filter((one) => one.noderoll === 'yes' && is(one)).map(({ subject }) => subject))
+  const inCheck = (is: (finding: CheckFinding) => boolean, answer = 'yes'): string[] =>
+    sorted(check.findings.filter((one) => one.noderoll === answer && is(one)).map(({ subject }) => subject))
   const pairs = [
     [inCheck(({ kind }) => kind === 'block'), inPlan(({ fails }) => fails !== undefined)],
     [inCheck(({ kind }) => kind === 'outage'), inPlan(({ code }) => code === 'workloadDown')],
     [inCheck(({ code }) => code === 'noOtherNode'), inPlan(({ reason }) => reason.includes('no other node can take'))],
-    [inCheck(({ kind }) => kind === 'data'), inPlan(({ code }) => /Erased$|^jobEnds$/.test(code))],
+    [inCheck(({ kind }) => kind === 'data'), inPlan(({ code }) => /Erased$|^jobEnds$|^protectedPod/.test(code))],
+    [
+      inCheck(({ kind, code }) => kind === 'block' && code !== 'budgetOfOperator', 'maybe'),
+      inPlan(({ reason }) => reason.includes('may be unable to drain')),
+    ],
   ]
   for (const [checked, planned] of pairs) expect(checked).toEqual(planned)
-  expect(pairs.map(([checked]) => checked?.length)).toEqual([2, 17, 3, 8])
+  return pairs.map(([checked = []]) => checked.length)
+}
+
+it('agrees in check with the plan', async () => {
+  expect(await compareWithPlan()).toEqual([2, 17, 3, 8, 0])
 })
 
 it('plans a resize of the home cluster, and expects no failure after its remedies', async () => {
@@ -95,4 +104,22 @@ it('plans a resize of the home cluster, and expects no failure after its remedie
   expect(plan).toContain(REMEDIES[0])
   await applyRemedies(kubernetes)
   succeeded(await commands.run(['plan', '--strict'], env))
+})
+
+it('agrees in check with the plan about a protected job, and budgets that Kubernetes cannot compute', async () => {
+  const api = await cleanup.open(async () => new KubeApi(kubernetes))
+  // The embedded controller would compute each budget.
+  embedded.controllerManager.pause()
+  const failures = { authentik: 'jobs.batch does not implement the scale subresource', gitea: 'found no controllers' }
+  for (const [name, message] of Object.entries(failures)) {
+    const failed = { type: 'DisruptionAllowed', status: 'False', reason: 'SyncFailed', message }
+    const status = { disruptionsAllowed: 0, conditions: [{ ...failed, lastTransitionTime: '2026-01-01T00:00:00Z' }] }
+    await api.ok('PATCH', `/apis/policy/v1/namespaces/selfhosted/poddisruptionbudgets/${name}/status`, { status })
+  }
+  const metadata = { annotations: { 'karpenter.sh/do-not-disrupt': 'true' } }
+  await api.ok('PATCH', '/api/v1/namespaces/selfhosted/pods/backup-1', { metadata })
+
+  const [blocks, , , losses, possibleBlocks] = await compareWithPlan()
+
+  expect({ blocks, losses, possibleBlocks }).toEqual({ blocks: 1, losses: 8, possibleBlocks: 1 })
 })

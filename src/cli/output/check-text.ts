@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url'
 import type { CheckCode, CheckFinding, CheckKind, CheckReport } from '../../core/check/report.js'
 import { sayCommand } from '../../core/findings/reader.js'
 import { sayRemediesTo } from '../../core/findings/remedy.js'
@@ -9,6 +10,8 @@ import { foldLines, paragraphs } from './layout.js'
 /** A screen of 80 by 24 also has the command and the next prompt. */
 const [WIDTH, MOST_ROWS] = [79, 22]
 const TEXT_WIDTH = 60
+const READ_ONLY = fileURLToPath(new URL('../../../deploy/read-only.yaml', import.meta.url))
+const WORKLOADS = 'some workloads (deployments, statefulsets or daemonsets)'
 
 const HEADINGS: Readonly<Record<CheckKind, string>> = {
   block: 'Blocks a drain',
@@ -20,6 +23,7 @@ const HEADINGS: Readonly<Record<CheckKind, string>> = {
 /** The cause and the remedy that all findings of a code share. */
 const LINES: Readonly<Record<CheckCode, string>> = {
   budgetNeverAllows: 'A PDB allows no eviction. Lower it, so that one pod may go',
+  budgetNotComputed: 'Kubernetes cannot compute a PDB. Narrow its selector',
   budgetNeedsNode: 'A PDB needs pods without another node. Add one, or lower it',
   budgetUnhealthy: 'A PDB has pods that are not Ready. Fix those pods',
   primaryWithoutReplica: 'A PDB protects a primary without a replica. Add one',
@@ -28,13 +32,14 @@ const LINES: Readonly<Record<CheckCode, string>> = {
   nodeNotReady: 'A node is not Ready. Repair it, or delete it',
   podStuck: 'A pod is stuck in Terminating. Check its finalizers',
   budgetOfOperator: "An operator's PDB may block. Follow its maintenance guide",
-  emptyDirErased: 'An emptyDir is erased. Use a PersistentVolume',
+  emptyDirErased: 'An emptyDir or ephemeral volume is erased. Use a plain PVC',
   jobEnds: 'A job is interrupted. Let it finish first',
   scratchErased: 'Probably only scratch files. If not, use a PersistentVolume',
   noOtherNode: 'Until its node is back. Give it a second suitable node',
+  lengthUnknown: 'For an unknown time. Check again with the missing rights',
   singleReplica: 'While its only pod moves. If it can run twice, add one',
-  replicasOnOneNode: 'All replicas share a node. Spread them, and add a PDB',
-  replicasGather: 'Earlier drains put all replicas on one node. Add a PDB',
+  replicasOnOneNode: 'All replicas share a node. Spread them over several nodes',
+  replicasGather: 'Earlier drains gather all replicas. Let one PDB keep a pod',
   nodesTooFull: 'Perhaps, because the nodes are nearly full. Add a node',
   podNotRecreated: 'An evicted pod would not come back. Fix its workload',
   podWithoutNode: 'A pod waits for its node. Add a node that suits it',
@@ -44,12 +49,13 @@ const MINOR: readonly unknown[] = ['jobEnds', 'scratchErased'] satisfies CheckCo
 
 /** `toCluster` are the options that lead another command to the same cluster. */
 export function checkText(report: CheckReport, isVerbose: boolean, toCluster: readonly string[]): string {
-  const { nodes, findings, managedBy, virtualNodes, unchecked } = report
+  const { nodes, findings, managedBy, virtualNodes, cordonedNodes, unchecked } = report
   const init = sayCommand(['noderoll', 'init', ...toCluster.map(printableLine)])
   const notes = [
     ...(isVerbose ? unchecked.map(({ resource, question }) => `Not checked: ${question} (${resource})`) : []),
     unchecked.length > 0 &&
-      `Incomplete: you may not read ${unchecked.map(({ resource }) => resource).join(', ')}. For the rights, see deploy/read-only.yaml.`,
+      `Incomplete: you may not read ${unchecked.map(({ resource }) => (resource === 'workloads' ? WORKLOADS : resource)).join(', ')}. For the rights, see ${READ_ONLY}`,
+    cordonedNodes.length > 0 && `Assumed to stay cordoned, and to take no pods: ${sayNames(cordonedNodes, 1)}.`,
     virtualNodes.length > 0 && `Left out: ${counted(virtualNodes.length, 'node')} of Fargate or a virtual kubelet.`,
     managedBy.length > 0 && `Managed by ${managedBy.join(' and ')}: a new node may come first, and take waiting pods.`,
     nodes.length > 0 && managedBy.length === 0 && `Nothing was changed. To resize, patch or reboot: ${init}`,

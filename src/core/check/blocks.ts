@@ -1,3 +1,4 @@
+import { isDetached } from '../drain/detached.js'
 import { usersOf } from '../drain/disruption-budgets.js'
 import { isAwaitedJob, podVerdict } from '../drain/filters.js'
 import { sayOperatorDecides } from '../drain/operator-budgets.js'
@@ -9,25 +10,30 @@ import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
 import { isUnschedulable } from '../workloads/pod-health.js'
 import { belongsToNode } from '../workloads/room.js'
-import { isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
+import { isFinished, isReplacedAtOnce, workloadOf } from '../workloads/workload.js'
 import type { Found } from './report.js'
 import { drainedAmong, type TwoDrains } from './two-drains.js'
 
 /** A kubelet needs a moment after the grace period. */
 const STUCK_SECONDS = 60
 
-export function* blockingPods({ plain }: TwoDrains): Iterable<Found> {
-  for (const pod of plain.pods.filter(({ nodeName }) => plain.drains.has(nodeName ?? ''))) {
-    const { kind } = podVerdict(pod, plain.policy, plain)
-    if (kind === 'evict' || kind === 'skip') continue
+export function* blockingPods(broken: readonly NodeRecord[], { plain, lookup }: TwoDrains): Iterable<Found> {
+  const stranded = broken.flatMap(({ name }) => lookup.on(name)).filter(({ terminating }) => !terminating)
+  for (const pod of [...plain.pods.filter(({ nodeName }) => plain.drains.has(nodeName ?? '')), ...stranded]) {
+    const verdict = podVerdict(pod, plain.policy, plain)
+    const isPassed = verdict.kind === 'evict' || verdict.kind === 'skip'
+    const isMoving = pod.controller === null && isDetached(pod)
+    if (isPassed && !isMoving && !('givenUp' in verdict)) continue
     const about = { subject: `pod ${podName(pod)}`, nodes: [pod.nodeName ?? ''], plain: 'yes' } as const
     if (!pod.terminating)
       yield {
         ...about,
         code: 'podWithoutController',
         reason: 'no controller would create it again, so the drain refuses to evict it',
-        remedy: 'Delete the pod if you can do without it, or run it in a Deployment or a Job',
-        noderoll: isAwaitedJob(pod, plain.policy) ? 'maybe' : 'yes',
+        remedy: isMoving
+          ? 'noderoll has taken it from its ReplicaSet to move it. Let that rollout finish. If it has ended, run noderoll release'
+          : 'Delete the pod if you can do without it, or run it in a Deployment or a Job',
+        noderoll: isPassed ? 'no' : isAwaitedJob(pod, plain.policy) ? 'maybe' : 'yes',
       }
     else if ((pod.overdueSeconds ?? 0) > STUCK_SECONDS)
       yield {
@@ -35,7 +41,7 @@ export function* blockingPods({ plain }: TwoDrains): Iterable<Found> {
         code: 'podStuck',
         reason: 'it is still terminating after its grace period, and the drain waits for its end',
         remedy: `Check ${pod.finalizers.length > 0 ? `the controller of finalizer ${sayNames(pod.finalizers)}` : 'its kubelet'}`,
-        noderoll: 'yes',
+        noderoll: isPassed ? 'no' : 'yes',
       }
   }
 }
@@ -109,6 +115,7 @@ export function* blockingBudgetsOfBoth(drains: TwoDrains): Iterable<Found> {
 function unreadyPods({ plain: { nodes, pods } }: TwoDrains): PodRecord[] {
   const dead = new Set(nodes.flatMap(({ name, ready }) => (ready === 'ready' ? [] : name)))
   return pods.flatMap((pod) => {
+    if (isFinished(pod)) return []
     const isStranded = dead.has(pod.nodeName ?? '') && !(pod.terminating && isReplacedAtOnce(workloadOf(pod) ?? ''))
     if (isStranded || isUnschedulable(pod)) return { ...pod, ageSeconds: Infinity }
     return pod.ready || pod.terminating ? [] : pod

@@ -1,7 +1,8 @@
 import { whyNoComeback } from '../drain/no-comeback.js'
+import { asReturned } from '../drain/ties.js'
 import { sayRemedies } from '../findings/remedy.js'
 import { erasedEmptyDirs } from '../forecast/empty-dirs.js'
-import { runningJobs } from '../forecast/impact.js'
+import { isInterruptedJob } from '../forecast/impact.js'
 import type { NodeRecord } from '../model/node.js'
 import { podName } from '../model/pods.js'
 import type { Count } from '../workloads/count.js'
@@ -24,7 +25,7 @@ export function checkReport(drains: TwoDrains, { chosen, counts, ...names }: Che
   const broken = chosen.filter(({ ready }) => ready !== 'ready')
   const found = [
     ...blockingBudgetsOfBoth(drains),
-    ...blockingPods(drains),
+    ...blockingPods(broken, drains),
     ...brokenNodes(broken, drains),
     ...losses(drains),
     ...outages,
@@ -43,6 +44,7 @@ export function checkReport(drains: TwoDrains, { chosen, counts, ...names }: Che
   const denied = (Object.keys(NEEDED_FOR) as Resource[]).filter((one) => drains.denied.has(one))
   return {
     ...names,
+    cordonedNodes: drains.plain.nodes.flatMap((node) => (asReturned(node).unschedulable ? node.name : [])),
     managedBy,
     isBlocked: isBlocked || (denied.some((one) => CAN_HIDE_BLOCK.includes(one)) ? null : false),
     findings,
@@ -51,7 +53,6 @@ export function checkReport(drains: TwoDrains, { chosen, counts, ...names }: Che
 }
 
 function* losses({ plain, lookup }: TwoDrains): Iterable<Found> {
-  const loose = new Map(plain.pods.filter(({ runsToEnd }) => runsToEnd).map((pod) => [podName(pod), pod]))
   const both = { plain: 'yes', noderoll: 'yes' } as const
   for (const { code, subject, reason } of erasedEmptyDirs(plain))
     yield {
@@ -59,14 +60,14 @@ function* losses({ plain, lookup }: TwoDrains): Iterable<Found> {
       subject,
       nodes: drainedAmong(lookup.of(subject), plain),
       reason: reason.replace(subject, 'it'),
-      remedy: 'If you need those files, keep them in a PersistentVolume',
+      remedy: 'If you need those files, keep them in a plain PersistentVolumeClaim',
       ...both,
     }
-  for (const { subject } of runningJobs(plain))
+  for (const pod of plain.pods.filter((one) => isInterruptedJob(one, plain)))
     yield {
       code: 'jobEnds',
-      subject: `pod ${subject}`,
-      nodes: [loose.get(subject)?.nodeName ?? ''],
+      subject: `pod ${podName(pod)}`,
+      nodes: [pod.nodeName ?? ''],
       reason: 'it runs a job, and the eviction ends that run',
       remedy: 'Drain after the job has finished, or let the job save its progress',
       ...both,

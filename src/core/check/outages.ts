@@ -1,5 +1,7 @@
 import { candidatesAmong } from '../capacity/candidates.js'
-import { mayGetReplica } from '../drain/start-first.js'
+import { budgetsNear } from '../drain/budget-index.js'
+import { selectsPod } from '../drain/disruption-budgets.js'
+import { mayGetReplica, SETS_NODE_NAME } from '../drain/start-first.js'
 import type { Finding } from '../findings/finding.js'
 import {
   crowdedWorkloads,
@@ -10,6 +12,7 @@ import {
   wouldMove,
 } from '../forecast/down-workloads.js'
 import { roomsOf } from '../forecast/impact.js'
+import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { keepsOneOf, limitOf } from '../workloads/limit.js'
 import { isServing } from '../workloads/pod-health.js'
@@ -18,8 +21,6 @@ import { byWorkload } from '../workloads/workload.js'
 import { whyNoOtherNode } from './no-other-node.js'
 import type { Answer, Found } from './report.js'
 import { drainedAmong, type TwoDrains } from './two-drains.js'
-
-const ADD_BUDGET = 'Add a PDB with maxUnavailable: 1'
 
 /** Names each workload once, with its longest outage. */
 export function outagesOfBoth(drains: TwoDrains): Found[] {
@@ -31,7 +32,15 @@ export function outagesOfBoth(drains: TwoDrains): Found[] {
   return [...found.values()].map((one) => (isUnknown ? { ...one, plain: 'unknown', noderoll: 'unknown' } : one))
 }
 
-function* exposedOutages({ plain, noderoll, trial, ifMoved, doubted }: TwoDrains): Iterable<Found> {
+/** A second budget for the same pod would block each drain. */
+function budgetAdvice(serving: readonly PodRecord[], budgets: readonly BudgetRecord[]): string {
+  const own = budgetsNear(serving, budgets).find((one) => serving.some((pod) => selectsPod(one, pod)))
+  return own
+    ? `Change its PDB ${podName(own)}, so that it keeps one pod Ready`
+    : 'If it has no PDB, add one with maxUnavailable: 1'
+}
+
+function* exposedOutages({ plain, noderoll, trial, ifMoved, doubted, denied }: TwoDrains): Iterable<Found> {
   const rooms = roomsOf(plain)
   const subjectsOf = (findings: readonly Finding[]): Set<string> => new Set(findings.map(({ subject }) => subject))
   const down = subjectsOf(downWorkloads(plain, rooms, trial))
@@ -53,14 +62,30 @@ function* exposedOutages({ plain, noderoll, trial, ifMoved, doubted }: TwoDrains
     if (trial.outages.get(id)?.isCertain) {
       const { reason, remedy } = whyNoOtherNode(pod, plain.nodes)
       yield { ...about, code: 'noOtherNode', reason: `it is down until its node is back: ${reason}`, remedy }
+    } else if (plain.obstacles.get(id) === SETS_NODE_NAME) {
+      const reason = `it is down whenever its node is: ${SETS_NODE_NAME}, so each new pod starts there again`
+      yield { ...about, code: 'noOtherNode', reason, remedy: 'Remove nodeName from its pod template' }
+    } else if (denied.has('nodes') || (denied.has('persistentvolumes') && pod.claims.length > 0)) {
+      const reason = 'it is down for an unknown time: while it moves, or until its node is back'
+      yield {
+        ...about,
+        code: 'lengthUnknown',
+        reason,
+        remedy: 'Check again with the right to list nodes and persistentvolumes',
+      }
     } else if (serving.length === 1) {
       const remedy = mayGetReplica(pod, 1)
-        ? 'If it can run twice, add a replica on another node, and a PDB'
+        ? `If it can run twice, add a replica on another node. ${budgetAdvice(serving, plain.budgets)}`
         : 'A second replica would write to the same volume, so drain at a quiet time'
       yield { ...about, code: 'singleReplica', reason: 'it has one Ready pod, and is down while that moves', remedy }
     } else {
       const reason = `all its ${serving.length} Ready pods run on one node, and are evicted together`
-      yield { ...about, code: 'replicasOnOneNode', reason, remedy: `${ADD_BUDGET}, and spread the pods` }
+      yield {
+        ...about,
+        code: 'replicasOnOneNode',
+        reason,
+        remedy: `Spread the pods. ${budgetAdvice(serving, plain.budgets)}`,
+      }
     }
   }
 }
@@ -86,7 +111,7 @@ function* gatheredOutages({ plain, noderoll, trial, tied, doubted }: TwoDrains):
       subject: id,
       nodes: [last],
       reason: 'the earlier drains move all its pods to one node, whose drain evicts them together',
-      remedy: ADD_BUDGET,
+      remedy: budgetAdvice(serving, plain.budgets),
       plain: isSure ? 'yes' : 'maybe',
       noderoll: isPaced ? 'no' : 'maybe',
     }
@@ -115,6 +140,8 @@ export function* podsWithoutNode(
     const sure = pods.find(({ uid }) => tied.has(uid) && !trial.guessed.has(uid))
     const [pod, nodes] = [sure ?? pods[0], drainedAmong(pods, plain)]
     if (pod === undefined || nodes.length === 0 || named.has(id)) continue
+    // No pod would be left. A budget blocks that drain instead, and has its own finding.
+    if (trial.outages.get(id)?.isCertain && limitOf(pods, plain).budget) continue
     const { reason, remedy } = tied.has(pod.uid)
       ? whyNoOtherNode(pod, plain.nodes)
       : { reason: 'it has a strict rule for spreading', remedy: 'Add a node, or make that rule a preference' }

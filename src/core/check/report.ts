@@ -4,6 +4,7 @@ import type { Remedy } from '../findings/remedy.js'
 export const CODES = {
   block: [
     'budgetNeverAllows',
+    'budgetNotComputed',
     'budgetNeedsNode',
     'budgetUnhealthy',
     'primaryWithoutReplica',
@@ -14,7 +15,7 @@ export const CODES = {
     'budgetOfOperator',
   ],
   data: ['emptyDirErased', 'jobEnds', 'scratchErased'],
-  outage: ['noOtherNode', 'singleReplica', 'replicasOnOneNode', 'replicasGather', 'nodesTooFull'],
+  outage: ['noOtherNode', 'lengthUnknown', 'singleReplica', 'replicasOnOneNode', 'replicasGather', 'nodesTooFull'],
   pending: ['podNotRecreated', 'podWithoutNode'],
 } as const
 
@@ -63,6 +64,8 @@ export interface CheckReport {
   readonly nodes: readonly string[]
   /** Fargate and virtual-kubelet nodes, which the check leaves out. */
   readonly virtualNodes: readonly string[]
+  /** The check assumes that they stay cordoned, also after their own drains. */
+  readonly cordonedNodes: readonly string[]
   /** The tools that manage the nodes, such as `EKS`. */
   readonly managedBy: readonly string[]
   /** Null if no block was found, but a missing permission could hide one. Only for the plain drain. */

@@ -9,6 +9,7 @@ import type { PodRecord } from '../model/pods.js'
 import type { Pausable } from '../time/pausable.js'
 import { ListedPods, type PodLookup } from '../workloads/pod-lookup.js'
 import { workloadOf } from '../workloads/workload.js'
+import { isVirtual } from './chosen-nodes.js'
 import type { Answer, Resource } from './report.js'
 
 const OS = 'kubernetes.io/os'
@@ -35,7 +36,8 @@ export function* tryBothDrains(noderoll: ImpactFacts, denied: ReadonlySet<Resour
     workloads: { ...noderoll.workloads, recovery: 'ignore' },
   }
   const found = yield* tryDrains(denied.has('nodes') ? { ...plain, drains: new Map() } : plain)
-  const mayGetNode = autoscalerAmong(plain.pods) !== null || plain.nodes.some(({ managedBy }) => managedBy)
+  const mayGetNode =
+    autoscalerAmong(plain.pods) !== null || plain.nodes.some((node) => node.managedBy && !isVirtual(node))
   // kubectl has no order of evictions, so a pod that has found room in the trial can lose it to one that has not.
   const tied = new Set(found.tied.map(({ uid }) => uid))
   const winners = plain.pods.filter(({ uid }) => found.contested.has(uid) && !tied.has(uid))

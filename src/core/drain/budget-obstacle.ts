@@ -19,7 +19,12 @@ export interface BudgetDemand {
 }
 
 export interface BudgetObstacle {
-  readonly code: 'budgetNeverAllows' | 'budgetNeedsNode' | 'budgetUnhealthy' | 'primaryWithoutReplica'
+  readonly code:
+    | 'budgetNeverAllows'
+    | 'budgetNeedsNode'
+    | 'budgetUnhealthy'
+    | 'budgetNotComputed'
+    | 'primaryWithoutReplica'
   /** Continues a sentence that begins with the budget. */
   readonly why: string
   readonly remedies: readonly Remedy[]
@@ -45,6 +50,7 @@ function sparingPrimary(remedies: readonly Remedy[], { budget, pods }: BudgetDem
 
 function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacle | null {
   const { expectedPods, desiredHealthy } = budget
+  if (budget.syncFailure) return keepsUnhealthy(budget) || pods.some(({ ready }) => ready) ? notComputed(budget) : null
   if (expectedPods === 0) return null
   const counts = sayCounts(budget)
   const mayLose = expectedPods - desiredHealthy
@@ -69,6 +75,12 @@ function obstacleOf({ budget, pods, tied, broken }: BudgetDemand): BudgetObstacl
   // If the budget only protects the last Ready pods, it does what its owner wants.
   const remedies = [...(mayLose > 0 ? [fix] : []), ...(keepsUnready ? [loosen] : [])]
   return { code: 'budgetUnhealthy', why: `allows no eviction while its pods are not Ready ${counts}`, remedies }
+}
+
+function notComputed(budget: BudgetRecord): BudgetObstacle {
+  const text = `narrow the selector of budget ${podName(budget)} to the pods of its workload, or give it a whole number in minAvailable`
+  const why = `allows no eviction, because Kubernetes cannot compute it (${budget.syncFailure})`
+  return { code: 'budgetNotComputed', why, remedies: [{ kind: 'repair', text }] }
 }
 
 function neverAllows(budget: BudgetRecord, tied: number, pods: readonly PodRecord[] = []): BudgetObstacle {

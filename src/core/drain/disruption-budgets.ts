@@ -51,7 +51,7 @@ export function isHopeless(budget: BudgetRecord): boolean {
 
 /** After a successful rollout, an operator or a successor has lifted these budgets, unless a drain was `forced` past them. */
 export function passedBudgets(findings: readonly Finding[], forced: readonly string[]): Finding[] {
-  const codes = ['budgetNeverAllows', 'budgetNeedsNode', 'budgetUnhealthy', 'budgetOfOperator']
+  const codes = ['budgetNeverAllows', 'budgetNeedsNode', 'budgetUnhealthy', 'budgetNotComputed', 'budgetOfOperator']
   return findings.filter(({ code, subject }) => codes.includes(code) && !forced.includes(subject))
 }
 

@@ -8,6 +8,7 @@ import { forSingleReplica, isPromising, type Proof, sayUnprovenPod, unprovenAmon
 import { servesManyNodes } from './volumes.js'
 
 export const NO_ROLE = 'noderoll lacks the ClusterRole noderoll-start-first in its namespace (docs/drain.md)'
+export const SETS_NODE_NAME = 'its Deployment sets nodeName'
 export const GRANT_ROLE = 'Grant the role noderoll-start-first (deploy/start-first.yaml)'
 
 export interface DeploymentRecord {
@@ -52,7 +53,7 @@ export function whyNoSuccessor(
 ): string | null {
   if (deployment === null) return 'it does not belong to a Deployment'
   if (!deployment.allowsExtraPod) return 'its Deployment has the strategy Recreate or maxSurge 0'
-  if (deployment.isPinned) return 'its Deployment sets nodeName'
+  if (deployment.isPinned) return SETS_NODE_NAME
   // The claim of a generic ephemeral volume is named after its pod. The successor gets its own claim.
   const shared = claims.filter(({ name }) => !name.startsWith(`${pod.name}-`))
   const exclusive = shared.find(({ accessModes }) => !servesManyNodes(accessModes))

@@ -70,10 +70,13 @@ export function forecastBudgets(
   policy: DrainPolicy,
 ): BudgetForecast {
   const spared = [...policy.skip, ...policy.waitCompleted]
-  const isEvictedFirst = (pod: PodRecord): boolean =>
-    !startsFirst(pod, policy) && !moved.has(pod.uid) && !spared.some((selector) => selectsPod(selector, pod))
-  const evicted = pods.flatMap((one) => one.pods.filter(isEvictedFirst).map((pod) => ({ node: one.node, pods: [pod] })))
-  const protects = protectionsOf(budgets, evicted)
+  const isEvicted = (pod: PodRecord): boolean => !spared.some((selector) => selectsPod(selector, pod))
+  const isEvictedFirst = (pod: PodRecord): boolean => !startsFirst(pod, policy) && !moved.has(pod.uid)
+  const evicted = pods.flatMap((one) => one.pods.filter(isEvicted).map((pod) => ({ node: one.node, pods: [pod] })))
+  // A successor does not help if Kubernetes cannot count it.
+  const protects = protectionsOf(budgets, evicted).map((one) =>
+    one.budget.syncFailure ? one : { ...one, users: one.users.filter(({ pods }) => pods.every(isEvictedFirst)) },
+  )
   const broken = unready.filter((pod) => staysUnready(pod, policy))
   const blocksOf = ({ budget, users }: Protection): BlockedByBudget[] => {
     if (users.length === 0) return []
@@ -81,10 +84,12 @@ export function forecastBudgets(
     const own = missedBy(counted, broken)
     const blocked = [...byNode(users)].flatMap(([node, pods]) => {
       const staying = pods.filter(({ ready, uid }) => ready && tied?.has(uid))
-      const obstacleWith = ({ length }: readonly PodRecord[]): BudgetObstacle | null =>
+      const obstacleWith = (pods: readonly PodRecord[], { length }: readonly PodRecord[]): BudgetObstacle | null =>
         budgetObstacle({ budget: counted, pods, tied: length, broken: own })
-      const obstacle = obstacleWith(staying)
-      const isCertain = obstacleWith(staying.filter(({ uid }) => !guessed?.has(uid))) !== null
+      const obstacle = obstacleWith(pods, staying)
+      const started = pods.filter((pod) => pod.ready || pod.hasFailed || staysUnready(pod, policy))
+      const sure = staying.filter(({ uid }) => !guessed?.has(uid))
+      const isCertain = started.length > 0 && !maySyncAgain(budget) && obstacleWith(started, sure) !== null
       return obstacle === null ? [] : [{ node, count: staying.length, obstacle, isCertain }]
     })
     // The remedy for the node with the most tied pods also works for the others.
@@ -134,6 +139,11 @@ function missedBy(budget: BudgetRecord, broken: readonly PodRecord[]): PodRecord
   const placed = own.filter(({ nodeName }) => nodeName !== null)
   const missing = Math.max(0, budget.expectedPods - budget.currentHealthy - placed.length)
   return [...placed, ...own.filter(({ nodeName }) => nodeName === null).slice(0, missing)]
+}
+
+/** Other failures can pass, for example while the controller of a pod is being deleted. */
+function maySyncAgain({ syncFailure }: BudgetRecord): boolean {
+  return syncFailure !== undefined && !syncFailure.includes('does not implement the scale subresource')
 }
 
 /** False for a pod that may only be starting. */

@@ -20,7 +20,7 @@ import {
   whyNotMoved,
 } from './down-workloads.js'
 import { erasedEmptyDirs } from './empty-dirs.js'
-import type { ImpactFacts, PlannedDrain } from './impact-facts.js'
+import { type ImpactFacts, isEvicted, type PlannedDrain } from './impact-facts.js'
 import { displacedWorkloads } from './pending-pods.js'
 import type { DrainTrial } from './trial.js'
 
@@ -113,13 +113,15 @@ function* protectedPods(facts: ImpactFacts): Iterable<Finding> {
   }
 }
 
+export function isInterruptedJob(pod: PodRecord, facts: ImpactFacts): boolean {
+  if (!pod.runsToEnd || !pod.hasStarted || isFinished(pod) || !isEvicted(pod, facts)) return false
+  // An operator can turn off the restarts of a server that never ends. It then protects that pod with a budget.
+  return operatorKind(pod.controller) === null || !facts.budgets.some((budget) => selectsPod(budget, pod))
+}
+
 /** `protectedPods` names the jobs that have an annotation. */
-export function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
-  for (const pod of facts.pods.filter(({ nodeName, runsToEnd }) => runsToEnd && facts.drains.has(nodeName ?? ''))) {
-    if (!pod.hasStarted || isFinished(pod) || doNotDisruptKey(pod) !== null) continue
-    if (podVerdict(pod, facts.policy, facts).kind !== 'evict') continue
-    // An operator can turn off the restarts of a server that never ends. It then protects that pod with a budget.
-    if (operatorKind(pod.controller) !== null && facts.budgets.some((budget) => selectsPod(budget, pod))) continue
+function* runningJobs(facts: ImpactFacts): Iterable<Finding> {
+  for (const pod of facts.pods.filter((one) => isInterruptedJob(one, facts) && doNotDisruptKey(one) === null)) {
     yield withSummary(
       impact(
         'jobEnds',

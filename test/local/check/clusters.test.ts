@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type CheckReport, checkCluster } from '../../../src/client/index.js'
 import { type Fixed, fixedCluster } from './fixed-cluster.js'
 
@@ -18,6 +18,25 @@ const REFUSED = {
   reason: 'FailedCreate',
   message: 'admission webhook denied it',
 }
+
+const SYNC_FAILED = {
+  disruptionsAllowed: 0,
+  conditions: [
+    {
+      type: 'DisruptionAllowed',
+      status: 'False',
+      reason: 'SyncFailed',
+      message: 'jobs.batch does not implement the scale subresource',
+      lastTransitionTime: '2026-01-01T00:00:00Z',
+    },
+  ],
+}
+const FARGATE = { labels: { 'eks.amazonaws.com/compute-type': 'fargate' }, taint: 'eks.amazonaws.com/compute-type' }
+const STARTING = {
+  podStatus: { phase: 'Running', conditions: [{ type: 'Ready', status: 'False' }] },
+  budgetStatus: { currentHealthy: 0, disruptionsAllowed: 0 },
+}
+const CLAIM = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
 
 /** One line for each finding: its code, subject and nodes, and the answers for kubectl and noderoll. */
 function linesOf({ findings }: CheckReport): string[] {
@@ -56,7 +75,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
       nodes: { a: { labels: CONTROL.labels } },
       apps: { web: { on: ['a'] }, api: { on: ['a', 'a'], minAvailable: 1 } },
     },
-    ['budgetNeedsNode api a yes/yes', 'noOtherNode web a yes/yes', 'podWithoutNode api a yes/yes'],
+    ['budgetNeedsNode api a yes/yes', 'noOtherNode web a yes/yes'],
   ],
   [
     'a control node without applications',
@@ -68,6 +87,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
     'a cordoned node',
     { nodes: { a: {}, b: { isCordoned: true } }, apps: { web: { on: ['a'] } } },
     ['noOtherNode web a yes/yes'],
+    { cordonedNodes: ['b'] },
   ],
   [
     'a dead node, which takes no pods after its drain',
@@ -97,7 +117,7 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
     {
       nodes: {
         ...THREE,
-        fargate: { labels: { 'eks.amazonaws.com/compute-type': 'fargate' }, taint: 'eks.amazonaws.com/compute-type' },
+        fargate: FARGATE,
         virtual: { taint: 'virtual-kubelet.io/provider' },
       },
       apps: { web: { on: ['fargate'], minAvailable: 1 }, debug: { on: ['virtual'], kind: 'Pod' } },
@@ -122,6 +142,91 @@ const CLUSTERS: [name: string, cluster: Fixed, findings: string[], more?: Partia
     { nodes: THREE, apps: { web: { on: ['a', 'b'], status: { conditions: [REFUSED] } } } },
     ['podNotRecreated web a,b yes/stops'],
   ],
+  [
+    'budgets that Kubernetes cannot compute, with old counts and without any',
+    {
+      nodes: THREE,
+      apps: {
+        api: { on: ['a', 'b'], minAvailable: 1, budgetStatus: SYNC_FAILED },
+        web: {
+          on: ['c'],
+          minAvailable: 0,
+          budgetStatus: { ...SYNC_FAILED, expectedPods: 0, currentHealthy: 0 },
+        },
+      },
+    },
+    ['budgetNotComputed api a,b yes/yes', 'budgetNotComputed web c yes/yes', 'singleReplica web c yes/no'],
+    { isBlocked: true },
+  ],
+  [
+    'a job that asks not to be disrupted',
+    {
+      nodes: THREE,
+      apps: {
+        train: {
+          on: ['a'],
+          kind: 'Job',
+          spec: { restartPolicy: 'Never' },
+          podMetadata: { annotations: { 'karpenter.sh/do-not-disrupt': 'true' } },
+        },
+      },
+    },
+    ['jobEnds train-0 a yes/yes'],
+  ],
+  [
+    'a generic ephemeral volume',
+    {
+      nodes: THREE,
+      apps: {
+        web: {
+          on: ['a', 'b'],
+          spec: {
+            containers: [{ name: 'web', image: 'app', volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+            volumes: [{ name: 'data', ephemeral: { volumeClaimTemplate: { spec: CLAIM } } }],
+          },
+        },
+      },
+    },
+    ['emptyDirErased web a,b yes/yes'],
+  ],
+  [
+    'pods that are only starting',
+    { nodes: THREE, apps: { web: { on: ['a', 'b'], minAvailable: 1, ...STARTING } } },
+    ['budgetUnhealthy web a,b maybe/maybe'],
+    { isBlocked: false },
+  ],
+  [
+    'a pod that noderoll has detached',
+    {
+      nodes: THREE,
+      apps: {
+        web: {
+          on: ['a'],
+          kind: 'Pod',
+          podMetadata: {
+            labels: { 'noderoll.io/detached': 'abc' },
+            annotations: { 'noderoll.io/replica-set': 'web-abc' },
+          },
+        },
+      },
+    },
+    ['podWithoutController web-0 a yes/no'],
+  ],
+  [
+    'a pod without a controller on a node that is not Ready',
+    { nodes: { ...THREE, a: { ready: 'False' } }, apps: { debug: { on: ['a'], kind: 'Pod' } } },
+    ['podWithoutController debug-0 a yes/yes', 'nodeNotReady a a maybe/maybe'],
+  ],
+  [
+    'a Deployment that sets nodeName',
+    { nodes: THREE, apps: { web: { on: ['a'], spec: { nodeName: 'a' } } } },
+    ['noOtherNode web a yes/yes'],
+  ],
+  [
+    'a Fargate node, which brings no new node for the others',
+    { nodes: { a: {}, fargate: FARGATE }, apps: { web: { on: ['a', 'a'], minAvailable: 1 } } },
+    ['budgetNeedsNode web a yes/yes'],
+  ],
 ]
 
 describe('checkCluster', () => {
@@ -130,6 +235,35 @@ describe('checkCluster', () => {
 
     expect(linesOf(report)).toEqual(findings)
     expect(report).toMatchObject({ unchecked: [], ...more })
+  })
+
+  it('finds a finished pod that a finalizer keeps, which noderoll leaves behind', async () => {
+    const podMetadata = { finalizers: ['example.com/keep'] }
+    const old = { on: ['a'], kind: 'Pod', podMetadata, podStatus: { phase: 'Succeeded' }, isDeleted: true } as const
+    vi.useFakeTimers({ toFake: ['Date'], now: Date.now() - 600_000, shouldAdvanceTime: true })
+    onTestFinished(() => void vi.useRealTimers())
+    const kubeconfig = await fixedCluster({ nodes: THREE, apps: { old } })
+    vi.useRealTimers()
+
+    expect(linesOf(await checkCluster({ kubeconfig }))).toEqual(['podStuck old-0 a yes/no'])
+  })
+
+  it('advises no second budget, which would block each drain', async () => {
+    const apps = {
+      one: { on: ['a'], minAvailable: 0 },
+      pair: { on: ['a', 'a'], minAvailable: 0 },
+      spread: { on: ['a', 'b'], minAvailable: 0 },
+      without: { on: ['a', 'b'] },
+    }
+
+    const { findings } = await checkCluster({ kubeconfig: await fixedCluster({ nodes: { a: {}, b: {} }, apps }) })
+
+    expect(findings.map(({ remedy }) => /its PDB [^,]+|no PDB/.exec(remedy)?.[0])).toEqual([
+      'its PDB default/one',
+      'its PDB default/pair',
+      'its PDB default/spread',
+      'no PDB',
+    ])
   })
 
   it('drains only the selected nodes, and moves their pods to all others', async () => {
@@ -142,7 +276,7 @@ describe('checkCluster', () => {
     expect(linesOf(await checkCluster({ kubeconfig, selector: 'pool in (db)' }))).toEqual([
       'singleReplica one a yes/no',
     ])
-    expect(linesOf(await checkCluster({ kubeconfig, nodes: ['b'] }))).toEqual(['singleReplica two b yes/no'])
+    expect(linesOf(await checkCluster({ kubeconfig, nodes: ['node/b'] }))).toEqual(['singleReplica two b yes/no'])
     expect(linesOf(await checkCluster({ kubeconfig, nodes: ['b', 'a'] }))).toContain('replicasGather web a yes/no')
   })
 })
@@ -159,7 +293,12 @@ describe('checkCluster without a permission', () => {
 
   it.each([
     ['secrets', [], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/no']],
-    ['nodes', ['nodes'], [BARE, 'singleReplica db b yes/unknown', 'singleReplica web c yes/unknown']],
+    ['nodes', ['nodes'], [BARE, 'lengthUnknown db b yes/unknown', 'lengthUnknown web c yes/unknown']],
+    [
+      'persistentvolumes',
+      ['persistentvolumes'],
+      [BARE, 'lengthUnknown db b yes/unknown', 'singleReplica web c yes/unknown'],
+    ],
     ['daemonsets', ['daemonsets', 'workloads'], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/no']],
     ['resourcequotas', ['resourcequotas'], [BARE, 'noOtherNode db b yes/yes', 'singleReplica web c yes/unknown']],
     [

@@ -46,6 +46,13 @@ it('does not pass --strict if it may not read the budgets', async () => {
   expect(stdout).toMatch(/unknown whether a drain fails.*you may not read poddisruptionbudgets/s)
 })
 
+it('offers no option of Temporal in its help', async () => {
+  const { stdout } = await commands.run(['check', '--help'])
+
+  expect(stdout).toContain('--output')
+  expect(stdout).not.toMatch(/temporal|--task-queue|--local/i)
+})
+
 it('names a wrong context, node or selector', async () => {
   const KUBECONFIG = await fixedCluster({ nodes })
   const failure = async (...args: string[]): Promise<string> => {

@@ -23,13 +23,18 @@ export interface FixedNode {
 export interface FixedApp {
   /** The node of each pod. An empty name means that the scheduler has found none. */
   readonly on: readonly string[]
-  readonly kind?: 'StatefulSet' | 'DaemonSet' | 'Pod'
+  readonly kind?: 'StatefulSet' | 'DaemonSet' | 'Pod' | 'Job'
   readonly cpu?: number
   readonly spec?: object
   readonly minAvailable?: number
   /** It has a local volume on its first node. */
   readonly isLocal?: true
   readonly status?: object
+  readonly podMetadata?: object
+  readonly podStatus?: object
+  readonly budgetStatus?: object
+  /** Its pods are terminating. */
+  readonly isDeleted?: true
 }
 
 export interface Fixed {
@@ -86,20 +91,23 @@ async function addApp(api: KubeApi, name: string, app: FixedApp, dead: readonly 
     ...app.spec,
   }
   const workload = { spec: { selector, replicas: on.length, template: { metadata: { labels }, spec } } }
-  if (kind !== 'Pod') await create(api, `${APPS}/${kind.toLowerCase()}s`, name, workload, app.status ?? {})
+  if (kind !== 'Pod' && kind !== 'Job')
+    await create(api, `${APPS}/${kind.toLowerCase()}s`, name, workload, app.status ?? {})
   const owner = kind === 'Deployment' ? { kind: 'ReplicaSet', name: `${name}-abc` } : { kind, name }
-  const ownerReferences = kind === 'Pod' ? [] : [{ ...owner, apiVersion: 'apps/v1', uid: name, controller: true }]
+  const apiVersion = kind === 'Job' ? 'batch/v1' : 'apps/v1'
+  const ownerReferences = kind === 'Pod' ? [] : [{ ...owner, apiVersion, uid: name, controller: true }]
   for (const [index, nodeName] of on.entries()) {
-    const pod = { metadata: { labels, ownerReferences }, spec: { ...spec, nodeName } }
-    await create(api, `${CORE}/pods`, `${name}-${index}`, pod, nodeName ? RUNNING : PENDING)
-    if (dead.includes(nodeName) && kind === 'StatefulSet') await api.ok('DELETE', `${CORE}/pods/${name}-${index}`)
+    const pod = { metadata: { labels, ownerReferences, ...app.podMetadata }, spec: { ...spec, nodeName } }
+    await create(api, `${CORE}/pods`, `${name}-${index}`, pod, app.podStatus ?? (nodeName ? RUNNING : PENDING))
+    if (app.isDeleted || (dead.includes(nodeName) && kind === 'StatefulSet'))
+      await api.ok('DELETE', `${CORE}/pods/${name}-${index}`)
   }
   if (isLocal) await addVolume(api, name, on[0] ?? '')
   if (minAvailable === undefined) return
   const currentHealthy = on.filter((node) => node && !dead.includes(node)).length
   const counts = { expectedPods: on.length, currentHealthy, desiredHealthy: minAvailable }
   const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'
-  const status = { ...counts, disruptionsAllowed: currentHealthy - minAvailable }
+  const status = { ...counts, disruptionsAllowed: currentHealthy - minAvailable, ...app.budgetStatus }
   await create(api, budgets, name, { spec: { selector, minAvailable } }, status)
 }
 

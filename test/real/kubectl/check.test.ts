@@ -3,13 +3,15 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { judgeCluster, startJudge } from '../../../bench/check/judge.js'
+import { BUDGETS, PODS } from '../../../bench/check/objects.js'
 import { randomCluster } from '../../../bench/check/random-cluster.js'
 import { SteppedCluster } from '../../../bench/check/stepped-cluster.js'
-import type { CheckReport } from '../../../src/client/index.js'
+import { type CheckReport, checkCluster } from '../../../src/client/index.js'
 import type { ControlPlane } from '../../support/kubernetes/control-plane.js'
 import { kubeconfigText } from '../../support/kubernetes/kubeconfig.js'
 import { READER } from '../../support/kubernetes/with-reader.js'
 import { CommandBed } from '../../support/rollout/command.js'
+import { waitUntil } from '../../support/wait.js'
 
 const READ_ONLY = fileURLToPath(new URL('../../../deploy/read-only.yaml', import.meta.url))
 
@@ -25,6 +27,27 @@ it.each([9, 10, 14])('kubectl drain confirms the forecast for the random cluster
   const none = { missed: [], wrong: [] }
   expect(scores).toMatchObject({ blockers: none, blockedDrains: none, outages: none })
   expect([...scores.blockers.right, ...scores.outages.right]).not.toEqual([])
+})
+
+it('finds a budget that also selects the pod of a Job, for which the API server refuses each eviction', async () => {
+  await new SteppedCluster(kube.api).create({ nodes: randomCluster(9).nodes, apps: [] })
+  const [labels, containers] = [{ app: 'migrate' }, [{ name: 'app', image: 'app' }]]
+  const spec = { nodeName: 'w-1', restartPolicy: 'Never', containers }
+  const jobs = '/apis/batch/v1/namespaces/default/jobs'
+  const job = await kube.api.call('POST', jobs, { metadata: { name: 'migrate' }, spec: { template: { spec } } })
+  const owner = { apiVersion: 'batch/v1', kind: 'Job', name: 'migrate', uid: job.body.metadata.uid, controller: true }
+  await kube.api.ok('POST', PODS, { metadata: { name: 'migrate', labels, ownerReferences: [owner] }, spec })
+  const running = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] }
+  await kube.api.ok('PATCH', `${PODS}/migrate/status`, { status: running })
+  const metadata = { name: 'migrate' }
+  await kube.api.ok('POST', BUDGETS, { metadata, spec: { selector: { matchLabels: labels }, maxUnavailable: 1 } })
+  await waitUntil(async () => (await kube.api.list(BUDGETS))[0]?.status.conditions?.length > 0, { for: 'a condition' })
+
+  const { findings } = await checkCluster({ kubeconfig: await kube.kubeconfigFile() })
+  const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata }
+
+  expect(findings[0]).toMatchObject({ code: 'budgetNotComputed', nodes: ['w-1'], plain: 'yes', noderoll: 'yes' })
+  expect(await kube.api.call('POST', `${PODS}/migrate/eviction`, eviction)).toMatchObject({ status: 429 })
 })
 
 it('needs only deploy/read-only.yaml, and the audit log has only get and list, and no Secret', async () => {

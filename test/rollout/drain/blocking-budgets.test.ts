@@ -7,7 +7,7 @@ import { describeRollout } from '../../support/rollout/describe-rollout.js'
 import { planOf, stopped } from '../../support/rollout/jobs.js'
 import { fewestAvailable, place } from '../../support/rollout/placed-pods.js'
 import { placeDatabase, REBOOT } from '../../support/rollout/tied-pods.js'
-import { setReady, untilReadyReplicas } from '../../support/rollout/workloads.js'
+import { setReady, untilEstablished, untilReadyReplicas } from '../../support/rollout/workloads.js'
 
 describeRollout('a disruption budget that cannot allow the drain', {}, (bed) => {
   /** Checks that the plan predicts the stop, and that the database survives it. Returns the remedies of both. */
@@ -49,6 +49,7 @@ describeRollout('a disruption budget that cannot allow the drain', {}, (bed) => 
     await bed.startCluster({ workers: 2 })
     const { api } = bed.kube
     await place(bed, 'broken', { on: ['w-1', 'w-2'] })
+    await untilEstablished(api, 'broken')
     await setReady(api, 'broken', false)
     await untilReadyReplicas(api, 'broken', 0)
     await addBudget(api, 'broken', 1, 0)

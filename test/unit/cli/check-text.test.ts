@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { checkText } from '../../../src/cli/output/check-text.js'
 import { type CheckFinding, type CheckKind, type CheckReport, CODES } from '../../../src/core/check/report.js'
@@ -24,6 +25,7 @@ const WORST: CheckReport = {
   context: 'arn:aws:eks:eu-central-1:000000000000:cluster/production',
   nodes,
   virtualNodes: ['fargate'],
+  cordonedNodes: nodes,
   managedBy: [],
   isBlocked: true,
   findings,
@@ -39,6 +41,23 @@ it('fits each kind of finding into 80 by 24, beside the command and the next pro
   expect(text).toMatch(/Incomplete: you may not read resourcequotas/)
 })
 
+it('names the cordoned nodes, the kinds of workloads, and a file that exists in any folder', () => {
+  const unchecked = [{ resource: 'workloads', question: 'a question' }] as const
+
+  const text = checkText({ ...WORST, cordonedNodes: ['w-1'], unchecked }, false, []).replace(/\s+/g, ' ')
+
+  expect(text).toMatch(/stay cordoned.*: w-1/)
+  expect(text).toContain('statefulsets')
+  const [path = ''] = /\/\S+read-only\.yaml/.exec(text) ?? []
+  expect(existsSync(path)).toBe(true)
+})
+
+it('does not advise a further PDB for a group of workloads, of which some may have one', () => {
+  const outages = findings.filter(({ kind }) => kind === 'outage')
+
+  expect(checkText({ ...WORST, findings: outages }, false, [])).not.toMatch(/add a PDB/i)
+})
+
 it('lists each finding with --verbose', () => {
   const text = checkText(WORST, true, [])
 
@@ -47,7 +66,12 @@ it('lists each finding with --verbose', () => {
 })
 
 it('does not offer noderoll for managed nodes', () => {
-  const managed = { ...WORST, managedBy: ['EKS'], findings: findings.map(({ noderoll: _, ...one }) => one) }
+  const managed = {
+    ...WORST,
+    unchecked: [],
+    managedBy: ['EKS'],
+    findings: findings.map(({ noderoll: _, ...one }) => one),
+  }
 
   for (const isVerbose of [false, true]) expect(checkText(managed, isVerbose, [])).not.toContain('noderoll')
 })

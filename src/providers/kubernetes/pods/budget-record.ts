@@ -5,6 +5,7 @@ import { METADATA, understood } from '../client/objects.js'
 
 const COUNT = z.number().nullish()
 const OWNER = z.object({ apiVersion: z.string(), kind: z.string(), name: z.string() })
+const CONDITION = z.object({ reason: z.string().nullish(), message: z.string().nullish() })
 const BUDGET = z.object({
   metadata: METADATA.extend({ ownerReferences: z.array(OWNER).nullish() }),
   spec: z
@@ -16,6 +17,7 @@ const BUDGET = z.object({
     .nullish(),
   status: z
     .object({ disruptionsAllowed: COUNT, currentHealthy: COUNT, desiredHealthy: COUNT, expectedPods: COUNT })
+    .extend({ conditions: z.array(CONDITION).nullish() })
     .nullish(),
 })
 
@@ -25,6 +27,7 @@ export function readBudget(item: unknown): BudgetRecord {
   const selector = spec?.selector
   const minAvailable = spec?.minAvailable ?? null
   const owner = metadata.ownerReferences?.[0]
+  const failed = status?.conditions?.find(({ reason }) => reason === 'SyncFailed')
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,
@@ -34,6 +37,7 @@ export function readBudget(item: unknown): BudgetRecord {
     currentHealthy: status?.currentHealthy ?? 0,
     desiredHealthy: status?.desiredHealthy ?? 0,
     expectedPods: status?.expectedPods ?? 0,
+    ...(failed && { syncFailure: failed.message || 'SyncFailed' }),
     ...(owner && { owner }),
     ...(minAvailable !== null && { minAvailable }),
     ...(spec?.unhealthyPodEvictionPolicy === 'AlwaysAllow' && { allowsUnhealthy: true }),

@@ -22,6 +22,10 @@ const COUNTS_ALL = { ...SHORT, minAvailable: 1 }
 const beside = (other: PodRecord) => ({ all: new ListedPods([POD, other]) })
 const OPERATOR = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'pg' }
 const MANAGED = on({ ...POD, controller: OPERATOR })
+const FAILED = { ...FINE, disruptionsAllowed: 0, syncFailure: 'jobs.batch does not implement the scale subresource' }
+const NOT_COMPUTED = expect.stringMatching(
+  /cannot drain w-1: .*jobs\.batch does not.*Narrow the selector.*minAvailable/,
+)
 const NEVER = expect.stringMatching(/cannot drain w-1: .*shop\/web never allows an eviction/)
 
 it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unknown[]]>([
@@ -41,6 +45,13 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
   ['can lose only its crashing pod', [SHORT], { ...on(CRASHING), unready: [CRASHING] }, 0, []],
   ['has no Ready pod', [DEAD], on(SICK), 1, [expect.stringContaining('AlwaysAllow')]],
   ['has no Ready pod, and allows their evictions', [{ ...DEAD, allowsUnhealthy: true }], on(SICK), 0, []],
+  ['has only a pod that is starting', [DEAD], on({ ...SICK, ageSeconds: 5 }), 1, []],
+  ['Kubernetes cannot compute', [FAILED], {}, 1, [NOT_COMPUTED]],
+  ['Kubernetes has never computed', [{ ...FAILED, expectedPods: 0 }], {}, 1, [NOT_COMPUTED]],
+  ['Kubernetes cannot compute, although a successor starts first', [FAILED], { moved: tied }, 1, [NOT_COMPUTED]],
+  ['Kubernetes cannot compute, and whose pods the drain skips', [FAILED], { skip: [WEB] }, 0, []],
+  ['Kubernetes cannot compute, and whose old counts let a broken pod go', [FAILED], on(SICK), 0, []],
+  ['Kubernetes may compute again soon', [{ ...FAILED, syncFailure: 'found no controllers for pod' }], {}, 1, []],
   ['can lose its tied pod', [FINE], { tied }, 0, []],
   ['has two pods on one node', [FINE], on(POD, TWIN), 0, []],
   [
