@@ -108,6 +108,7 @@ it('plans a resize of the home cluster, and expects no failure after its remedie
 
 it('agrees in check with the plan about a protected job, and budgets that Kubernetes cannot compute', async () => {
   const api = await cleanup.open(async () => new KubeApi(kubernetes))
+  await api.call('DELETE', '/api/v1/namespaces/default/pods/netshoot?gracePeriodSeconds=0')
   // The embedded controller would compute each budget.
   embedded.controllerManager.pause()
   const failures = { authentik: 'jobs.batch does not implement the scale subresource', gitea: 'found no controllers' }
