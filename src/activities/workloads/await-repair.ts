@@ -60,8 +60,9 @@ export async function withoutRepairTest(
   survey: Survey,
   { drain, job }: RolloutSpec,
 ): Promise<Broken | null> {
-  // An exclusion is the way back from a patch, and may leave no host to drain.
-  if (job?.task?.exclude !== undefined) return null
+  // An exclusion is the way back from a patch, and may leave no host to drain. A skipped host only avoids the test.
+  const mayHaveGoneBack = job?.task?.exclude !== undefined && !job.skipNodes?.length
+  if (mayHaveGoneBack) return null
   const { step, pods, around } = survey
   const judged = await survey.of(neverTried(changes, pods, around))
   if (judged.length === 0) return null

@@ -120,6 +120,15 @@ describe('a patch that has broken a database', () => {
     expect(await afterIt(spec(LISTS, { reboot: true, nodes: ['w-5'] }))).toMatchObject([FAILED, { stopped: ['w-5'] }])
   })
 
+  it('is not cleared by a standing exclusion, if the retry skips the hosts that could take the pod', async () => {
+    const fields = { task: { name: 'patch', exclude: ['nvidia-*'] }, skipNodes: ['w-2', 'w-3', 'w-4', 'w-5'] }
+
+    expect(await afterIt({ do: 'patch', fields })).toMatchObject([
+      FAILED,
+      { ...FAILED, said: expect.stringContaining('nothing shows a repair') },
+    ])
+  })
+
   it('ends with the way back and an exclusion, although no pod has tried the host', async () => {
     const retry: Step = { do: 'patch', fields: { task: { name: 'patch', exclude: ['*'] } } }
 
