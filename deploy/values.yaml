@@ -1,6 +1,6 @@
 # Run at least two. If the node of one worker restarts, the other one continues the rollout.
 replicas: 2
-# How many drains and checks each worker runs at once. 0: the default of the worker (docs/cli.md).
+# How many drains and checks each worker runs at once. 0: the default of the worker (docs/reference/cli.md).
 activitySlots: 0
 # How many steps all workers together start each second. 0: no limit.
 activitiesPerSecond: 0
@@ -48,7 +48,7 @@ access: {}
 # Names of Secrets with kubeconfigs or certificates. The chart mounts each Secret at /etc/noderoll/NAME.
 secrets: []
 
-# Other environment variables of the worker, such as KUBECONFIG or NODEROLL_LOG_LEVEL (docs/cli.md).
+# Other environment variables of the worker, such as KUBECONFIG or NODEROLL_LOG_LEVEL (docs/reference/cli.md).
 env: {}
 # More variables in the format of Kubernetes, for example with valueFrom.
 extraEnv: []
@@ -66,7 +66,7 @@ testPod: false
 # Namespace of noderoll's ConfigMap and Lease. It must equal `kubernetes.namespace` in the specs.
 recordsNamespace: kube-system
 
-# docs/limits.md#memory shows how much memory a worker needs.
+# docs/reference/limits.md#memory shows how much memory a worker needs.
 resources:
   requests: { cpu: 100m, memory: 512Mi }
   limits: { memory: 1Gi }
@@ -107,7 +107,7 @@ dashboard:
   enabled: false
   labels: { grafana_dashboard: '1' }
 
-# Run an agent on each node, so that the workers can drain it before Azure takes its machine (docs/notices.md).
+# Run an agent on each node, so that the workers can drain it before Azure takes its machine (docs/reference/notices.md).
 agent:
   enabled: false
   metadataUrl: http://169.254.169.254

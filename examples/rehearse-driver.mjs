@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Rehearses a driver on a spare VM (docs/drivers.md). It calls the driver with noderoll's own code, so run it in place.
+// Rehearses a driver on a spare VM (docs/reference/drivers.md). It calls the driver with noderoll's own code, so run it in place.
 import { existsSync } from 'node:fs'
 
 const source = new URL('../src/local/rehearsal/main.ts', import.meta.url)

@@ -3,7 +3,7 @@ import { withoutCode } from './links.mjs'
 
 const MANUAL = /^(README|SCOPE|(docs|examples)\/.*)\.md$/
 /** These pages describe the code or its tests, so they may use the words in ARCHITECTURE.md. */
-const FOR_CONTRIBUTORS = /^docs\/(adr\/|contributors\/|benchmarks\.md)/
+const FOR_CONTRIBUTORS = /^docs\/(adr\/|contributors\/|reference\/benchmarks\.md)/
 
 /** @type {[pattern: RegExp, instead: string][]} */
 const WORDS = [

@@ -1,10 +1,10 @@
 import { tsImport } from 'tsx/esm/api'
 
-const PAGE = 'docs/spec.md'
+const PAGE = 'docs/reference/spec.md'
 
 export const name = `${PAGE} is what the schemas give`
 
-/** @returns {Promise<string>} the correct text of docs/spec.md */
+/** @returns {Promise<string>} the correct text of docs/reference/spec.md */
 export async function wantedPage() {
   /** @type {typeof import('../reference/spec-page.ts')} */
   const { specPage } = await tsImport('../reference/spec-page.ts', import.meta.url)

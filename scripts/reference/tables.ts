@@ -2,7 +2,7 @@ import type { z } from 'zod'
 
 type Schema = z.core.JSONSchema.BaseSchema
 
-/** An object in the spec that gets its own heading and table in docs/spec.md. */
+/** An object in the spec that gets its own heading and table in docs/reference/spec.md. */
 interface Section {
   readonly heading: string
   readonly path: string

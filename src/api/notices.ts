@@ -4,7 +4,7 @@ import type { DrainPolicy, Limits, Target } from '../core/model/spec.js'
 import type { Subscription } from '../core/model/subscription.js'
 import type { NoticeWork } from '../core/notices/notice-state.js'
 
-/** How a worker treats the notices of one cluster (docs/notices.md). */
+/** How a worker treats the notices of one cluster (docs/reference/notices.md). */
 export interface NoticeSettings {
   readonly target: Target
   readonly drain: DrainPolicy

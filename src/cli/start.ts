@@ -23,7 +23,7 @@ import { connectedToWorkers, isLocal, lacksServer } from './session/connected.js
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './session/follow-rollout.js'
 
 const SPEC = `
-Example of a spec (docs/spec.md and the command schema list all fields):
+Example of a spec (docs/reference/spec.md and the command schema list all fields):
 
   cluster: prod-eu
   kubernetes: { context: prod-eu }

@@ -65,7 +65,7 @@ export const providerOptions = z
         'must be text, a number, true, false or a list of texts',
       )
       .describe(
-        'option of the provider. Do not write secrets here. docs/spec.md has a table of options for each provider',
+        'option of the provider. Do not write secrets here. docs/reference/spec.md has a table of options for each provider',
       ),
   )
   .transform(({ provider, ...options }): MachinesAccess => ({ provider, options }))

@@ -1,7 +1,7 @@
 import type { Problem } from '../core/model/problem.js'
 import { poolSchema } from './schema.js'
 
-const WRITE_A_TASK = 'put the program into a task folder, and name this folder in task (docs/tasks.md)'
+const WRITE_A_TASK = 'put the program into a task folder, and name this folder in task (docs/reference/tasks.md)'
 
 /** Fields that people write at the top of a spec, and what to do instead. */
 const INSTEAD = new Map<string, string>([

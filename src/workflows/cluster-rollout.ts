@@ -18,7 +18,7 @@ import { stateFrom } from './state/rollout-state.js'
 import { forStarter } from './stop-message.js'
 
 /**
- * Rolls the nodes of one cluster. `request` is the spec (docs/spec.md). Fails with a `FailureType`. After
+ * Rolls the nodes of one cluster. `request` is the spec (docs/reference/spec.md). Fails with a `FailureType`. After
  * continue-as-new, the second argument contains the checked spec and the state of the rollout.
  */
 export const currentRollout = withActivityErrors(

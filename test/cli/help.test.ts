@@ -62,8 +62,8 @@ describe('the help of noderoll', () => {
     expect(help).toContain('noderoll run --task patch')
   })
 
-  it('and docs/cli.md list every exit code', async () => {
-    const docs = await readFile(new URL('../../docs/cli.md', import.meta.url), 'utf8')
+  it('and docs/reference/cli.md list every exit code', async () => {
+    const docs = await readFile(new URL('../../docs/reference/cli.md', import.meta.url), 'utf8')
     const codes = Object.values(EXIT).map(String)
 
     const listed = helpOf(program()).split('Exit codes:')[1] ?? ''
@@ -71,15 +71,15 @@ describe('the help of noderoll', () => {
     expect([...docs.matchAll(/^\| (\d+) \| /gm)].map(([, code]) => code)).toEqual(codes)
   })
 
-  it('in docs/cli.md lists every command and every option', async () => {
-    const docs = await readFile(new URL('../../docs/cli.md', import.meta.url), 'utf8')
+  it('in docs/reference/cli.md lists every command and every option', async () => {
+    const docs = await readFile(new URL('../../docs/reference/cli.md', import.meta.url), 'utf8')
     const jobs = await readFile(new URL('../../docs/concepts.md', import.meta.url), 'utf8')
     const table = docs.split('\n').filter((line) => line.startsWith('| `noderoll '))
 
     for (const command of program().commands) {
       const row = table.find((line) => line.includes(`\`noderoll ${command.name()}`)) ?? ''
       expect(row, command.name()).not.toBe('')
-      // docs/cli.md describes these options only once, below the table, because most commands share them.
+      // docs/reference/cli.md describes these options only once, below the table, because most commands share them.
       const common = ['--workflow-id', '--file', '--ask-become-pass', '--become-password-file']
       for (const long of common) expect(docs).toContain(long)
       const own = command.options.filter(({ long = '' }) => !common.includes(long))

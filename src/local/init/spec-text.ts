@@ -42,7 +42,7 @@ export function specText(survey: Survey): string {
         ],
     drainLines(mayStartFirst),
     [
-      ...comments(['Test the network of each changed node with a small pod (docs/test-pod.md).']),
+      ...comments(['Test the network of each changed node with a small pod (docs/reference/test-pod.md).']),
       ...fields({ verify: { testPod: {} } }),
     ],
     comments([
@@ -59,7 +59,7 @@ export function specText(survey: Survey): string {
 function validated(text: string): string {
   const parsed = parseStrictRollout(parse(text))
   if (parsed.ok) return text
-  const fix = 'Write the spec by hand (docs/spec.md)'
+  const fix = 'Write the spec by hand (docs/reference/spec.md)'
   throw new NoderollError(
     'refused',
     `could not write a valid spec for this cluster: ${sayProblems(parsed.problems)}. ${fix}`,

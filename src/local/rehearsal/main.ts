@@ -1,4 +1,4 @@
-// The rehearsal of a driver (docs/drivers.md). examples/rehearse-driver.mjs starts it.
+// The rehearsal of a driver (docs/reference/drivers.md). examples/rehearse-driver.mjs starts it.
 import { Command } from 'commander'
 import { asRehearsal } from './command.js'
 

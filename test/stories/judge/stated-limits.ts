@@ -1,4 +1,4 @@
-/** Each cause of a wrong end, with the words in which docs/drain-rules.md states it. */
+/** Each cause of a wrong end, with the words in which docs/reference/drain-rules.md states it. */
 export const STATED_LIMITS = {
   'reported loss': '"Done" can include a small loss',
   'late crash': 'A pod that crashes later',

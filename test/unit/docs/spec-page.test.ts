@@ -7,9 +7,9 @@ import { MACHINES } from '../../../src/providers/table.js'
 import { parseRollout } from '../../../src/spec/parse.js'
 import { writtenJsonSchema } from '../../../src/spec/schema.js'
 
-const page = await readFile(new URL('../../../docs/spec.md', import.meta.url), 'utf8')
+const page = await readFile(new URL('../../../docs/reference/spec.md', import.meta.url), 'utf8')
 
-describe('the page docs/spec.md', () => {
+describe('the page docs/reference/spec.md', () => {
   it('CKS-01 starts with an example that noderoll accepts, including the provider options', () => {
     const [, example = ''] = /```yaml\n([\s\S]*?)```/.exec(page) ?? []
     const parsed = parseRollout(parse(example))
