@@ -1,5 +1,5 @@
 // These rules define which folders and packages each folder may import. They also apply to type imports.
-// ARCHITECTURE.md contains the same table.
+// docs/contributors/structure.md contains the same table.
 
 /**
  * Lists the folders and packages that each folder of src may import. `packages: null` allows all packages and all

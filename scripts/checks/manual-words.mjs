@@ -2,7 +2,7 @@ import { problemsAt } from './files.mjs'
 import { withoutCode } from './links.mjs'
 
 const MANUAL = /^(README|SCOPE|(docs|examples)\/.*)\.md$/
-/** These pages describe the code or its tests, so they may use the words in ARCHITECTURE.md. */
+/** These pages describe the code or its tests, so they may use the words in docs/contributors/words.md. */
 const FOR_CONTRIBUTORS = /^docs\/(adr\/|contributors\/|reference\/benchmarks\.md)/
 
 /** @type {[pattern: RegExp, instead: string][]} */
