@@ -9,17 +9,27 @@ interface Section {
   readonly schema: Schema
 }
 
+/** A heading and a first sentence for the table that several fields share, by the path of the first such field. */
+type SharedTables = Readonly<Record<string, { readonly heading: string; readonly intro: string }>>
+
+/** The sentence of a description that gives a default which the schema cannot express. */
+const SAID_DEFAULT = /[.;] [Dd]efault: (.*?)(?=\. |$)/
+
 /**
  * Returns Markdown for an object in the spec and for each object inside it: a heading and a table of the fields. Objects
  * with the same fields, such as the selectors of pods, share one table.
  */
-export function tablesOf(schema: Schema, heading: string, path = ''): string {
-  const sections = sectionsOf({ heading, path, schema })
+export function tablesOf(schema: Schema, heading: string, path = '', shared: SharedTables = {}): string {
+  const sections = sectionsOf({ heading, path, schema }).map((section) => ({
+    ...section,
+    heading: shared[section.path]?.heading ?? section.heading,
+  }))
   const firstLike = (section: Section) => sections.find((other) => hasSameFields(other, section)) ?? section
   const textOf = (section: Section) => [
     `## ${section.heading}`,
     // The description of a nested object is in the row that links to it.
     ...(section.schema === schema && schema.description !== undefined ? [asSentence(schema.description)] : []),
+    ...[shared[section.path]?.intro ?? []].flat(),
     tableOf(section, firstLike),
   ]
   return [...new Set(sections.map(firstLike))].flatMap(textOf).join('\n\n')
@@ -34,9 +44,16 @@ function hasSameFields({ schema: one }: Section, { schema: other }: Section): bo
 function tableOf({ schema, path }: Section, firstLike: (section: Section) => Section): string {
   const required = new Set(schema.required ?? [])
   const rows = fieldsOf(schema).map(([name, field]) => {
-    const meaning = [field.description, ...objectsIn(field, joined(path, name)).map(firstLike).map(linkTo)]
-    const unset = required.has(name) ? '**required**' : defaultOf(field)
-    return [code(name), typeOf(field), unset, meaning.filter(Boolean).join('; ')]
+    const description = field.description ?? ''
+    const links = objectsIn(field, joined(path, name))
+      .map(firstLike)
+      .map(({ heading }) => linkTo(heading))
+    const meaning = [
+      withLinks(description.replace(SAID_DEFAULT, '')),
+      links.length > 0 && `Fields: ${links.join(', ')}`,
+    ]
+    const unset = required.has(name) ? '**required**' : (saidDefaultOf(description) ?? defaultOf(field))
+    return [code(name), typeOf(field), unset, meaning.filter(Boolean).join('. ')]
   })
   const other = schema.properties === undefined ? null : heldUnderNames(schema)
   if (other !== null) rows.push(['any other', typeOf(other), '–', other.description ?? ''])
@@ -122,13 +139,22 @@ function defaultOf(schema: Schema): string {
   return code(title === 'duration' && typeof value === 'number' ? sayDuration(value) : value)
 }
 
+function saidDefaultOf(description: string): string | undefined {
+  return SAID_DEFAULT.exec(description)?.[1]?.replace(/^(?!all$)\w+$/, code)
+}
+
+/** Descriptions name a page by its path, because editors show them too. */
+function withLinks(description: string): string {
+  return description.replaceAll(/\bdocs\/([\w/-]+\.md(?:#[\w-]+)?)/g, '[$1](../$1)')
+}
+
 function sayDuration(seconds: number): string {
   if (seconds > 0 && seconds % 3600 === 0) return `${seconds / 3600}h`
   return seconds > 0 && seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s`
 }
 
-function linkTo({ heading }: Section): string {
-  return `see [${heading}](#${anchorOf(heading)})`
+export function linkTo(heading: string, text = heading): string {
+  return `[${text}](#${anchorOf(heading)})`
 }
 
 function fieldsOf(schema: Schema): [name: string, field: Schema][] {

@@ -65,7 +65,7 @@ export const drain = z.strictObject({
   gracePeriod: duration(0)
     .refine(Number.isInteger, 'must be whole seconds')
     .optional()
-    .describe('one grace period for all pods, in whole seconds. By default, each pod keeps its own grace period'),
+    .describe('one grace period for all pods, in whole seconds. Default: the grace period of each pod'),
   barePods: z
     .enum(['refuse', 'evict'])
     .default('refuse')

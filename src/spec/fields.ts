@@ -64,9 +64,7 @@ export const providerOptions = z
         [z.string(), z.number(), z.boolean(), z.array(z.string())],
         'must be text, a number, true, false or a list of texts',
       )
-      .describe(
-        'option of the provider. Do not write secrets here. docs/reference/spec.md has a table of options for each provider',
-      ),
+      .describe('option of the provider. Do not write secrets here'),
   )
   .transform(({ provider, ...options }): MachinesAccess => ({ provider, options }))
 

@@ -35,7 +35,7 @@ const select = z
     return machines === undefined ? { kind: 'rest' } : { kind: 'machines', names: machines }
   })
   .describe(
-    'which nodes or machines belong to the pool. Default: the stored selector. Without one, a control pool has all ' +
+    'which nodes or machines belong to the pool. Default: the stored selector. Without any selector, a control pool has all ' +
       'control plane nodes, and the pool worker has all other nodes, except dedicated etcd nodes',
   )
 
@@ -97,8 +97,8 @@ const targetShape = {
   etcd: providerOptions
     .optional()
     .describe(
-      'how noderoll checks etcd and the API servers. Default with the provider ssh: through SSH. With other providers, ' +
-        'required if the spec or the cluster has a control or etcd pool',
+      'how noderoll checks etcd and the API servers. Required if the spec or the cluster has a control or etcd pool, ' +
+        'unless the provider of the machines is ssh. Default: through SSH for the provider ssh',
     ),
 }
 

@@ -63,7 +63,7 @@ export function handleRequests(state: RolloutState): void {
   handleApprovals(state)
   setHandler(setMaxUnavailableUpdate, (request) => setMaxUnavailable(request, state), {
     description:
-      'Change how many workers may be unavailable at the same time, for example {"pool": "worker", "maxUnavailable": 2}',
+      'Change how many worker nodes may be unavailable at the same time, for example {"pool": "worker", "maxUnavailable": 2}',
     validator: (request) => {
       mustBeMaxUnavailable(request?.maxUnavailable)
     },

@@ -39,6 +39,7 @@ describe('reference tables that are generated from a schema', () => {
       .union([z.string(), z.array(z.string())])
       .optional()
       .describe('one or several'),
+    said: z.string().optional().describe('a version. Default: 1.2 or newer. See docs/drain.md'),
     nothing: z.null().optional(),
     drain: z
       .strictObject({ rules: z.array(rule).default([]).describe('in order') })
@@ -53,18 +54,22 @@ describe('reference tables that are generated from a schema', () => {
     ['a default value that the schema converts', '| `limit` | duration | `15m` | how long |'],
     ['the limits of a number', '| `some` | integer, 1 to 200 | – | how many |'],
     ['a field with two possible types', '| `names` | text or list of text | – | one or several |'],
+    [
+      'a default and a page from a description',
+      '| `said` | text | 1.2 or newer | a version. See [drain.md](../drain.md) |',
+    ],
     ['a field without a description', '| `nothing` | null | – |  |'],
-    ['an object', '| `drain` | object | – | how pods go; see [`drain`](#drain) |'],
+    ['an object', '| `drain` | object | – | how pods go. Fields: [`drain`](#drain) |'],
     ['the section of an object', '## `drain`\n\n| field'],
     [
       'a list with several kinds of objects',
-      '| `rules` | list of object | `[]` | in order; see [`drain.rules[]` with `kind: wait`](#drainrules-with-kind-wait); ' +
-        'see [`drain.rules[]` with `kind: evict`](#drainrules-with-kind-evict) |',
+      '| `rules` | list of object | `[]` | in order. Fields: [`drain.rules[]` with `kind: wait`](#drainrules-with-kind-wait), ' +
+        '[`drain.rules[]` with `kind: evict`](#drainrules-with-kind-evict) |',
     ],
     ['the section of the first kind of object', '## `drain.rules[]` with `kind: wait`\n\n| field'],
     ['the fields of the first kind', '| `seconds` | integer, at least 0 | **required** | how long |'],
     ['the fields of the second kind', '| `force` | `true`, `false` | `false` | at once |'],
-    ['a map of objects', '| `pools` | names to object | `{}` | see [`pools.<name>`](#poolsname) |'],
+    ['a map of objects', '| `pools` | names to object | `{}` | Fields: [`pools.<name>`](#poolsname) |'],
     ['the section of the objects in a map', '## `pools.<name>`\n\n| field'],
     ['a map of texts', '| `labels` | names to text | **required** |  |'],
   ])('contain %s', (_, text) => {
@@ -79,7 +84,16 @@ describe('reference tables that are generated from a schema', () => {
     )
 
     expect(text.match(/^## .*/gm)).toEqual(['## All', '## `skip`'])
-    expect(text).toContain('| `wait` | object | **required** | pods to await; see [`skip`](#skip) |')
+    expect(text).toContain('| `wait` | object | **required** | pods to await. Fields: [`skip`](#skip) |')
+  })
+
+  it('give a shared table its own heading', () => {
+    const pods = z.strictObject({ namespace: z.string() })
+    const shared = { skip: { heading: 'Pods', intro: 'A selector.' } }
+    const text = tablesOf(writtenJsonSchema(z.strictObject({ skip: pods, wait: pods })), 'All', '', shared)
+
+    expect(text).toContain('| `wait` | object | **required** | Fields: [Pods](#pods) |')
+    expect(text).toContain('## Pods\n\nA selector.\n\n| field')
   })
 
   it('are refused for a schema that refers to itself', () => {
