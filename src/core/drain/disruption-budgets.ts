@@ -1,6 +1,6 @@
 import { type Finding, note } from '../findings/finding.js'
 import { type Batch, type BatchNode, batchNodeName } from '../model/batch.js'
-import { type BudgetRecord, type PodRecord, selectsLabels } from '../model/pods.js'
+import { type BudgetRecord, type PodRecord, podName, selectsLabels } from '../model/pods.js'
 import { counted, sayNames } from '../text/lists.js'
 import { budgetsNear } from './budget-index.js'
 
@@ -86,7 +86,7 @@ export function withoutSharedBudgets(
         note(
           'sharedBudget',
           name,
-          `${name} waits${others.length === 0 ? '' : ` for ${sayNames(others)}`}: disruption budget ${budgetName(budget)} protects its pods, and allows ${counted(budget.disruptionsAllowed, 'eviction')} now`,
+          `${name} waits${others.length === 0 ? '' : ` for ${sayNames(others)}`}: disruption budget ${podName(budget)} protects its pods, and allows ${counted(budget.disruptionsAllowed, 'eviction')} now`,
         ),
       )
     }
@@ -102,8 +102,8 @@ export function sharedBudgets(podsOf: readonly NodePods[], budgets: readonly Bud
     return [
       note(
         'sharedBudget',
-        budgetName(budget),
-        `the drains of ${nodes} may wait for each other: they share disruption budget ${budgetName(budget)}, which allows ${counted(budget.disruptionsAllowed, 'eviction')} at a time`,
+        podName(budget),
+        `the drains of ${nodes} may wait for each other: they share disruption budget ${podName(budget)}, which allows ${counted(budget.disruptionsAllowed, 'eviction')} at a time`,
       ),
     ]
   })
@@ -131,8 +131,4 @@ function podCount(users: readonly NodePods[]): number {
 function needsItsBudget({ mirror, terminating, phase, controller }: PodRecord): boolean {
   const stays = mirror || controller?.kind === 'DaemonSet'
   return !stays && !terminating && !['Pending', 'Succeeded', 'Failed'].includes(phase)
-}
-
-function budgetName({ namespace, name }: BudgetRecord): string {
-  return `${namespace}/${name}`
 }
