@@ -9,9 +9,6 @@ export interface SlowStart {
   readonly withoutRoom: readonly string[]
 }
 
-/** The limit of worker pools in the spec that `init` writes. */
-export const USUAL_LIMIT = '10%'
-
 export const ONE_SLOT: SlowStart = { slots: 1, hasRunPods: false, withoutRoom: [] }
 
 /** What the drain of one node has shown. */

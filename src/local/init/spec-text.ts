@@ -1,9 +1,9 @@
 import { parse, stringify } from 'yaml'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { parseStrictRollout } from '../../client/strict-spec.js'
-import { USUAL_LIMIT } from '../../core/choice/slow-start.js'
 import { emptyZones, safeSurge, spreadsOfMachines, zonesBeyondLimits } from '../../core/groups/zone-spread.js'
 import { settingsOfToday } from '../../core/pools/settings.js'
+import { nearestTenth, usualLimit } from '../../core/pools/usual-limit.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { printableLine } from '../../core/text/printable.js'
 import { sayProblems } from '../../spec/say-problems.js'
@@ -35,9 +35,7 @@ export function specText(survey: Survey): string {
     hasOnlyControl
       ? []
       : [
-          ...comments([
-            `Change single nodes until a changed one has run pods. Then speed up to the ${USUAL_LIMIT} above.`,
-          ]),
+          ...comments(['Change single nodes until a changed one has run pods. Then speed up to the limit above.']),
           ...fields({ slowStart: true }),
         ],
     drainLines(mayStartFirst),
@@ -113,13 +111,16 @@ function settingLines({ machines, offerings: wanted }: SurveyedPool): string[] {
 function paceLines({ machines, atOnce }: SurveyedPool): string[] {
   const replaced = machines.filter(({ group }) => group?.updatesBy === 'replace')
   if (replaced.length === 0 && atOnce)
-    return explained(
-      { maxUnavailable: atOnce },
-      `most nodes at the same time; up to ${USUAL_LIMIT} of all worker nodes`,
-    )
-  if (replaced.length === 0) return [`maxUnavailable: ${USUAL_LIMIT}  # most nodes at the same time; at least 1`]
+    return explained({ maxUnavailable: atOnce }, 'most nodes at the same time; up to a tenth of all worker nodes today')
+  if (replaced.length === 0) {
+    const count = nearestTenth(machines.length)
+    const limit = usualLimit(machines.length)
+    const meaning = limit === '10%' ? 'at least 1' : `${count} of ${machines.length} today`
+    return explained({ maxUnavailable: limit }, `most nodes at the same time; ${meaning}`)
+  }
   const spreads = spreadsOfMachines(machines, replaced)
-  if (safeSurge(spreads, 1) > 0) return [`maxSurge: ${USUAL_LIMIT}  # most new machines at the same time; at least 1`]
+  // A surge rounds up.
+  if (safeSurge(spreads, 1) > 0) return explained({ maxSurge: '10%' }, 'most new machines at the same time; at least 1')
   const tooSmall = spreads.filter((spread) => zonesBeyondLimits(spread).length > 0)
   return [
     ...comments(

@@ -1,4 +1,3 @@
-import { USUAL_LIMIT } from '../../core/choice/slow-start.js'
 import { membership, type PoolSelection } from '../../core/cluster/membership.js'
 import { unclaimedWarnings } from '../../core/cluster/unclaimed-machines.js'
 import { sayFinding } from '../../core/findings/finding.js'
@@ -15,6 +14,7 @@ import {
 } from '../../core/pools/guess-pools.js'
 import { poolsInForce } from '../../core/pools/settings.js'
 import { askedSettings, poolsOfVms } from '../../core/pools/stored-pools.js'
+import { nearestTenth } from '../../core/pools/usual-limit.js'
 import { sayNames } from '../../core/text/lists.js'
 import { sayProblems } from '../../spec/say-problems.js'
 
@@ -113,9 +113,8 @@ function openAim(record: ClusterRecord, { name }: PoolSelection): Pick<SurveyedP
 
 /** Pools take turns. So each may use the share of all worker nodes, for at most half of its own. */
 function shareOfAll(own: number, all: number): number | null {
-  const shareOf = (nodes: number): number => Math.max(1, Math.floor((nodes * Number.parseInt(USUAL_LIMIT, 10)) / 100))
-  const atOnce = Math.min(shareOf(all), Math.floor(own / 2))
-  return atOnce > shareOf(own) ? atOnce : null
+  const atOnce = Math.min(nearestTenth(all), Math.floor(own / 2))
+  return atOnce > nearestTenth(own) ? atOnce : null
 }
 
 function* leftOut(

@@ -1,8 +1,8 @@
 import { isLoopback } from '../../core/access/address.js'
-import { USUAL_LIMIT } from '../../core/choice/slow-start.js'
 import { hostEntryOf } from '../../core/hosts/host-entry.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { isWorkerNode } from '../../core/pools/guess-pools.js'
+import { usualLimit } from '../../core/pools/usual-limit.js'
 import type { Recognized } from '../provider.js'
 
 /**
@@ -19,7 +19,7 @@ export function asSshHosts(nodes: readonly NodeRecord[], etcdServers: readonly s
     'To install the updates of the operating system, use: noderoll run --task patch',
   ]
   const options = Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0))
-  const limit = lists.nodes.length > 0 && { serial_nodes: USUAL_LIMIT }
+  const limit = lists.nodes.length > 0 && { serial_nodes: usualLimit(lists.nodes.length) }
   return { provider: 'ssh', options: { ...options, ...limit }, advice }
 }
 

@@ -1,10 +1,16 @@
 import { randomUUID } from 'node:crypto'
 import { expect, it } from 'vitest'
+import { parse } from 'yaml'
 import { membership } from '../../../src/core/cluster/membership.js'
 import type { Machine } from '../../../src/core/model/machine.js'
 import type { NodeRecord } from '../../../src/core/model/node.js'
 import { NO_SETTINGS } from '../../../src/core/model/pool.js'
+import { unavailableClamp } from '../../../src/core/pools/budget.js'
+import { hostsAtOnce } from '../../../src/core/strategies/services/serial.js'
+import { specText } from '../../../src/local/init/spec-text.js'
 import { surveyPools } from '../../../src/local/init/survey-pools.js'
+import { asSshHosts } from '../../../src/providers/ssh/recognize.js'
+import { parseRollout } from '../../../src/spec/parse.js'
 import { aMachine, aNode, aRecord } from '../../support/builders.js'
 
 /** Null stands for a node of another platform. */
@@ -98,4 +104,48 @@ it.each<[string, string, Machine[], number]>([
   )
 
   expect([members.length, problems.length]).toEqual([1, count])
+})
+
+const namesUpTo = (count: number): string[] => Array.from({ length: count }, (_, at) => `w-${at + 1}`)
+
+/** Returns how many nodes of each pool may change at a time with the spec from init, after the pools have grown. */
+function atOnceByInit(sizes: readonly number[], growth = 1): number[] {
+  const offerings = sizes.flatMap((size, at) => Array<string>(size).fill(`size-${at}`))
+  const machines = namesUpTo(offerings.length).map((name, at) => aMachine(name, { offering: offerings[at] as string }))
+  const nodes = machines.map(({ name }) => aNode(name))
+  const text = specText({
+    ...{ cluster: 'lab', kubernetes: { context: 'lab' }, pools: surveyPools(aRecord(), nodes, machines).pools },
+    machines: { provider: 'simulated', options: { url: 'http://unused.invalid', cluster: 'lab' }, advice: [] },
+    ...{ mayStartFirst: true, hasOneControlNode: false, lacksSettings: false, warnings: [] },
+  })
+  const spec = parseRollout(parse(text))
+  const pools = spec.ok ? spec.value.pools : []
+  return sizes.map((size, at) => {
+    const pool = pools.find(({ asked }) => asked.offerings?.includes(`size-${at}`))
+    return pool ? unavailableClamp(pool.maxUnavailable, Math.round(size * growth)).count : 0
+  })
+}
+
+it('init rounds a tenth of the nodes to the nearest node, for VMs and over SSH', () => {
+  for (let size = 2; size <= 114; size++) {
+    const { serial_nodes } = asSshHosts(
+      namesUpTo(size).map((name) => aNode(name)),
+      [],
+    ).options
+    const ofHosts = hostsAtOnce('worker', size, 0, [String(serial_nodes)]).count
+    const tenth = Math.max(1, Math.round(size / 10))
+
+    expect([size, ...atOnceByInit([size]), ofHosts]).toEqual([size, tenth, tenth])
+  }
+})
+
+it.each<[string, number[], number, number[]]>([
+  ['a pool that loses three nodes', [18], 15 / 18, [2]],
+  ['a pool that shrinks to a third', [18], 1 / 3, [1]],
+  ['a pool that doubles', [18], 2, [5]],
+  ['a very large pool', [996], 1, [99]],
+  ['two pools', [9, 9], 1, [2, 2]],
+  ['a small pool beside a large one', [15, 3], 1, [2, 1]],
+])('the limit from init suits %s', (_, sizes, growth, atOnce) => {
+  expect(atOnceByInit(sizes, growth)).toEqual(atOnce)
 })
