@@ -1,8 +1,9 @@
 import { parse } from 'yaml'
+import { usualLimit } from '../../src/core/pools/usual-limit.js'
 import { specText } from '../../src/local/init/spec-text.js'
 
 /** The spec that `init` writes for the virtual cluster. A new VM size stands for the update. */
-export function specOfInit(poolSettings: object): object {
+export function specOfInit(nodeCount: number, poolSettings: object = {}): object {
   const select = { kind: 'labels', labels: { pool: 'worker' } } as const
   const written = parse(
     specText({
@@ -16,5 +17,6 @@ export function specOfInit(poolSettings: object): object {
       warnings: [],
     }),
   )
-  return { ...written, pools: { worker: { ...written.pools.worker, offering: 'large', ...poolSettings } } }
+  const worker = { ...written.pools.worker, offering: 'large', maxUnavailable: usualLimit(nodeCount), ...poolSettings }
+  return { ...written, pools: { worker } }
 }

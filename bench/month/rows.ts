@@ -11,6 +11,7 @@ export const ROW_NAMES = [
   'kubespray_tuned',
   'zones',
   'zones_pdbs',
+  'zones_restarts',
 ] as const
 
 export type RowName = (typeof ROW_NAMES)[number]
@@ -34,17 +35,26 @@ export function rowsFor(cluster: Cluster, maxUnavailable?: number): Record<RowNa
   const zones = row(careful, { batchSize: percentOfNodes(10) })
   const pool = maxUnavailable === undefined ? {} : { maxUnavailable }
   return {
-    noderoll: { cluster, tool: { kind: 'noderoll', spec: specOfInit(pool) }, changedSettings: pool },
+    noderoll: {
+      cluster,
+      tool: { kind: 'noderoll', spec: specOfInit(cluster.nodes.length, pool) },
+      changedSettings: pool,
+    },
     careful: row(careful, {}),
     kured: row(kured, {}),
     kured_tuned: row(kured, { concurrency: percentOfNodes(10), periodSeconds: 60 }),
     kubespray: row(kubespray, {}),
     kubespray_tuned: row(kubespray, { forks: 50 }),
     zones,
-    zones_pdbs: {
-      cluster: withAllBudgets(cluster),
-      tool: zones.tool,
-      changedSettings: { ...zones.changedSettings, pdbs: 'for each replicated workload' },
-    },
+    zones_pdbs: withPdbs(zones),
+    zones_restarts: withPdbs(row(careful, { batchSize: percentOfNodes(10), restartsSingles: true })),
+  }
+}
+
+function withPdbs({ cluster, tool, changedSettings }: Row): Row {
+  return {
+    cluster: withAllBudgets(cluster),
+    tool,
+    changedSettings: { ...changedSettings, pdbs: 'for each replicated workload' },
   }
 }

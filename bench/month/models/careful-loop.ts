@@ -12,6 +12,8 @@ import { changeMachine, type DrainTimes, drain, holdsWithin, KUBECTL_RETRY_SECON
 export interface CarefulLoop {
   readonly kind: 'careful loop'
   readonly batchSize: number
+  /** Moves each single replica with `kubectl rollout restart`, and leaves it out of the drain. */
+  readonly restartsSingles?: boolean
 }
 
 /** The limits are those of noderoll's defaults. */
@@ -22,7 +24,8 @@ export async function rollAsCarefulLoop(world: World, nodes: readonly ClusterNod
   for (const batch of batchesByZone(nodes, loop.batchSize)) {
     await setCordon(world, batch, true)
     const changes = batch.map(async (node): Promise<boolean> => {
-      if (!(await drain(world, node, DRAIN))) return false
+      const restarted = loop.restartsSingles ? restartSingles(world, node) : []
+      if (!(await drain(world, node, DRAIN, restarted))) return false
       await changeMachine(world, node)
       await setCordon(world, [node], false)
       return true
@@ -32,6 +35,16 @@ export async function rollAsCarefulLoop(world: World, nodes: readonly ClusterNod
       return { kind: 'stopped', why: 'the workloads did not recover' }
   }
   return { kind: 'done' }
+}
+
+/**
+ * kubectl only annotates the pod template (pkg/polymorphichelpers/objectrestarter.go). With the default strategy, the
+ * Deployment then deletes its old pod once the new one is Ready. Returns the names of the old pods.
+ */
+function restartSingles(world: World, node: ClusterNode): string[] {
+  const singles = world.kubelets.on(world.machine(node.name)).filter(({ app }) => app?.replicas === 1)
+  for (const { app } of singles) app?.restart()
+  return singles.map(({ name }) => name)
 }
 
 /** `kubectl rollout status` checks one workload after the other, and so misses more crashes than this. */

@@ -20,13 +20,22 @@ export async function setCordon(world: World, nodes: readonly ClusterNode[], uns
   for (const { name } of nodes) await world.api.call('PATCH', `${NODES}/${name}`, { spec: { unschedulable } })
 }
 
-/** Evicts all pods at once, as `evictPods` in kubectl's pkg/drain/drain.go. Returns true if they left in time. */
-export async function drain(world: World, node: ClusterNode, times: DrainTimes): Promise<boolean> {
+/**
+ * Evicts all pods at once, as `evictPods` in kubectl's pkg/drain/drain.go, but only waits for those in `spared`.
+ * Returns true if all left in time.
+ */
+export async function drain(
+  world: World,
+  node: ClusterNode,
+  times: DrainTimes,
+  spared: readonly string[] = [],
+): Promise<boolean> {
   const deadline = seconds() + times.limitSeconds
   const pods = world.kubelets.on(world.machine(node.name))
   const isEmpty = (): boolean => pods.every(({ name }) => world.store.find(PODS, 'default', name) === undefined)
   while (seconds() < deadline) {
-    for (const { name, isTerminating } of pods) if (!isTerminating) await tryToEvict(world, name)
+    for (const { name, isTerminating } of pods)
+      if (!isTerminating && !spared.includes(name)) await tryToEvict(world, name)
     if (await holdsWithin(times.retrySeconds, isEmpty)) return true
   }
   return false

@@ -34,7 +34,10 @@ describe('the harm of a round', () => {
   })
 
   it('is none for noderoll with the spec from init', async () => {
-    const outcome = await play({ kind: 'noderoll', spec: specOfInit({}) }, [app('single', 1), app('web', 4, 1)])
+    const outcome = await play({ kind: 'noderoll', spec: specOfInit(NODES.length) }, [
+      app('single', 1),
+      app('web', 4, 1),
+    ])
 
     expect(outcome).toMatchObject({ end: { kind: 'done' }, singlesDown: 0, replicatedBelowLimit: 0 })
     expect(outcome.stops).toHaveLength(4)
@@ -47,6 +50,15 @@ describe('the model of the careful loop', () => {
 
     expect(stops.map(({ cordoned }) => cordoned)).toEqual([2, 2, 2, 2])
     expect(seconds).toBeCloseTo(200, 0)
+  })
+
+  it('keeps a single replica up with a restart, and waits for its new pod', async () => {
+    const evicted = await play(LOOP, [app('single', 1)])
+    const restarted = await play({ ...LOOP, restartsSingles: true }, [app('single', 1)])
+
+    expect(evicted.singlesDown).toBe(1)
+    expect(restarted).toMatchObject({ end: { kind: 'done' }, singlesDown: 0 })
+    expect(restarted.seconds).toBeGreaterThan(evicted.seconds)
   })
 
   it('stops once the moved pods crash on a changed node', async () => {
