@@ -27,6 +27,7 @@ import type { Step } from '../run/define-step.js'
 import { defineStep } from '../run/define-step.js'
 import { missingRecordsOf } from './check-access.js'
 import { runChecks } from './checks.js'
+import { fasterInPlan } from './faster-in-plan.js'
 import { readPlanPods } from './plan-pods.js'
 import { readImpact } from './read-impact.js'
 
@@ -63,11 +64,10 @@ async function planOf(
   const works = plan.groups.flatMap((group) => group.works)
   const readBudgets = budgetReader(step)
   const workloads = await readImpact(step, spec, facts, works, pods, readBudgets)
-  const findings = await runChecks({
-    preview,
-    start: { ...input, verdict },
-    plan: { ...input, rollout, plan, works, workloads, reservedPools, readBudgets },
-  })
+  const planned = { ...input, rollout, plan, works, workloads, reservedPools, readBudgets }
+  const found = await runChecks({ preview, start: { ...input, verdict }, plan: planned })
+  // A plan shows only its first notes.
+  const findings = preview ? [...(await fasterInPlan(planned, found)), ...found] : found
   const missingRecords = preview ? missingRecordsOf(preview) : []
   const { nodeSeconds } = facts.record.value
   const pools = [...new Set(plan.groups.map(({ pool }) => pool))]

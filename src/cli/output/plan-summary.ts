@@ -1,6 +1,7 @@
 import type { PlanReport } from '../../api/activities.js'
 import { sayAction, sayIrreversible } from '../../core/description/say.js'
 import { counted } from '../../core/text/lists.js'
+import { roughly } from '../../core/time/roughly.js'
 
 /** Returns the first line of a plan, without the name of the cluster. */
 export function planHeadline(plan: PlanReport): string {
@@ -61,13 +62,4 @@ function actionOf({ change, nodeCount }: PlanReport, count: 'ofAll' | 'nodes'): 
 
 function hasOpenChecks({ openChanges = [], pools }: PlanReport): boolean {
   return openChanges.some(({ pool }) => !pools.some((one) => one.pool === pool && one.rolled === false))
-}
-
-/** Formats a duration as `45 min`, `1 h 40 min`, `14 h` or `3 days`. */
-function roughly(seconds: number): string {
-  const minutes = Math.ceil(seconds / 60)
-  if (minutes < 60) return `${minutes} min`
-  if (minutes >= 48 * 60) return `${Math.round(minutes / (24 * 60))} days`
-  const rounded = minutes >= 5 * 60 ? Math.round(minutes / 60) * 60 : Math.round(minutes / 5) * 5
-  return `${Math.floor(rounded / 60)} h${rounded % 60 === 0 ? '' : ` ${rounded % 60} min`}`
 }
