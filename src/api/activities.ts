@@ -273,6 +273,8 @@ export interface ReleaseInput extends InCluster {
   /** Set if the result says what the applications have gone through. */
   readonly applications?: {
     readonly cursor: OutageCursor
+    /** The workloads that were down up to that cursor. Older noderoll versions do not set this field. */
+    readonly wereDown?: readonly string[]
     readonly drain: DrainPolicy
     readonly workloads: WorkloadPolicy
     readonly changes: Changes

@@ -26,6 +26,8 @@ export interface RolloutResult {
   readonly outcome: 'done' | 'stored' | 'cancelled' | 'failed'
   readonly state: ClusterState | null
   readonly done: { readonly count: number; readonly names: readonly string[] }
+  /** How long this rollout took. Missing if it has only stored settings, and for older noderoll versions. */
+  readonly seconds?: number
   /** What the rollout has set out to do. Missing if it ended before its plan, and for older noderoll versions. */
   readonly change?: ChangeDescription
   /** The state of every node. Missing if the final cleanup could not tell, and for older noderoll versions. */

@@ -7,11 +7,13 @@ import { connectedToCluster } from './session/connected-to-cluster.js'
 interface StatusOptions extends GlobalOptions {
   readonly file?: string
   readonly page: number
+  readonly verbose?: true
 }
 
 export function addStatus(program: Command): void {
   addClusterArgument(program.command('status'), 'A spec, or a cluster to reach as its latest rollout did')
     .description('Show the state of a cluster and its out-of-date nodes')
+    .option('--verbose', 'After a stop, also show the other ways on, the details and the pools')
     .option(
       '--page <number>',
       'Show this page of node names, with 100 names on each page. The first page is 0',
@@ -26,7 +28,9 @@ export function addStatus(program: Command): void {
         const { noderoll, output } = session
         const { holderNow } = await import('./session/open-rollout.js')
         const status = await noderoll.clusterStatus(target, options.page)
-        output.answer({ ...status, ...(await holderNow(session, status)) }, statusText)
+        output.answer({ ...status, ...(await holderNow(session, status)) }, (shown, reader) =>
+          statusText(shown, reader, options.verbose || options.page > 0),
+        )
       })
     })
 }

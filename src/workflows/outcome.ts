@@ -2,7 +2,6 @@ import type { ApplicationFailure } from '@temporalio/common'
 import type { Released, ReleaseInput } from '../api/activities.js'
 import { type Failed, failure, RELEASE_COMMAND, withoutStack } from '../api/failures.js'
 import type { FailedNode, RolloutResult } from '../api/results.js'
-import { sayAccount } from '../core/account/say.js'
 import type { Reader } from '../core/findings/reader.js'
 import { safestFirst } from '../core/findings/remedy.js'
 import type { PoolCounts, Skip } from '../core/model/batch.js'
@@ -11,8 +10,9 @@ import { skippedIn } from '../core/model/progress.js'
 import { isRolled, type RolloutSpec } from '../core/model/spec.js'
 import { type OutageSums, outagesOf } from '../core/outages/outage-sums.js'
 import { nextSteps } from '../core/remedies/again.js'
+import { causesOf, sayCause } from '../core/remedies/causes.js'
 import { UNDO } from '../core/remedies/for-changes.js'
-import { causesOf, PODS_STAY, sayCause, stopOf } from '../core/remedies/stop.js'
+import { stopOf } from '../core/remedies/stop.js'
 import { waysOut } from '../core/remedies/ways-out.js'
 import { bounded, counted, sayNames } from '../core/text/lists.js'
 import { startingCommand } from './starter.js'
@@ -25,7 +25,7 @@ const OUTCOMES = {
   stopped: 'noderoll changed no more nodes',
   undone: 'noderoll restored the old settings, and the changed nodes run with them again',
   notUndone: 'the undo is not complete',
-  putBack: PODS_STAY,
+  putBack: 'evicted pods stay on their new nodes',
   left: 'noderoll could not restore every node. Check the nodes that are still cordoned',
   asBefore: 'noderoll restored the old settings, and the node is back in service',
   healthy: 'the node has passed its checks, and is back in service',
@@ -154,25 +154,15 @@ function leftOut({ pool, outOfDate, rolled }: PoolCounts): string[] {
 export function rolloutFailure(
   result: RolloutResult,
   failures: readonly BatchFailure[],
-  skippedCount: number,
   reader: Reader,
 ): ApplicationFailure {
-  const left = result.pools
-    .filter((pool) => pool.outOfDate > 0 && pool.rolled !== false)
-    .map((pool) => `${counted(pool.outOfDate, 'node')} in pool ${pool.pool}`)
-  const skipped = result.skipped.map(({ name }) => name)
   const ofSteps = failures.flatMap((one) => (one.outcome === 'notUndone' ? UNDO : (one.remedies ?? [])))
   const remedies = waysOut(result, ofSteps)
   const command = startingCommand()
   // A program that has started the rollout repeats it by itself, and may run each command that it finds.
   const whole = { ...result, remedies: command ? nextSteps({ ...result, remedies }, command) : remedies }
   const stop = stopOf({ ...whole, remedies: nextSteps(whole) })
-  const state = [
-    ...stop.state,
-    result.account ? sayAccount(result.account) : `Still out of date: ${left.length === 0 ? 'none' : left.join(', ')}`,
-    ...(skipped.length === 0 ? [] : [`Skipped: ${sayNames(skipped, 10, skippedCount)}`]),
-  ]
-  return stopFailure(failures[0]?.type ?? 'OutcomeUnknown', result.cluster, { ...stop, state }, reader, whole)
+  return stopFailure(failures[0]?.type ?? 'OutcomeUnknown', result.cluster, stop, reader, whole)
 }
 
 /** Builds the error of a failed final cleanup. Even if all nodes are done, the rollout may still hold the Lease. */

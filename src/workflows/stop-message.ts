@@ -3,7 +3,6 @@ import { isCancellation } from '@temporalio/workflow'
 import { type FailureType, failedOf, failure, withoutStack } from '../api/failures.js'
 import type { RolloutResult } from '../api/results.js'
 import type { Reader } from '../core/findings/reader.js'
-import { remedyLines } from '../core/findings/remedy.js'
 import { nextSteps } from '../core/remedies/again.js'
 import { type Stop, stopLines, stopOf } from '../core/remedies/stop.js'
 
@@ -15,8 +14,7 @@ export function stopFailure(
   reader: Reader,
   ...details: unknown[]
 ): ApplicationFailure {
-  const lines = [...stopLines(stop), ...remedyLines(stop.remedies, reader)]
-  return withoutStack(failure(type, `Rollout of ${cluster} failed: ${lines.join('\n')}`, ...details))
+  return withoutStack(failure(type, `Rollout of ${cluster} failed: ${stopLines(stop, reader).join('\n')}`, ...details))
 }
 
 /** The error of a failed or cancelled rollout has its result in the details. */
@@ -31,7 +29,7 @@ export function stopIn(end: RolloutResult | TemporalFailure, cluster: string): S
   const result = resultIn(end)
   if (result.failed?.length) return stopOf({ ...result, cluster, remedies: nextSteps(result as RolloutResult) })
   const { message, cause, remedies = [] } = failedOf(end, 'the rollout')
-  return { causes: [{ reason: cause ?? message }], state: [], remedies: cause === undefined ? [] : remedies }
+  return { down: null, now: cause ?? message, parts: [], details: [], remedies: cause === undefined ? [] : remedies }
 }
 
 /** A step words its refusal for users of noderoll. Returns an error whose ways out suit the starter. */

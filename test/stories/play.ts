@@ -8,7 +8,7 @@ import { rescueFirst } from '../../src/core/remedies/ways-out.js'
 import { listenForCrashes } from '../../src/ports/crashes.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
-import { planRollout } from '../../src/workflows/read-only.js'
+import { clusterStatus, planRollout } from '../../src/workflows/read-only.js'
 import { type Spec, writtenByInit } from './init.js'
 import { leftAtStop, retryMachinesOf, spreadByRetry } from './judge/aftermath.js'
 import { type Count, censusOf } from './judge/census.js'
@@ -106,6 +106,7 @@ class User implements Controls {
       if (run.spec?.undo && world.changed.length === 0) continue
       if (last !== undefined) await this.#prepare(run)
       ends.push(await this.#roll(run.follows ? await this.#follow(run, last) : run, before, last))
+      if (run.looksAfter) ends.push({ ...(ends.pop() as End), ...(await this.#lookAfter(run)) })
       world.moments.emit(`run ${ends.length} ends`)
     }
     const last = ends.at(-1)
@@ -155,6 +156,14 @@ class User implements Controls {
     return CancellationScope.nonCancellable(() =>
       planRollout(asPayload(specOf(this.#world.story, run, this.#fromInit))),
     )
+  }
+
+  async #lookAfter(run: Run): Promise<Pick<End, 'statusAfter' | 'planAfter'>> {
+    const planAfter = await this.#plan(run)
+    const { cluster, kubernetes, machines } = specOf(this.#world.story, run, this.#fromInit) as typeof TARGET
+    this.execution = new Execution(() => this.#worker, this.#world.trace)
+    const status = CancellationScope.nonCancellable(() => clusterStatus({ cluster, kubernetes, machines }))
+    return { planAfter, statusAfter: await status }
   }
 
   async #prepare({ first, pause = 400 }: Run): Promise<void> {

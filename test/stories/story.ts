@@ -1,6 +1,6 @@
 // A story is plain data. All times are seconds.
 
-import type { Activities, PlanReport } from '../../src/api/activities.js'
+import type { Activities, ClusterStatus, PlanReport } from '../../src/api/activities.js'
 import type { RolloutResult } from '../../src/api/results.js'
 import type { Remedy } from '../../src/core/findings/remedy.js'
 import type { Progress } from '../../src/core/model/progress.js'
@@ -214,6 +214,8 @@ export interface Run {
   readonly uncordons?: true
   /** The operator runs `noderoll plan` before the rollout. */
   readonly plansFirst?: boolean
+  /** The operator runs `noderoll plan` and `noderoll status` after the rollout. */
+  readonly looksAfter?: true
   /** Default: 400. */
   readonly pause?: number | undefined
   readonly spec?: { readonly undo?: true; readonly limit?: number; readonly [field: string]: unknown }
@@ -300,6 +302,9 @@ export interface End {
   readonly plan: PlanReport | null
   /** Only with `plansFirst`. */
   readonly planBefore?: PlanReport | undefined
+  /** Only with `looksAfter`. */
+  readonly planAfter?: PlanReport | undefined
+  readonly statusAfter?: ClusterStatus
   /** Only for a retry without a repair: the further machines that it has changed. */
   readonly retryMachines?: number | undefined
   /** Only for the last end of a story with `hasToll`. */

@@ -1,10 +1,13 @@
 import type { Concluded, ReleaseInput } from '../../api/activities.js'
 import { changedNodesOf } from '../../core/change/changed-nodes.js'
-import { failureIdOf } from '../../core/model/change.js'
+import { isOwn } from '../../core/change/events.js'
+import { type Change, failureIdOf, union } from '../../core/model/change.js'
 import type { LastStop } from '../../core/model/last-stop.js'
 import type { PooledMachine } from '../../core/model/member.js'
 import type { ClusterRecord } from '../../core/model/record.js'
 import { outagesOf, withAccidents, withNews } from '../../core/outages/outage-sums.js'
+
+const MOST_OUTAGES = 20
 
 /** Joins what the workflow knows of its failure with what the final cleanup has found. */
 export function accountOfStop(
@@ -26,4 +29,17 @@ export function accountOfStop(
     ...(changedNodes.length > 0 && { changedNodes }),
     ...(remedies?.length && { remedies }),
   }
+}
+
+/** Notes the outages of this rollout in its changes, for the account of a later attempt. */
+export function withOutages(
+  record: ClusterRecord,
+  { applications }: ReleaseInput,
+  { outages: news }: Pick<Concluded, 'outages'>,
+  holder: string,
+): ClusterRecord {
+  const own = union(applications?.wereDown ?? [], news?.workloads.map(({ workload }) => workload) ?? [])
+  const noted = (change: Change): Change =>
+    isOwn(change, holder) ? { ...change, outages: union(change.outages ?? [], own).slice(0, MOST_OUTAGES) } : change
+  return record.changes && own.length > 0 ? { ...record, changes: record.changes.map(noted) } : record
 }

@@ -41,7 +41,7 @@ import { removeTestPods } from '../test-pod/remove-test-pods.js'
 import { runningChanges } from '../workloads/changed-facts.js'
 import { lossesSinceMark } from '../workloads/read-losses.js'
 import { READS_AT_ONCE } from '../workloads/workload-reader.js'
-import { accountOfStop } from './account-of-stop.js'
+import { accountOfStop, withOutages } from './account-of-stop.js'
 import { readChangedHosts } from './changed-hosts.js'
 
 /**
@@ -97,7 +97,11 @@ export const release = defineStep<'release', 'needsLease'>(
     let verdict = earlierVerdict(facts.record.value, input)
     const record = await updateRecord(step, (now) => {
       if (isAnothers(now, holder)) return now
-      const concluded = conclude(withChangedHosts(now), input, { facts, before: found.machines, holder })
+      const concluded = conclude(withOutages(withChangedHosts(now), input, applications, holder), input, {
+        facts,
+        before: found.machines,
+        holder,
+      })
       // An earlier attempt of this step may have stored the verdict.
       if (now.rollout !== null) verdict = concluded.verdict
       const outcome =
@@ -110,7 +114,7 @@ export const release = defineStep<'release', 'needsLease'>(
     })
     // After an earlier attempt of this step has closed the change, nothing says which nodes it has reached.
     const isOpen = facts.record.value.rollout !== null
-    const asked = input.asked && isOpen ? { ...input.asked, endedBy: holder } : undefined
+    const asked = input.asked && isOpen ? { ...input.asked, endedBy: holder, hasStopped: !verdict.isDone } : undefined
     const account = asked && { account: accountOf(facts, asked), namedNodes: namedNodesOf(facts, asked) }
     if (input.outcome && verdict.isDone) surplus.push(...(await noteLastPatch(step, input, account?.account)))
     await freeLease(step)

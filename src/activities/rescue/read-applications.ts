@@ -3,6 +3,7 @@ import { avoidedAmong } from '../../core/marks/avoid.js'
 import type { Aftermath, FailedPod, NotedPod, PodFailure } from '../../core/model/applications.js'
 import { failureIdOf, union } from '../../core/model/change.js'
 import type { PodRecord } from '../../core/model/pods.js'
+import { doubtedAmong, stateNow } from '../../core/outages/state-now.js'
 import { rescueRemedies } from '../../core/rescue/advice.js'
 import { failingOnChanged } from '../../core/rescue/failing-pods.js'
 import { notedIn, noteOf } from '../../core/rescue/noted-pods.js'
@@ -15,7 +16,7 @@ import { PortError } from '../../ports/errors.js'
 import type { ClusterFacts } from '../cluster/facts.js'
 import { inTime } from '../run/attempt.js'
 import type { Step } from '../run/define-step.js'
-import { changedFactsOf, surveyChange } from '../workloads/changed-facts.js'
+import { type ChangedFacts, changedFactsOf, runningChanges, surveyChange } from '../workloads/changed-facts.js'
 import { readFates } from '../workloads/read-fates.js'
 import { readOutages } from '../workloads/read-outages.js'
 import { storeNotes } from './store-notes.js'
@@ -34,10 +35,17 @@ export async function readApplications(step: Step, input: ReleaseInput, facts: C
   try {
     return await inTime(step.attempt, seconds, tooLate, async (attempt) => {
       const outages = await readOutages({ ...step, attempt }, applications.cursor)
-      if (outcome?.clearLastError) return { outages }
+      const earlierOutages = bounded(union(runningChanges(facts).flatMap((change) => change.outages ?? [])))
+      const earlier = earlierOutages.length > 0 && { earlierOutages }
+      if (outcome?.clearLastError) return { outages, ...(earlier && { aftermath: earlier }) }
+      const changed = changedFactsOf(facts, applications, applications.changes)
+      const failures = await readFailures({ ...step, attempt }, applications, facts, changed, failureIdOf(rollout))
+      const pods = await step.connections.cluster.allPods('recent', attempt.signal)
+      const now = stateNow(pods.outages().spans, failures.down ?? [], changed.baseline)
+      const doubtedNodes = bounded(doubtedAmong(facts.nodes, pods))
       return {
         outages,
-        aftermath: await readAftermath({ ...step, attempt }, applications, facts, failureIdOf(rollout)),
+        aftermath: { ...failures, ...now, ...(doubtedNodes.length > 0 && { doubtedNodes }), ...earlier },
       }
     })
   } catch (error) {
@@ -46,13 +54,13 @@ export async function readApplications(step: Step, input: ReleaseInput, facts: C
   }
 }
 
-async function readAftermath(
+async function readFailures(
   step: Step,
-  { drain, workloads, changes: latest }: NonNullable<ReleaseInput['applications']>,
+  { drain, workloads }: NonNullable<ReleaseInput['applications']>,
   cluster: ClusterFacts,
+  facts: ChangedFacts,
   failureId: string,
 ): Promise<Aftermath> {
-  const facts = changedFactsOf(cluster, { workloads }, latest)
   const { changes, changed, baseline } = facts
   if (baseline === null || changed.length === 0) return {}
   const moves = {

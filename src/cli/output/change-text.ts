@@ -3,12 +3,11 @@ import type { AcceptResult } from '../../api/changes.js'
 import type { OpenChange } from '../../core/change/view.js'
 import { noderollCommand, type Reader } from '../../core/findings/reader.js'
 import { remedyLines } from '../../core/findings/remedy.js'
-import type { Aftermath } from '../../core/model/applications.js'
 import type { Acceptance } from '../../core/model/change.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import { sayMoment } from '../../core/model/hold.js'
 import { sharedCommand, waysOnOf } from '../../core/remedies/again.js'
-import { isBeside, remediesOfChanges, rescueFirst } from '../../core/remedies/ways-out.js'
+import { isBeside } from '../../core/remedies/ways-out.js'
 import { sayNames } from '../../core/text/lists.js'
 import { paragraphs } from './layout.js'
 
@@ -55,14 +54,8 @@ export function isOwnKind(open: OpenChange, change: ChangeDescription | undefine
 }
 
 /** Lists the ways on for a cluster that no rollout holds. */
-export function waysOn(
-  cluster: string,
-  changes: readonly OpenChange[],
-  reader?: Reader,
-  last?: ChangeDescription,
-  applications?: Aftermath,
-): string[] {
-  return remedyLines(rescueFirst(applications, waysOnOf(cluster, changes, last)), reader)
+export function waysOn(cluster: string, changes: readonly OpenChange[], reader?: Reader): string[] {
+  return remedyLines(waysOnOf(cluster, changes), reader)
 }
 
 /** For a stop that an open change does not record as its failure, such as a blocked drain. */
@@ -71,11 +64,6 @@ export function waysOnAfterStop(cluster: string, changes: readonly OpenChange[],
     one.kind === 'retry' ? { ...one, text: `fix the cause, then ${one.text}` } : one,
   )
   return remedyLines(remedies, reader)
-}
-
-/** Lists the undo and the acceptances. */
-export function otherWays(cluster: string, changes: readonly OpenChange[], reader?: Reader): string[] {
-  return remedyLines(remediesOfChanges(cluster, changes), reader).slice(1)
 }
 
 export function acceptanceLine({ id, by, at, reason }: Acceptance): string {

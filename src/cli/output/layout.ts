@@ -64,7 +64,7 @@ export function rowsOf(lines: readonly string[], columns: number): number {
   return lines.reduce((sum, line) => sum + Math.max(1, Math.ceil(longest([line]) / columns)), 0)
 }
 
-function wrap(line: string, width: number): string[] {
+export function wrap(line: string, width: number): string[] {
   const style = STYLED.exec(line)
   // In a table, a colour that goes on after a line break would also cover the other columns.
   if (style) return wrap(style[2] ?? '', width).map((one) => `${style[1]}${one}${style[3]}`)

@@ -5,12 +5,15 @@ import { type Finding, note, sayFinding } from '../../core/findings/finding.js'
 import { ANY_NODEROLL_USER, type Reader } from '../../core/findings/reader.js'
 import { joinedSummary } from '../../core/findings/summaries.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
-import { hasFailure, isBeside } from '../../core/remedies/ways-out.js'
+import { sayMoment } from '../../core/model/hold.js'
+import { storedStop } from '../../core/remedies/again.js'
+import { repeats } from '../../core/remedies/causes.js'
+import { hasFailure, isBeside, remediesOfChanges, shownWays } from '../../core/remedies/ways-out.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { accountLines } from './account-text.js'
 import { capped } from './capped.js'
-import { besideRollout, changeLines, isOwnKind, otherWays } from './change-text.js'
-import { paragraphs } from './layout.js'
+import { besideRollout, changeLines, isOwnKind } from './change-text.js'
+import { paragraphs, terminalWidth } from './layout.js'
 import { findingsOf } from './older-findings.js'
 import { actionLines, irreversibleLines, orderLines } from './plan-actions.js'
 import { attentionOf, notesOf } from './plan-attention.js'
@@ -18,9 +21,9 @@ import { findingLines, harmsOf } from './plan-findings.js'
 import { splitOffPermissions } from './plan-permissions.js'
 import { planHeadline, sayWork } from './plan-summary.js'
 import { poolLines } from './progress-text.js'
-import { lastStopLines } from './stop-text.js'
+import { stopHead, wayLines } from './stop-text.js'
 
-const REPAIR = ['Without a repair, this rollout fails in the same way', 'Next: fix the cause, then start the rollout']
+const REPAIR = 'Unless its cause is gone, this rollout fails in the same way'
 const CONTINUE = 'The next rollout of the pool continues this change'
 const NOT_ALLOWED = 'refused: a rollout needs more permissions; grant them (deploy/rbac.yaml)'
 const FEW_PERMISSIONS = 2
@@ -102,18 +105,37 @@ function simplyContinues({ change, refusals, onlyStores }: PlanReport, open: Ope
 }
 
 /** An undo takes over the open change, so it neither finishes that change nor waits for a repair. */
-function openChangeLines(plan: PlanReport, isVerbose: boolean, reader: Reader): string[] {
-  const { cluster, openChanges = [], change } = plan
-  if (openChanges.every((open) => !isVerbose && simplyContinues(plan, open))) return []
-  const shown = openChanges.map((one) =>
-    change?.isUndo && !one.isUndone ? { ...one, lacks: [] } : besideRollout(one, change),
-  )
-  const stops = hasFailure(openChanges.filter((open) => !isBeside(change, open)))
-  const ways = change?.isUndo ? [] : [...(stops ? REPAIR : [CONTINUE]), ...otherWays(cluster, openChanges, reader)]
+function openChangeLines(plan: PlanReport, verbose: boolean, reader: Reader): string[] {
+  const { cluster, openChanges = [], change, lastStop } = plan
+  if (openChanges.every((open) => !verbose && simplyContinues(plan, open))) return []
+  const view = { reader, verbose, columns: terminalWidth() }
+  const stop = lastStop && storedStop({ cluster, lastStop, openChanges })
+  // A predicted failure already gives the reason.
+  const isPredicted = !verbose && (plan.predictedFailures?.length ?? 0) > 0
+  const isOfStop = ({ failure }: OpenChange): boolean =>
+    !verbose &&
+    failure !== undefined &&
+    lastStop?.failed.some(({ reason }) => repeats(failure.message, reason)) === true
+  const shown = openChanges
+    .filter((one) => !isOfStop(one))
+    .map((one) => (change?.isUndo && !one.isUndone ? { ...one, lacks: [] } : besideRollout(one, change)))
   const isFirstOfItsFailure = (one: OpenChange): boolean =>
     one.failure !== undefined && one === shown.find(({ failure }) => failure?.id === one.failure?.id)
-  const whole = shown.filter((one, index) => isVerbose || index < FEW_CHANGES || isFirstOfItsFailure(one))
+  const whole = shown.filter((one, index) => verbose || index < FEW_CHANGES || isFirstOfItsFailure(one))
   const others = shown.filter((one) => !whole.includes(one)).map(({ pool }) => pool)
   const rest = others.length > 0 && `and ${counted(others.length, 'more open change')}: ${sayNames(others)} (--verbose)`
-  return paragraphs([...lastStopLines(cluster, plan.lastStop), ...changeLines(whole, reader), rest], ways)
+  const stops = hasFailure(openChanges.filter((open) => !isBeside(change, open)))
+  const instead = remediesOfChanges(cluster, openChanges).slice(1)
+  const ways = [
+    stops ? !isPredicted && REPAIR : CONTINUE,
+    ...wayLines(verbose ? instead : shownWays(instead).first.slice(0, 1), view),
+  ]
+  return paragraphs([
+    ...(stop
+      ? stopHead(`Stopped at ${sayMoment(Date.parse(lastStop.at))}`, isPredicted ? { ...stop, parts: [] } : stop, view)
+      : []),
+    ...changeLines(whole, reader),
+    rest,
+    ...(change?.isUndo ? [] : ways),
+  ])
 }

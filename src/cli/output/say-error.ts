@@ -9,7 +9,6 @@ import { EXIT, EXIT_OF_ERROR, type ExitCode } from './exit-codes.js'
 import { KnownSpec } from './known-spec.js'
 import { foldLines, terminalWidth } from './layout.js'
 import { failureText, type RunDetails } from './result-text.js'
-import type { Screen } from './stop-text.js'
 
 /** Kept beside the errors, so that no log can get into a message or a report. */
 const detailsOfErrors = new WeakMap<NoderollError, RunDetails>()
@@ -21,7 +20,11 @@ export function addRunDetails(error: NoderollError, details: RunDetails): void {
 /** Formats an error as one sentence. Uses several lines for failed nodes, or if a spec has several mistakes. */
 export function sayError(error: unknown, spec: KnownSpec = new KnownSpec()): string {
   if (process.env.NODEROLL_DEBUG && error instanceof Error) return printable(inspect(error))
-  return foldLines(`noderoll: ${spec.completeCommands(sentences(error, spec))}`, terminalWidth(process.stderr))
+  const text =
+    error instanceof NoderollError && error.result?.failed.length
+      ? failureText(printableIn(error.result), detailsOfErrors.get(error), spec)
+      : `noderoll: ${sentences(error, spec)}`
+  return foldLines(spec.completeCommands(text), terminalWidth(process.stderr))
 }
 
 function sentences(error: unknown, reader: Reader): string {
@@ -30,18 +33,12 @@ function sentences(error: unknown, reader: Reader): string {
     const message = error instanceof Error ? error.message : String(error)
     return `unexpected error: ${printableLine(message)}; set NODEROLL_DEBUG=1 to print the stack trace`
   }
-  const { message, problems, result } = error
+  const { message, problems } = error
   const details = detailsOfErrors.get(error)
-  if (result !== null && result.failed.length > 0)
-    return failureText(printableIn(result), details, reader, screenOf(process.stderr))
   if (problems.length < 2) return [printableLine(message), ...afterRefusal(details ?? {}, reader)].join('\n  ')
   return [message.replace(sayProblems(problems), '').trim(), ...problemLines(problems).map((line) => `  ${line}`)]
     .map(printableLine)
     .join('\n')
-}
-
-function screenOf({ isTTY, columns, rows }: NodeJS.WriteStream): Screen | undefined {
-  return isTTY && columns > 0 && rows > 0 ? { columns, rows } : undefined
 }
 
 /** Other refusals have their own advice. That of a task's program cannot know what will help. */

@@ -4,58 +4,68 @@ import { saySettings } from '../../client/static-texts.js'
 import { type AccountReason, NOT_CHANGED_YET } from '../../core/account/account.js'
 import { sayLastSign, sayOwner } from '../../core/cluster/lock.js'
 import type { Reader } from '../../core/findings/reader.js'
-import { remedyLines } from '../../core/findings/remedy.js'
 import { sayAvoided } from '../../core/marks/avoid.js'
 import type { Skip } from '../../core/model/batch.js'
 import { sayMoment } from '../../core/model/hold.js'
 import { parseHolder, shortRunId } from '../../core/model/holder.js'
-import type { LastStop } from '../../core/model/last-stop.js'
 import { HOST_OFFERING } from '../../core/model/machine.js'
 import { sayState } from '../../core/monitoring/cluster-state.js'
-import { nextSteps, sharedCommand } from '../../core/remedies/again.js'
+import { storedStop } from '../../core/remedies/again.js'
+import { causesOf, repeats, sayCause } from '../../core/remedies/causes.js'
 import { failureIn, isFailure } from '../../core/remedies/older-sentences.js'
-import { causesOf, repeats, sayCause, stopOf } from '../../core/remedies/stop.js'
-import { hasFailure, rescueFirst, waysOut } from '../../core/remedies/ways-out.js'
+import { hasFailure } from '../../core/remedies/ways-out.js'
 import { counted } from '../../core/text/lists.js'
 import type { HolderNow } from '../session/open-rollout.js'
 import { accountLines } from './account-text.js'
 import { changeLines, waysOn, waysOnAfterStop, withoutItsNodes } from './change-text.js'
-import { paragraphs } from './layout.js'
+import { paragraphs, terminalWidth } from './layout.js'
 import { signLines } from './lock-text.js'
 import { changeLine, headline, lastErrorLine, poolLines, waitLines } from './progress-text.js'
 import { scopeLines } from './scope-text.js'
-import { lastStopLines } from './stop-text.js'
+import { logLines, stopScreen } from './stop-text.js'
 
 /** A reason of the account names all its nodes if it has no more than these. */
 const ALL_NAMED = 6
 
-export function statusText(status: ClusterStatus & HolderNow, reader?: Reader): string {
-  const { capacity, holder, openChanges = [] } = status
+/** After a stop, it shows only that stop and what else is wrong. `verbose` adds the other ways on, and the pools. */
+export function statusText(status: ClusterStatus & HolderNow, reader?: Reader, verbose = false): string {
+  const { cluster, capacity, holder, openChanges = [] } = status
   // A rollout stores its error when it releases the lock. Until then, the error belongs to an earlier rollout.
   const lastError = holder === null ? status.lastError : null
-  const stop = holder === null ? status.lastStop : undefined
   const errors = [lastError ?? '', ...openChanges.map(({ failure }) => failure?.message ?? '')]
   // The account names the remaining nodes, but not the kind of change that each one needs.
   const named = new Set(openChanges.map(({ kind }) => kind)).size === 1 ? openChanges.map(withoutItsNodes) : openChanges
   // After a failure, its cause and the count of the nodes say what is still open.
   const changes = named.map((one) => (one.failure ? { ...one, lacks: [] } : one))
-  const acceptances = openChanges.flatMap(({ accepted = [] }) => accepted)
-  const isAccepted = acceptances.some(({ failure }) => repeats(lastError ?? '', failure))
+  const isSaid = (message: string): boolean => repeats(lastError ?? '', message)
+  const isAccepted = openChanges.some(({ accepted = [] }) => accepted.some(({ failure }) => isSaid(failure)))
   const needsRepair = lastError !== null && isFailure(lastError) && !isAccepted
-  const waysOf = needsRepair ? waysOnAfterStop : waysOn
+  const lastStop = needsRepair ? status.lastStop : undefined
+  const faults = [
+    ...markedLines(status, errors).map((line) => styleText('yellow', line)),
+    ...status.problems.map((problem) => styleText('red', `problem: ${problem}`)),
+  ]
+  const head = lastStop
+    ? stopScreen(`${cluster}: stopped at ${sayMoment(Date.parse(lastStop.at))}`, storedStop({ ...status, lastStop }), {
+        reader,
+        verbose,
+        columns: terminalWidth(),
+      })
+    : [
+        `${styleText('bold', cluster)}: ${sayNow(status)}`,
+        lastError !== null && lastErrorLine(lastError),
+        ...(holder === null ? [] : holderLines(holder, status)),
+      ]
+  const log = logLines(lastStop?.applications?.failedPods)
+  if (lastStop && !verbose) {
+    const others = changes.filter(({ failure }) => failure && !isSaid(failure.message))
+    return paragraphs(head, log, changeLines(others, reader), faults).join('\n')
+  }
   return paragraphs(
-    [
-      `${styleText('bold', status.cluster)}: ${sayNow(status)}`,
-      ...lastStopLines(status.cluster, stop),
-      lastError !== null && lastErrorLine(withoutHarm(lastError, status.cluster, stop)),
-      ...(holder === null ? [] : holderLines(holder, status)),
-    ],
-    changeLines(changes, reader, (message) => repeats(lastError ?? '', message)),
-    holder !== null
-      ? []
-      : stop && needsRepair && hasOwnWays(stop)
-        ? waysOfStop(status, stop, reader)
-        : waysOf(status.cluster, openChanges, reader),
+    head,
+    log,
+    changeLines(changes, reader, isSaid),
+    holder !== null || lastStop ? [] : (needsRepair ? waysOnAfterStop : waysOn)(cluster, openChanges, reader),
     nodeLines(status),
     poolLines(status.pools, status.account),
     [
@@ -65,27 +75,10 @@ export function statusText(status: ClusterStatus & HolderNow, reader?: Reader): 
         `capacity: ${counted(capacity.machines, 'machine')}, ${capacity.cpu} CPU, ${Number((capacity.memoryMiB / 1024).toFixed(1))} GiB memory`,
     ],
     [
-      ...markedLines(status, errors).map((line) => styleText('yellow', line)),
       status.avoidedNodes !== undefined && holder === null && styleText('yellow', sayAvoided(status.avoidedNodes)),
-      ...status.problems.map((problem) => styleText('red', `problem: ${problem}`)),
+      ...faults,
     ],
   ).join('\n')
-}
-
-/** `lastError` ends with the harm at the time of the stop, which the lines above it bring up to date. */
-function withoutHarm(lastError: string, cluster: string, stop: LastStop | undefined): string {
-  const hasHarm = stop !== undefined && stopOf({ ...stop, cluster }).harm?.length
-  return hasHarm ? causesOf(stop.failed, cluster).map(sayCause).join('. ') : lastError
-}
-
-function hasOwnWays({ remedies, applications }: LastStop): boolean {
-  return remedies !== undefined || applications?.remedies !== undefined
-}
-
-function waysOfStop({ cluster, state, openChanges = [] }: ClusterStatus, stop: LastStop, reader?: Reader): string[] {
-  const stopped = { cluster, state, openChanges, failed: stop.failed.map(({ type = '' }) => ({ type })) }
-  const remedies = nextSteps({ ...stopped, remedies: waysOut(stopped, stop.remedies) }, sharedCommand(openChanges))
-  return remedyLines(rescueFirst(stop.applications, remedies), reader)
 }
 
 /** The stored state is from the end of the last rollout. Nodes can have failed since then. */

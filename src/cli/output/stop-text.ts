@@ -1,63 +1,72 @@
-import type { Reader } from '../../core/findings/reader.js'
-import { remedyLines } from '../../core/findings/remedy.js'
+import { styleText } from 'node:util'
+import { ANY_NODEROLL_USER, noderollCommand, type Reader } from '../../core/findings/reader.js'
+import { adviceOf, type Remedy } from '../../core/findings/remedy.js'
 import type { FailedPod } from '../../core/model/applications.js'
-import { sayMoment } from '../../core/model/hold.js'
-import type { LastStop } from '../../core/model/last-stop.js'
-import { type Stop, type StopCause, stopLines, stopOf } from '../../core/remedies/stop.js'
+import type { Stop } from '../../core/remedies/stop.js'
+import { shortLabel, shownWays } from '../../core/remedies/ways-out.js'
 import { logCommand } from '../../core/rescue/log-command.js'
-import { foldLines, rowsOf } from './layout.js'
+import { paragraphs, wrap } from './layout.js'
 
-export interface Screen {
+const STATUS = ['noderoll', 'status', '--file', 'SPEC', '--verbose']
+const PART_WIDTH = 'Changed:  '.length
+const WAY_WIDTH = 'After a repair:  '.length
+/** A longer reason would push the rest off the screen. */
+const MOST_ROWS = 4
+
+export interface StopView {
+  readonly reader?: Reader | undefined
   readonly columns: number
-  readonly rows: number
+  readonly verbose?: boolean | undefined
 }
 
-const SHORT_REASON = 220
-const FEWEST_REMEDIES = 1
-const ALL_OF_IT = ['For all details:', '  noderoll status --file SPEC']
-
-/** Lays out a stop below its title. On a screen, it leaves out the least important parts until the first line stays in sight. */
-export function stopText(title: string, stop: Stop, more: readonly string[], reader?: Reader, screen?: Screen): string {
-  const textOf = (one: Stop, extra: readonly string[], end: readonly string[]): string =>
-    [title, ...stopLines(one), ...extra, ...remedyLines(one.remedies, reader), ...end].join('\n  ')
-  const shorter = shorterStops(stop).map((one, at) => textOf(one, at < 2 ? more : [], ALL_OF_IT))
-  const texts = [textOf(stop, more, []), ...shorter]
-  // The prompt needs a row, and the line that the cursor leaves another.
-  const fits = (text: string): boolean =>
-    screen === undefined || rowsOf(foldLines(text, screen.columns).split('\n'), screen.columns) <= screen.rows - 2
-  return texts.find(fits) ?? (texts.at(-1) as string)
+/** Lays out the four parts of a stop. With `verbose`, it has all ways on and all details. */
+export function stopScreen(title: string, stop: Stop, view: StopView): string[] {
+  const { first, others } = shownWays(stop.remedies)
+  const isCut = stop.parts.some(({ lines }) =>
+    lines.some((line) => wrap(line, view.columns - PART_WIDTH).length > MOST_ROWS),
+  )
+  const hasMore = !view.verbose && (isCut || others.length + stop.details.length > 0)
+  const more = labelled(
+    others.length > 0 ? 'Other ways' : 'Details',
+    noderollCommand(STATUS, view.reader?.noderoll ?? {}),
+    view,
+  )
+  return paragraphs(
+    [...stopHead(title, stop, view), ...(view.verbose ? stop.details : [])],
+    [...wayLines(view.verbose ? [...first, ...others] : first, view), ...(hasMore ? more : [])],
+  )
 }
 
-function shorterStops(stop: Stop): Stop[] {
-  const { harm = [], changed = [], causes, remedies } = stop
-  const cut = (cause: StopCause): StopCause =>
-    cause.reason.length > SHORT_REASON
-      ? { ...cause, reason: `${cause.reason.slice(0, SHORT_REASON).replace(/\s\S*$/, '')} …` }
-      : cause
-  const brief = { ...stop, causes: causes.slice(0, 2).map(cut) }
-  const bare = {
-    ...brief,
-    harm: harm.slice(0, 3),
-    changed: changed.slice(0, 1),
-    causes: brief.causes.slice(0, 1),
-    state: [],
+/** All but the ways on. */
+export function stopHead(title: string, { down, now, parts }: Stop, { columns, verbose }: StopView): string[] {
+  const rowsOf = (text: string): string[] => {
+    const rows = wrap(text, columns - PART_WIDTH)
+    if (verbose || rows.length <= MOST_ROWS) return rows
+    return [...rows.slice(0, MOST_ROWS - 1), rows[MOST_ROWS - 1]?.replace(/\S+$/, '…') ?? '']
   }
-  const counts = remedies.map((_, at) => remedies.length - at).filter((count) => count >= FEWEST_REMEDIES)
-  return [brief, { ...brief, state: [] }, ...counts.map((count) => ({ ...bare, remedies: remedies.slice(0, count) }))]
+  return [
+    styleText(down?.length === 0 ? 'yellow' : 'red', `${title}. ${now}`.trim()),
+    ...parts.flatMap(({ label, lines }) =>
+      lines.flatMap(rowsOf).map((line, at) => `${(at === 0 ? `${label}:` : '').padEnd(PART_WIDTH)}${line}`),
+    ),
+  ]
+}
+
+export function wayLines(ways: readonly Remedy[], view: StopView): string[] {
+  return adviceOf(ways, view.reader ?? ANY_NODEROLL_USER).flatMap(({ text, commands }, at) => {
+    const [label, [command]] = [!view.verbose && shortLabel(ways[at] as Remedy), commands]
+    return label && command ? labelled(label, command, view) : [text, ...commands.map((one) => `  ${one}`)]
+  })
+}
+
+/** A command that does not fit beside its label gets a line of its own, so that a copy has no line break. */
+function labelled(label: string, command: string, { columns }: StopView): string[] {
+  const line = `${`${label}:`.padEnd(WAY_WIDTH)}${command}`
+  return line.length <= columns ? [line] : [`${label}:`, `  ${command}`]
 }
 
 /** Returns the command for the log of the first crashed pod that still exists. */
 export function logLines(failedPods: readonly FailedPod[] = []): string[] {
   const [command] = failedPods.flatMap((pod) => (pod.movedTo || pod.runsAgain ? [] : (logCommand(pod) ?? [])))
   return command === undefined ? [] : ['To read the log of the crash:', `  ${command}`]
-}
-
-/** Says what is down and what had changed, and when that was true. The caller prints the cause. */
-export function lastStopLines(cluster: string, stop: LastStop | undefined): string[] {
-  if (stop === undefined) return []
-  const { harm = [], changed = [] } = stopOf({ ...stop, cluster })
-  const title = `The rollout stopped at ${sayMoment(Date.parse(stop.at))}`
-  const when = harm.length === 0 ? '' : stop.checkedAt ? '. Now:' : '. At that time:'
-  const lines = [...harm, ...changed, ...logLines(stop.applications?.failedPods)]
-  return lines.length === 0 ? [] : [`${title}${when}`, ...lines.map((line) => `  ${line}`)]
 }

@@ -2,7 +2,8 @@ import type { AccountReason } from '../../core/account/account.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
 import { remedyLines } from '../../core/findings/remedy.js'
-import { briefLines, repeats, stopOf } from '../../core/remedies/stop.js'
+import { repeats } from '../../core/remedies/causes.js'
+import { sayPart, stopOf } from '../../core/remedies/stop.js'
 import { rescueFirst } from '../../core/remedies/ways-out.js'
 import {
   type Period,
@@ -72,7 +73,9 @@ export function alertsOf(report: RolloutReport, spec: KnownSpec): string[] {
   const { error, failed, isComplete, account } = report
   const incomplete =
     'This report is incomplete: Temporal has deleted the first runs. Raise the retention of the namespace'
-  const causes = failed ? briefLines(stopOf(report)) : error === null ? [] : [error]
+  const { now, parts } = stopOf(report)
+  const told = [now, ...parts.map(sayPart)].filter(Boolean)
+  const causes = failed ? told : error === null ? [] : [error]
   return [
     ...(isComplete ? [] : [incomplete]),
     ...causes.map((text) => spec.completeCommands(text)),

@@ -15,6 +15,8 @@ import type { NodeRecord } from '../model/node.js'
 import { isIncluded, isRolled, type JobSpec } from '../model/spec.js'
 import { type AccountReason, type NamedNodes, NOT_CHANGED_YET, type NodeAccount } from './account.js'
 import { hasSmallNodeAmong } from './small-nodes.js'
+import { nodesSoFar, someNodes } from './so-far.js'
+import { type Subject, subjectsOf } from './subjects.js'
 
 const MOST_REASONS = 5
 const MOST_NAMES = 20
@@ -32,24 +34,21 @@ export interface AccountedJob extends Pick<JobSpec, 'job' | 'only'> {
   readonly considered?: readonly MachineKey[] | undefined
   /** Set at the end of the rollout. The facts then compare only settings, and its open changes know what else is due. */
   readonly endedBy?: string
+  /** Set if that end is a failure or a cancel. */
+  readonly hasStopped?: boolean
 }
 
 type Standing = { readonly group: 'changed' | 'current' } | Pick<AccountReason, 'group' | 'why'>
 
 type Counted = Standing & { readonly name: string; readonly isExempt: boolean }
 
-/** A VM, or all roles of a host. */
-interface Subject {
-  readonly name: string
-  readonly node: NodeRecord | null
-  readonly roles: readonly [Member, ...Member[]]
-}
-
 /** Puts each node into one group. Without a job, it compares with the stored settings and all open changes. */
 export function accountOf(facts: AccountFacts, asked: AccountedJob | null): NodeAccount {
   const all = standingsOf(facts, asked)
   const count = (group: Standing['group']): number => all.filter((one) => one.group === group).length
   const missed = all.filter((one) => 'why' in one && !one.isExempt).map(({ name }) => name)
+  const changes = changesOfJob(facts, asked)
+  const isUnfinished = changes.length > 0 && (asked === null || asked.hasStopped === true)
   return {
     total: all.length,
     changed: count('changed'),
@@ -57,7 +56,8 @@ export function accountOf(facts: AccountFacts, asked: AccountedJob | null): Node
     outOfDate: count('outOfDate'),
     notChecked: count('notChecked'),
     reasons: [...reasonsOf('notChecked', all, MOST_NAMES), ...reasonsOf('outOfDate', all, MOST_NAMES)],
-    ...(asked?.endedBy !== undefined && { missed: { count: missed.length, names: missed.slice(0, MOST_NAMES) } }),
+    ...(asked?.endedBy !== undefined && { missed: someNodes(missed) }),
+    ...(isUnfinished && { soFar: nodesSoFar(facts.members, changes) }),
   }
 }
 
@@ -103,26 +103,17 @@ function exemptionsOf(
     roles.some(({ machine }) => skipped.has(machine.name) || accepted.has(keyOf(machine.id)))
 }
 
-function subjectsOf(members: readonly Member[]): Subject[] {
-  const found = new Map<string, Subject>()
-  for (const member of members) {
-    const { host, name, id } = member.machine
-    const key = host === undefined ? `${id} ${member.node?.name}` : name
-    const earlier = found.get(key)
-    const node = member.node ?? earlier?.node ?? null
-    found.set(key, { name: node?.name ?? name, node, roles: [member, ...(earlier?.roles ?? [])] })
-  }
-  return [...found.values()]
+function changesOfJob({ changes }: AccountFacts, asked: AccountedJob | null): readonly Change[] {
+  if (asked === null) return changes
+  const [kind, { endedBy }] = [goalOf(asked).kind(asked), asked]
+  return changes.filter((one) => one.kind === kind && (endedBy === undefined || isOwn(one, endedBy)))
 }
 
 function standingIn(facts: AccountFacts, asked: AccountedJob | null): (subject: Subject) => Standing {
   const kind = asked === null ? 'settings' : goalOf(asked).kind(asked)
-  const endedBy = asked?.endedBy
-  const changes = facts.changes.filter(
-    (one) => asked === null || (one.kind === kind && (endedBy === undefined || isOwn(one, endedBy))),
-  )
+  const changes = changesOfJob(facts, asked)
   const reaches = changes.map(reachOf)
-  const isPlan = asked !== null && endedBy === undefined
+  const isPlan = asked !== null && asked.endedBy === undefined
   const isDue = (member: Member): boolean =>
     ((isPlan || kind === 'settings') && isOutOfDate(member)) || (!isPlan && changes.some((one) => isLeft(one, member)))
   const skipped = new Map(asked?.skipped.map(({ name, why }) => [name, why]))

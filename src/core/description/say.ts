@@ -23,8 +23,12 @@ const REBOOTS = {
 
 /** Returns, for example, `replace 6 of 9 nodes: image 13.0.1 → 13.0.2`. */
 export function sayChange(change: ChangeDescription): string {
-  const values = mergedValues(change.actions.flatMap((action) => action.values)).map(sayValue)
-  return values.length === 0 ? sayAction(change) : `${sayAction(change)}: ${sayNames(values, VALUES_IN_A_LINE)}`
+  return [sayAction(change), sayValues(change)].filter(Boolean).join(': ')
+}
+
+/** Returns, for example, `image 13.0.1 → 13.0.2`. Empty if no value changes. */
+export function sayValues({ actions }: ChangeDescription): string {
+  return sayNames(mergedValues(actions.flatMap(({ values }) => values)).map(sayValue), VALUES_IN_A_LINE)
 }
 
 /** Returns, for example, `replace 6 of 9 nodes`. With `nodes`, it is `replace 6 nodes`. */

@@ -9,8 +9,14 @@ export interface Applications extends Aftermath {
 /** What a rollout that is not done leaves of its applications. An empty list is missing. */
 export interface Aftermath {
   readonly failedPods?: readonly FailedPod[]
-  /** The failed workloads that have no Ready pod, also since an earlier rollout. */
+  /** The workloads that have lost their last Ready pod during the change, also in an earlier attempt. */
   readonly down?: readonly WorkloadId[]
+  /** Whether all other workloads have a Ready pod, or some have had none since before the change. Missing if unknown. */
+  readonly others?: 'up' | 'downBefore' | undefined
+  /** The nodes that have failed their checks, but still have Ready pods. Those pods get requests, and may not work. */
+  readonly doubtedNodes?: readonly string[] | undefined
+  /** The workloads that were down in earlier attempts at the change. A rollout that is done also has this list. */
+  readonly earlierOutages?: readonly WorkloadId[] | undefined
   /** The nodes with the taint `noderoll.io/avoid`. */
   readonly avoidedNodes?: readonly string[]
   /** The steps that bring back the pods which are still broken. */

@@ -72,6 +72,8 @@ export interface Change {
   readonly hasRunPod: boolean
   /** Set once workloads have failed. They can recover on unchanged nodes, so no single pod proves the change again. */
   readonly hasHarmed?: true | undefined
+  /** The first 20 workloads that were down in its unfinished rollouts. Versions up to 0.11.0 omit this field. */
+  readonly outages?: readonly string[] | undefined
   readonly hooks: readonly OwedHook[]
 
   readonly rules: SteeringPolicy | null

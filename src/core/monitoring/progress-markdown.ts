@@ -5,7 +5,7 @@ import type { Applications } from '../model/applications.js'
 import type { PoolCounts, Skip } from '../model/batch.js'
 import { type Progress, sayStep } from '../model/progress.js'
 import { applicationLines } from '../outages/application-lines.js'
-import { type Stop, stopLines } from '../remedies/stop.js'
+import { type Stop, sayPart } from '../remedies/stop.js'
 import { bounded, sayReasons } from '../text/lists.js'
 import { inWebUi, printableLine } from '../text/printable.js'
 import { headline } from './headline.js'
@@ -26,7 +26,13 @@ export function progressMarkdown(
   if (stop !== null) lines.push(...stopMarkdown(stop, reader))
   else if (progress.lastError !== null) lines.push(inWebUi(progress.lastError), '')
   if (stop === null) {
-    const left = { causes: [], state: applicationLines(applications), remedies: applications?.remedies ?? [] }
+    const left = {
+      down: null,
+      now: '',
+      parts: [],
+      details: applicationLines(applications),
+      remedies: applications?.remedies ?? [],
+    }
     lines.push(...stopMarkdown(left, reader))
   }
   for (const line of sayCordoned(leftCordoned)) lines.push(inWebUi(line), '')
@@ -50,12 +56,13 @@ export function progressMarkdown(
 
 function stopMarkdown(stop: Stop, reader: Reader): string[] {
   return [
-    ...stopLines(stop).flatMap((line) => [inWebUi(line), '']),
+    ...[stop.now, ...stop.parts.map(sayPart)].flatMap((line) => [inWebUi(line), '']),
     ...adviceOf(stop.remedies, reader).flatMap(({ text, commands }) => [
       inWebUi(text),
       ...commands.flatMap(codeLines),
       '',
     ]),
+    ...stop.details.flatMap((line) => [inWebUi(line), '']),
   ]
 }
 

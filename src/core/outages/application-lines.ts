@@ -1,4 +1,3 @@
-import { sayAvoided } from '../marks/avoid.js'
 import type { Applications, FailedPod, Outages, PodFailure, WorkloadOutage } from '../model/applications.js'
 import { union } from '../model/change.js'
 import type { WorkloadId } from '../model/workload-state.js'
@@ -6,45 +5,36 @@ import { sayNames } from '../text/lists.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import { withoutKind } from '../workloads/workload.js'
 
-const MOST_LINES = 5
-
-/** Says what the applications have gone through. Returns nothing if all have kept running. */
+/** Says what the applications have gone through in a rollout that is done. */
 export function applicationLines(applications: Applications | undefined): string[] {
-  return [...harmLines(applications), ...backgroundLines(applications)]
+  if (applications === undefined) return []
+  const harm = sayHarm(applications)
+  const lines = [...(harm ? [harm] : []), ...failedPodLines(applications), ...outageLines(applications)]
+  return lines.length > 0 ? lines : ['Nothing went down']
 }
 
-/** Says what is down, and which pods have failed where. */
-export function harmLines(applications: Applications | undefined): string[] {
-  if (applications === undefined) return []
-  const { failedPods = [], outages } = applications
+/** Names what is down, or else what still lacks pods. Returns null if neither exists. */
+export function sayHarm(applications: Applications, when = 'now'): string | null {
   const down = stillDown(applications).map(withoutKind)
-  const pods = union(failedPods.map((pod) => sayFailedPod(pod, outages)))
-  const namesOf = (pods: readonly FailedPod[]): string[] => union(pods.map(({ workload }) => withoutKind(workload)))
-  const present = failedPods.filter(({ since }) => since !== 'removed')
-  const failing = namesOf(present.filter(({ runsAgain }) => !runsAgain))
-  const up =
-    failing.length > 0 ? `Up, but not healthy: ${sayNames(failing)}` : `Running again: ${sayNames(namesOf(present))}`
-  const others = outages.workloads.filter(
-    ({ workload, isAccident }) => isAccident && !failedPods.some((pod) => pod.workload === workload),
-  )
-  return [
-    down.length > 0 && `Still down: ${sayNames(down)}`,
-    down.length === 0 && present.length > 0 && up,
-    ...pods.slice(0, MOST_LINES),
-    pods.length > MOST_LINES && `${pods.length - MOST_LINES} more pods have failed; the report names them`,
-    others.length > 0 &&
-      `Unplanned outages: ${sayNames(
-        others.map((one) => sayOutage(one, outages)),
-        5,
-      )}`,
-  ].filter((line) => line !== false)
+  if (down.length > 0) return `Down ${when}: ${sayNames(down)}`
+  const failing = applications.failedPods?.filter(({ runsAgain, since }) => !runsAgain && since !== 'removed') ?? []
+  const names = union(failing.map(({ workload }) => withoutKind(workload)))
+  return names.length > 0 ? `Up ${when}, but not healthy: ${sayNames(names)}` : null
 }
 
-/** Names the other outages, and the nodes that new pods avoid. */
-export function backgroundLines(applications: Applications | undefined): string[] {
-  if (applications === undefined) return []
-  const { outages, avoidedNodes = [] } = applications
-  return [...outageLines(outages), ...(avoidedNodes.length > 0 ? [sayAvoided(avoidedNodes)] : [])]
+/** Says which pods have failed where, with one line for each workload. Those that are down come first. */
+export function failedPodLines(applications: Applications): string[] {
+  const { failedPods = [], outages } = applications
+  const down = stillDown(applications)
+  const ids = union(failedPods.map(({ workload }) => workload))
+  return union(
+    down.filter((id) => ids.includes(id)),
+    ids,
+  ).flatMap((id) => {
+    const own = failedPods.filter(({ workload }) => workload === id)
+    const worst = own.find(({ runsAgain }) => !runsAgain) ?? own[0]
+    return worst ? sayFailedPod(worst, sayNames(union(own.map(({ node }) => node)), 3), outages) : []
+  })
 }
 
 export function stillDown({ outages, down = [] }: Applications): WorkloadId[] {
@@ -65,36 +55,46 @@ export function sayDownTime({ seconds }: WorkloadOutage, { isPartial }: Outages)
 }
 
 /** A new pod also cures other faults, so this does not say that the change was the cause. */
-function sayFailedPod(pod: FailedPod, outages: Outages): string {
-  const { workload, node, exitCode, movedTo, runsAgain } = pod
+function sayFailedPod(pod: FailedPod, nodes: string, outages: Outages): string {
+  const { workload, exitCode, isStarting, runsAgain, since } = pod
+  const name = withoutKind(workload)
+  if (isStarting && !runsAgain && !since)
+    return `${name} is still starting on ${nodes}, or hangs. noderoll has not moved it`
+  const failed = `${name} ${exitCode === undefined ? 'failed' : 'crashed'} on ${nodes} (${sayPodFault(pod)})`
   const outage = outages.workloads.find((one) => one.workload === workload && one.isAccident)
-  const lasted = outage ? `, and was down for ${sayDownTime(outage, outages)}` : ''
-  if (pod.isStarting && !runsAgain && !pod.since)
-    return `${withoutKind(workload)} is still starting on ${node}, or hangs${lasted}. noderoll has not moved it`
-  const verb = exitCode === undefined ? 'failed' : 'crashed'
-  const failed = `${withoutKind(workload)} ${verb} on ${node} (${sayPodFault(pod)})${lasted}`
-  if (pod.since === 'removed') return `${failed}. It has been deleted, or scaled to 0`
-  if (pod.since === 'betweenCrashes') return `${failed}. Its pod is Ready now, but may crash again`
-  if (movedTo === undefined) return `${failed}. ${runsAgain ? 'It runs again' : 'Its pod is still there'}`
-  const elsewhere = movedTo.filter((name) => name !== node)
-  const moved = elsewhere.length === 0 ? 'evicted its pod' : `moved it to ${sayNames(elsewhere, 3)}`
-  return `${failed}. noderoll ${moved}, ${runsAgain ? 'and it runs again' : 'but it still lacks pods'}`
+  const lasted = outage
+    ? `${outage.isStillDown ? 'has been' : 'was'} down for ${sayDownTime(outage, outages)}, and `
+    : ''
+  return `${failed}. It ${lasted}${sayFate(pod)}`
+}
+
+function sayFate({ node, movedTo, runsAgain, since }: FailedPod): string {
+  if (since === 'removed') return 'has been deleted, or scaled to 0'
+  if (since === 'betweenCrashes') return 'is Ready now, but may crash again'
+  const elsewhere = sayNames(movedTo?.filter((name) => name !== node) ?? [], 3)
+  if (runsAgain) return elsewhere === '' ? 'runs again' : `runs again on ${elsewhere}`
+  if (movedTo === undefined) return 'still has its pod there'
+  return `still lacks pods after ${elsewhere === '' ? 'its eviction' : `its move to ${elsewhere}`}`
 }
 
 function sayOutage(outage: WorkloadOutage, outages: Outages): string {
   return `${withoutKind(outage.workload)} (${sayDownTime(outage, outages)})`
 }
 
-function outageLines(outages: Outages): string[] {
+/** Names the outages of the change, except those of the failed pods. */
+export function outageLines({ outages, failedPods = [], earlierOutages = [], down = [] }: Applications): string[] {
   const { count, unplanned, isPartial, workloads } = outages
   const say = (one: WorkloadOutage): string => sayOutage(one, outages)
-  const accidents = workloads.filter(({ isAccident }) => isAccident).length
-  const surprises = workloads.filter(({ isPlanned, isAccident }) => isPlanned === false && !isAccident).map(say)
+  const isTold = (id: WorkloadId): boolean => failedPods.some(({ workload }) => workload === id)
+  const surprises = workloads.filter(({ isPlanned }) => isPlanned === false)
+  const untold = surprises.filter(({ workload }) => !isTold(workload)).map(say)
   const planned = workloads.filter(({ isPlanned }) => isPlanned !== false)
-  const title = planned.every(({ isPlanned }) => isPlanned) ? 'Outages that the plan had named' : 'Outages'
+  const title = planned.every(({ isPlanned }) => isPlanned) ? 'Down as planned' : 'Down for a time'
+  const earlier = earlierOutages.filter((id) => !down.includes(id)).map(withoutKind)
   return [
-    surprises.length > 0 && `Outages that the plan had not named: ${sayNames(surprises, 5, unplanned - accidents)}`,
+    untold.length > 0 && `Down unexpectedly: ${sayNames(untold, 5, unplanned - surprises.length + untold.length)}`,
     planned.length > 0 && `${title}: ${sayNames(planned.map(say), 3, count - unplanned)}`,
+    earlier.length > 0 && `Down in earlier attempts: ${sayNames(earlier, 3)}`,
     isPartial === true &&
       `There may be ${count > 0 ? 'more' : 'unseen'} outages, because noderoll has not watched all the time`,
   ].filter((line) => line !== false)

@@ -1,13 +1,25 @@
+import type { NodeAccount } from '../account/account.js'
 import type { OpenChange } from '../change/view.js'
 import type { Remedy } from '../findings/remedy.js'
 import type { ChangeDescription } from '../model/description.js'
+import type { LastStop } from '../model/last-stop.js'
 import type { JobSpec } from '../model/spec.js'
 import { accessEntryOf } from '../model/task.js'
 import { withWorkflows } from './older-sentences.js'
+import { type Stop, stopOf } from './stop.js'
 import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
 
 const LONGEST_COMMAND = 1_000
 const REBOOTS = { always: '--reboot', ifRequired: '--reboot-if-required', replace: '--replace' } as const
+
+/** The fields that a status and a plan share. */
+interface Stored {
+  readonly cluster: string
+  readonly lastStop: LastStop
+  readonly openChanges?: readonly OpenChange[] | undefined
+  readonly account?: NodeAccount | undefined
+  readonly avoidedNodes?: readonly string[] | undefined
+}
 
 /**
  * Returns the command that starts this job, or undefined if it names too many nodes to print. `runFolder` is the working
@@ -65,6 +77,21 @@ export function nextSteps(
   const { change, undone, openChanges = [], remedies = waysOut(stopped) } = stopped
   const own = openChanges.filter((one) => !isBeside(change, one) && change?.pools.some(({ pool }) => pool === one.pool))
   return withCommand(withWorkflows(remedies), command ?? (undone === undefined ? sharedCommand(own) : undefined))
+}
+
+/** Returns the stored account of the last stop, with the nodes and the ways on of today. */
+export function storedStop({ cluster, lastStop, openChanges = [], account, avoidedNodes }: Stored): Stop {
+  const stopped = { cluster, state: 'Alert', openChanges, failed: lastStop.failed.map(({ type = '' }) => ({ type })) }
+  const { applications, checkedAt } = lastStop
+  return stopOf({
+    ...lastStop,
+    cluster,
+    account,
+    applications: applications && { ...applications, ...(avoidedNodes && { avoidedNodes }) },
+    isUndo: openChanges.length > 0 && openChanges.every(({ isUndone }) => isUndone),
+    remedies: nextSteps({ ...stopped, remedies: waysOut(stopped, lastStop.remedies) }, sharedCommand(openChanges)),
+    age: checkedAt ? 'checked' : 'stored',
+  })
 }
 
 /** Returns the ways on for open changes that no rollout works on. `last` is what the last rollout has done. */

@@ -7,7 +7,7 @@ import { keyOf } from '../model/machine-key.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { ClusterRecord } from '../model/record.js'
 import type { Replicas, WorkloadId } from '../model/workload-state.js'
-import { harmLines, stillDown } from '../outages/application-lines.js'
+import { failedPodLines, sayHarm, stillDown } from '../outages/application-lines.js'
 
 /** The ConfigMap holds only 1 MiB. */
 const MOST_ENTRIES = 20
@@ -17,7 +17,8 @@ const LONGEST_REASON = 2_000
 export function withLastStop(record: ClusterRecord, stop: LastStop | undefined): ClusterRecord {
   if (stop === undefined || record.lastError === null)
     return record.lastStop && lastStopOf(record) === undefined ? { ...record, lastStop: null } : record
-  const lastError = [record.lastError, ...harmLines(stop.applications)].join('. ')
+  const harm = stop.applications ? [sayHarm(stop.applications) ?? [], failedPodLines(stop.applications)].flat() : []
+  const lastError = [record.lastError, ...harm].join('. ')
   const failed = stop.failed
     .slice(0, MOST_ENTRIES)
     .map((one) => ({ ...one, reason: one.reason.slice(0, LONGEST_REASON) }))
@@ -41,7 +42,7 @@ export function withStateNow(
   now: ReadonlyMap<WorkloadId, Replicas>,
   pods: readonly PodRecord[],
 ): Applications {
-  const { outages, remedies } = applications
+  const { outages, remedies, down: _, ...rest } = applications
   const isWhole = (id: WorkloadId): boolean => (now.get(id)?.ready ?? 0) >= (now.get(id)?.wanted ?? 1)
   const failedPods = applications.failedPods?.map((failed): FailedPod => {
     if (now.get(failed.workload)?.wanted === 0) return { ...failed, runsAgain: false, since: 'removed' }
@@ -56,6 +57,7 @@ export function withStateNow(
   const hasLasted = outages.workloads.some(({ isStillDown }) => isStillDown)
   const workloads = outages.workloads.map((one) => ({ ...one, isStillDown: down.includes(one.workload) }))
   return {
+    ...rest,
     outages: { ...outages, workloads, ...(hasLasted && { isPartial: true }) },
     ...(failedPods && { failedPods }),
     ...(down.length > 0 && { down }),
@@ -68,12 +70,14 @@ function hasNotOutlivedLastRun({ crash }: PodRecord): boolean {
   return crash !== undefined && crash.upSeconds < 2 * crash.ranSeconds
 }
 
-function onlyHarm({ outages, failedPods, down, remedies }: Applications): Applications {
+function onlyHarm({ outages, failedPods, down, others, doubtedNodes, remedies }: Applications): Applications {
   const workloads = outages.workloads.filter(({ isAccident }) => isAccident).slice(0, MOST_ENTRIES)
   return {
     outages: { ...outages, count: workloads.length, unplanned: workloads.length, workloads },
     ...(failedPods && { failedPods: failedPods.slice(0, MOST_ENTRIES) }),
     ...(down && { down: down.slice(0, MOST_ENTRIES) }),
+    ...(others && { others }),
+    ...(doubtedNodes && { doubtedNodes }),
     ...(remedies && { remedies }),
   }
 }

@@ -1,149 +1,146 @@
-// The one account of a stop: what is down, what has failed where, what had changed there, and the ways out.
+// The one account of a stop: what is down now, why it stopped, which nodes have changed, and what to do.
 // Each output only lays it out.
 
-import type { Remedy } from '../findings/remedy.js'
+import type { NodeAccount, NodesSoFar, SomeNodes } from '../account/account.js'
+import { sayValues } from '../description/say.js'
+import type { Reader } from '../findings/reader.js'
+import { type Remedy, remedyLines } from '../findings/remedy.js'
 import type { Applications } from '../model/applications.js'
-import { union } from '../model/change.js'
+import type { ChangeDescription } from '../model/description.js'
 import type { ChangedNode, NodeFailure } from '../model/last-stop.js'
-import { backgroundLines, harmLines } from '../outages/application-lines.js'
+import type { WorkloadId } from '../model/workload-state.js'
+import { failedPodLines, outageLines, sayHarm, stillDown } from '../outages/application-lines.js'
 import { counted, sayNames } from '../text/lists.js'
-import { rescueFirst } from './ways-out.js'
+import { causesOf, sayCause } from './causes.js'
+import { safestWays, shownWays } from './ways-out.js'
 
-export const PODS_STAY = 'evicted pods stay on their new nodes'
-const MOST_CAUSES = 10
-/** A mark and an open change store only the start of a long reason. */
-const COMPARED_LENGTH = 200
+const MOST_REASONS = 2
+/** These checks find the failed pods, which then say more than the check. */
+const OF_PODS = ['WorkloadsUnhealthy', 'SoakFailed']
 
 export interface Stop {
-  /** What is down, and which pods have failed where. */
-  readonly harm?: readonly string[]
-  /** What had changed on those nodes. */
-  readonly changed?: readonly string[]
-  readonly causes: readonly StopCause[]
+  /** Empty only if noderoll knows that the change has left nothing down. Null if it cannot tell. */
+  readonly down: readonly WorkloadId[] | null
+  /** The same as a sentence. */
+  readonly now: string
+  /** Why it stopped, and which nodes have changed. Each entry of `lines` is a paragraph. */
+  readonly parts: readonly { readonly label: string; readonly lines: readonly string[] }[]
   /** What else the rollout leaves behind. */
-  readonly state: readonly string[]
+  readonly details: readonly string[]
+  /** All ways on, the safest first. */
   readonly remedies: readonly Remedy[]
 }
 
-export interface StopCause {
-  readonly reason: string
-  /** The state of its first node. */
-  readonly state?: string
-  /** Names the other nodes with the same reason and state. */
-  readonly others?: string
-}
-
-/** The fields that a result and a report share. */
-interface Ended {
+/** The fields that a result, a report and a stored account share. */
+export interface Ended {
   readonly cluster: string
-  readonly failed?: readonly NodeFailure[]
-  readonly done?: { readonly count: number }
+  readonly failed?: readonly NodeFailure[] | undefined
+  /** Why it stopped, if no step has failed. */
+  readonly reason?: string | undefined
+  readonly account?: NodeAccount | undefined
   readonly undone?: unknown
   readonly applications?: Applications | undefined
   readonly changedNodes?: readonly ChangedNode[] | undefined
-  readonly change?: { readonly isUndo?: boolean | undefined } | undefined
+  readonly change?: ChangeDescription | undefined
+  readonly isUndo?: boolean
   readonly remedies?: readonly Remedy[] | undefined
+  /** For a stored account: whether noderoll has read its failed workloads again. */
+  readonly age?: 'stored' | 'checked'
 }
 
 export function stopOf(ended: Ended): Stop {
-  const { cluster, failed = [], done = { count: 0 }, undone, change, applications, remedies = [] } = ended
-  const [were, stay] = done.count === 1 ? ['was', 'stays'] : ['were', 'stay']
-  const state = change?.isUndo ? `rolled back before, and ${stay} so` : 'done before, and noderoll has not undone that'
-  const kept = `${counted(done.count, 'node')} ${were} ${state}`
-  const nodes = done.count > 0 && undone === undefined ? [kept] : []
-  const harm = harmLines(applications)
-  const causes = causesOf(failed, cluster)
-  const isHarmless = applications !== undefined && harm.length === 0 && !applications.outages.isPartial
+  const { cluster, failed = [], reason, applications, account, age, remedies = [] } = ended
+  const ofPods = applications ? failedPodLines(applications) : []
+  const isRepeated = ({ type = '' }: NodeFailure): boolean => ofPods.length > 0 && OF_PODS.includes(type)
+  // The nodes of the account show that state. An older worker, or a failed cleanup, has none.
+  const hasState = account?.soFar !== undefined || age !== undefined
+  const own = failed.filter((one) => !isRepeated(one)).map((one) => (hasState ? { ...one, outcome: undefined } : one))
+  const causes = causesOf(own, cluster)
+  const all = [...(reason ? [reason] : []), ...causes.map(sayCause), ...ofPods].map(asSentence)
+  const [why, further] = [all.slice(0, MOST_REASONS), all.slice(MOST_REASONS)]
+  // A stored account lacks most outages.
+  const outages = applications && age === undefined ? outageLines(applications) : []
   return {
-    harm,
-    changed: changedLines(ended.changedNodes ?? []),
-    causes,
-    state: [
-      ...(isHarmless ? ['This rollout has left no application down'] : []),
-      ...backgroundLines(applications),
-      ...nodes,
+    ...stateOf(ended),
+    parts: [
+      { label: 'Why', lines: further.length > 0 ? [...why, `And ${counted(further.length, 'more failure')}.`] : why },
+      ...(account?.soFar ? nodeParts(account.soFar, ended) : []),
+      { label: 'Outages', lines: outages.length > 0 ? [outages.map(asSentence).join(' ')] : [] },
+    ].filter(({ lines }) => lines.length > 0),
+    details: [
+      ...further,
+      ...causesOf(failed.filter(isRepeated), cluster).map((one) => asSentence(`The check that failed: ${one.reason}`)),
     ],
-    remedies: rescueFirst(applications, remedies),
+    remedies: safestWays(remedies, failed, applications),
   }
 }
 
-/** Returns all but the ways out. */
-export function stopLines(stop: Stop): string[] {
-  return [...inOrder(stop, stop.causes.flatMap(causeLines)), ...stop.state]
+/** For plain text without a screen. The other ways follow, because its reader may have no `noderoll status`. */
+export function stopLines({ now, parts, details, remedies }: Stop, reader: Reader): string[] {
+  const { first, others } = shownWays(remedies)
+  const ways = remedyLines([...first, ...others], reader)
+  if (others.length > 0) ways.splice(remedyLines(first, reader).length, 0, 'Other ways:')
+  return [now, ...parts.map(sayPart), ...ways, ...details].filter((line) => line !== '')
 }
 
-/** For a page that has tables for the rest. */
-export function briefLines(stop: Stop): string[] {
-  return inOrder(stop, stop.causes.map(sayCause))
+export function sayPart({ label, lines }: Stop['parts'][number]): string {
+  return `${label}: ${lines.join(' ')}`
 }
 
-/** The failed pods say more than the check that has found them, so they come first. */
-function inOrder({ harm = [], changed = [] }: Stop, causes: readonly string[]): string[] {
-  const [first, ...others] = causes
-  if (harm.length === 0 || first === undefined) return [...harm, ...causes, ...changed]
-  return [...harm, ...changed, `At the failure: ${first}`, ...others]
+function stateOf({ applications, failed = [], age }: Ended): Pick<Stop, 'down' | 'now'> {
+  const unknown = (now: string): Pick<Stop, 'down' | 'now'> => ({ down: null, now })
+  if (applications === undefined) return unknown('')
+  const { others, doubtedNodes = [] } = applications
+  const [down, harm] = [stillDown(applications), sayHarm(applications, age === 'stored' ? 'then' : 'now')]
+  if (harm !== null) return { down: down.length > 0 ? down : null, now: `${harm}.` }
+  if (doubtedNodes.length > 0) return unknown(`The Ready pods on ${sayNames(doubtedNodes, 3)} may not work.`)
+  if (age === 'checked') return unknown('The affected workloads are up now.')
+  if (others === undefined) return unknown('noderoll could not check what is down.')
+  // A gate can see errors that no probe sees.
+  if (failed.some(({ type }) => type === 'GateFailed')) return unknown('The pods are Ready, but may not work.')
+  const nothing = others === 'up' ? 'Nothing' : 'Nothing new'
+  return { down, now: age === 'stored' ? `${nothing} was down then.` : `${nothing} is down now.` }
 }
 
-function changedLines(nodes: readonly ChangedNode[]): string[] {
-  const texts = nodes.map(({ changes, morePackages }) => {
-    const named = changes.map(({ what, from, to }) => `${what} ${from ?? 'none'} → ${to ?? 'none'}`).join(', ')
-    return morePackages ? `${named}, and ${counted(morePackages, 'more package')}` : named
-  })
-  const namesWith = (text: string): string =>
-    sayNames(nodes.flatMap(({ name }, at) => (texts[at] === text ? name : [])))
-  return union(texts).map((text) => `Changed on ${namesWith(text)}: ${text}`)
+function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended: Ended): Stop['parts'] {
+  const { undone, change, applications } = ended
+  const isUndo = ended.isUndo ?? (undone !== undefined || change?.isUndo === true)
+  const avoided = applications?.avoidedNodes ?? []
+  const reached = [...changed.names, ...begun.names]
+  // After a rollout has undone its own change, its aim is the opposite of what the nodes have.
+  const values = reached.length === 0 || undone !== undefined ? '' : sayWhatChanged(ended, reached)
+  const nodes = [changed.count > 0 && saySome(changed), begun.count > 0 && `${saySome(begun)} in part`]
+  const sentences = [
+    `${nodes.filter(Boolean).join('; ') || 'no node'}${values}.`,
+    off.count > 0 && `Off: ${saySome(off)}.`,
+    cordoned.count > 0 && `Cordoned: ${saySome(cordoned)}.`,
+    avoided.length > 0 && `New pods avoid ${sayNames(avoided, 3)}.`,
+  ]
+  return [
+    { label: isUndo ? 'Undone' : 'Changed', lines: [sentences.filter(Boolean).join(' ')] },
+    { label: 'Not yet', lines: notYet.count > 0 ? [saySome(notYet)] : [] },
+  ]
 }
 
-/** Joins the failures that differ only in the name of their node. */
-export function causesOf(failed: readonly NodeFailure[], cluster: string): StopCause[] {
-  const alike = new Map<string, [NodeFailure, ...NodeFailure[]]>()
-  for (const one of failed) {
-    const key = JSON.stringify(`${one.reason}\n${one.outcome}`.split(one.node))
-    const earlier = alike.get(key)
-    alike.set(key, earlier ? [...earlier, one] : [one])
-  }
-  const groups = [...alike.values()]
-  const causes = groups.slice(0, MOST_CAUSES).map(([first, ...others]): StopCause => {
-    const reason = reasonOf(first, cluster).replace(/[.\s]+$/, '')
-    if (hasOnlyWaited(first)) return { reason }
-    const { outcome } = first
-    return {
-      reason,
-      ...(outcome !== undefined && { state: outcome }),
-      ...(others.length > 0 && { others: `The same for ${namesOf(others)}` }),
-    }
-  })
-  const rest = groups.slice(MOST_CAUSES).flat()
-  return rest.length === 0 ? causes : [...causes, { reason: `${namesOf(rest)} failed for other reasons` }]
+function saySome({ names, count }: SomeNodes): string {
+  return sayNames(names, undefined, count)
 }
 
-function namesOf(failed: readonly NodeFailure[]): string {
-  return sayNames(
-    failed.map(({ node }) => node),
-    MOST_CAUSES,
-  )
+/** Only the hosts know what a task has changed. */
+function sayWhatChanged({ changedNodes = [], change }: Ended, named: readonly string[]): string {
+  const [first] = changedNodes
+  const aim = change && !change.task ? sayValues(change) : ''
+  if (aim !== '' || first === undefined) return aim && ` (${aim})`
+  const alike = changedNodes.filter((one) => sayChanges(one) === sayChanges(first)).map(({ name }) => name)
+  const where = named.every((name) => alike.includes(name)) ? '' : `on ${first.name}: `
+  return ` (${where}${sayChanges(first)})`
 }
 
-/** A node that has found failing workloads is not their cause, so it must not stand in front. */
-export function reasonOf({ node, reason, type }: NodeFailure, cluster: string): string {
-  return node === cluster || reason.includes(node) || type === 'WorkloadsUnhealthy' ? reason : `${node}: ${reason}`
+function sayChanges({ changes, morePackages }: ChangedNode): string {
+  const values = changes.map(({ what, from, to }) => `${what} ${from ?? 'none'} → ${to ?? 'none'}`).join(', ')
+  return morePackages ? `${values}, and ${counted(morePackages, 'more package')}` : values
 }
 
-/** Such a node is unchanged, and back in service. */
-function hasOnlyWaited({ type, outcome = '' }: NodeFailure): boolean {
-  return type === 'WorkloadsUnhealthy' && outcome.endsWith(PODS_STAY)
-}
-
-function causeLines({ reason, state, others }: StopCause): string[] {
-  return [reason, state && `State: ${state}`, others].flatMap((line) => line ?? [])
-}
-
-/** For a place that has only one line. */
-export function sayCause(cause: StopCause): string {
-  return causeLines(cause).join('. ')
-}
-
-/** True if the text already gives this reason. */
-export function repeats(text: string, reason: string): boolean {
-  return text.includes(reason.replace(/[.\s]+$/, '').slice(0, COMPARED_LENGTH))
+function asSentence(text: string): string {
+  return `${text.replace(/[.\s]+$/, '')}.`
 }

@@ -1,6 +1,7 @@
 import type { OpenChange } from '../change/view.js'
 import { type Remedy, SAME_ROLLOUT, safestFirst } from '../findings/remedy.js'
 import type { Aftermath } from '../model/applications.js'
+import { union } from '../model/change.js'
 import type { ChangeDescription } from '../model/description.js'
 import { acceptRemedy, UNDO, UNDO_ROLLOUT } from './for-changes.js'
 import { waysBack } from './ways-back.js'
@@ -16,12 +17,26 @@ export interface Stopped {
   readonly openChanges?: readonly OpenChange[]
 }
 
+/** The failure types of checks that have found damage. */
+export const OF_CHECKS: readonly string[] = ['VerifyFailed', 'WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
+
 const AGAIN = 'start the same rollout again'
 const RELEASE: Remedy = {
   kind: 'release',
   text: 'fix the cause, then clean up. Until then, the cluster can stay locked and nodes can stay cordoned',
   command: ['noderoll', 'release', '--file', 'SPEC'],
   workflow: { type: 'releaseCluster' },
+}
+
+const FINISH_UNDO = 'fix the cause, then finish the undo'
+const LABELS = new Map([
+  [`fix the cause, then ${AGAIN}`, 'After a repair'],
+  ['start the rollout again, to finish the change', 'Continue'],
+])
+
+/** The usual ways on need only a word or two in front of their command. */
+export function shortLabel({ kind, text }: Remedy): string | undefined {
+  return kind === 'undo' && text !== FINISH_UNDO ? 'Go back' : LABELS.get(text)
 }
 
 /** Returns the remedies of a failed rollout. `ofSteps` are those that its failed steps have named. */
@@ -33,8 +48,7 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   )
   if (state === null) return [RELEASE, ...others]
   // The same spec would repeat the change that this rollout has begun to undo.
-  if (ofSteps.includes(UNDO))
-    return [{ ...UNDO, text: 'fix the cause, then finish the undo' }, ...others.filter((one) => one !== UNDO)]
+  if (ofSteps.includes(UNDO)) return [{ ...UNDO, text: FINISH_UNDO }, ...others.filter((one) => one !== UNDO)]
   const [first, ...later] = safestFirst(ofSteps)
   if (first?.kind !== 'repair' && first?.kind !== 'wait')
     return safestFirst([{ ...usualRemedy(stopped), workflow: SAME_ROLLOUT }, ...ofSteps, ...others])
@@ -48,6 +62,25 @@ export function rescueFirst(applications: Aftermath | undefined, others: readonl
   const isSaid = ({ kind, text }: Remedy): boolean =>
     (hasUndo && kind === 'undo') || rescue.some((one) => one.text === text)
   return [...rescue, ...others.filter((one) => !isSaid(one))]
+}
+
+/** Sorts the ways out for people. After a failed check, a retry can repeat the harm, so each way back comes before it. */
+export function safestWays(
+  remedies: readonly Remedy[],
+  failed: readonly { readonly type?: string | undefined }[],
+  applications: Aftermath | undefined,
+): Remedy[] {
+  const hasHarmed = applications?.failedPods !== undefined || failed.some(({ type = '' }) => OF_CHECKS.includes(type))
+  const goesBack = ({ kind, command, workflow }: Remedy): boolean =>
+    kind === 'undo' || kind === 'release' || (kind === 'repair' && command !== undefined && workflow === undefined)
+  const back = hasHarmed ? remedies.filter(goesBack) : []
+  return rescueFirst(applications, union(back, remedies))
+}
+
+/** A stop shows two ways at most. Neither turns a check off, or lives with the damage. */
+export function shownWays(remedies: readonly Remedy[]): Record<'first' | 'others', Remedy[]> {
+  const first = remedies.filter(({ kind }) => kind !== 'relax' && kind !== 'accept').slice(0, 2)
+  return { first, others: remedies.filter((one) => !first.includes(one)) }
 }
 
 /** True if a rollout with this description only works beside the open change, so that their remedies differ. */

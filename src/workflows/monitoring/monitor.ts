@@ -131,10 +131,7 @@ export class Monitor {
       const state = `${total}${left}${butLostPods(end.lostPods)}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
       send(end.outcome === 'cancelled' ? 'cancelled' : 'done', state, ...remarks, ...end.warnings.slice(0, 5))
     } else if (stop === null) send('cancelled', total, ...remarks)
-    else {
-      const lines = [...stopLines(stop), ...remedyLines(stop.remedies, team(this.rollout.reader))]
-      this.send('failed', [...lines, ...nodes], this.subscriptions, data)
-    }
+    else this.send('failed', stopLines(stop, team(this.rollout.reader)), this.subscriptions, data)
     this.subscriptions = []
   }
 

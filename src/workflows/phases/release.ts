@@ -4,7 +4,6 @@ import { failedOf, RELEASE_COMMAND } from '../../api/failures.js'
 import type { RolloutResult } from '../../api/results.js'
 import type { Proof } from '../../core/change/verdict.js'
 import { averageSeconds } from '../../core/choice/node-times.js'
-import { skippedIn } from '../../core/model/progress.js'
 import { bounded } from '../../core/text/lists.js'
 import { workloadPolicy } from '../../core/workloads/workload.js'
 import { startLeftMachines } from '../after-reset.js'
@@ -22,12 +21,12 @@ export async function release(rollout: Rollout, claimed: Ending, proof: Proof | 
   const applications = rollout.display.sumUpApplications(found ?? {}, ending.kind === 'failed')
   const result = {
     ...resultOf(rollout.spec, ending, rollout, found),
+    seconds: Math.round((Date.now() - Date.parse(rollout.display.progress().startedAt)) / 1000),
     ...(found?.account && { account: found.account }),
     ...(applications && { applications }),
     ...(found?.changedNodes && { changedNodes: found.changedNodes }),
   }
-  if (ending.kind === 'failed')
-    throw rolloutFailure(result, ending.failures, skippedIn(rollout.fleet.view), rollout.display.reader)
+  if (ending.kind === 'failed') throw rolloutFailure(result, ending.failures, rollout.display.reader)
   if ('why' in released) throw notReleased(result, released.why)
   if (ending.kind === 'cancelled' && ending.natively)
     throw new CancelledFailure('The rollout was cancelled, and its final cleanup succeeded', [result])
@@ -76,7 +75,8 @@ async function cleanUp(
     considered: fleet.considered,
   }
   const watched = { drain, workloads: workloadPolicy(rollout.spec), changes: rollout.change.known.ledger.changes }
-  const applications = display.outages && { applications: { ...watched, cursor: display.outages.cursor } }
+  const wereDown = bounded(display.outages?.workloads.map(({ workload }) => workload) ?? [])
+  const applications = display.outages && { applications: { ...watched, cursor: display.outages.cursor, wereDown } }
   const input = {
     target,
     rollout: id,

@@ -1,4 +1,5 @@
 import { HOST_OFFERING } from '../../../src/core/model/machine.js'
+import type { HostEffect } from '../../../src/core/tasks/changed-hosts.js'
 import type { TaskCall, TaskRun } from '../../../src/ports/tasks.js'
 import { PATCHED } from '../sizes.js'
 import { asWorld, sleep } from '../virtual/clock.js'
@@ -48,9 +49,16 @@ export function hostsOf(world: World): object {
         runs.has(keyOf(call, run))
           ? { kind: 'ended', log: '', exitCode: 0, bootId: machineOf(call.machineId).bootId }
           : { kind: 'notStarted' },
-      effectOf: async () => ({}),
+      effectOf: async (call: TaskCall) => effectOn(machineOf(call.machineId)),
     },
   }
+}
+
+function effectOn({ name, bootedSize }: Machine): HostEffect {
+  if (bootedSize !== PATCHED) return {}
+  const command = ['ssh', name, 'sudo', '/var/lib/noderoll/tasks/patch/state/revert-packages']
+  const packages = [{ name: 'libc6', from: '2.36-9', to: '2.36-10' }]
+  return { kernel: { from: '6.1.0-28', to: '6.1.0-28' }, packages, waysBack: [{ what: 'packages', command }] }
 }
 
 function excludesAll({ variables }: TaskCall): boolean {

@@ -1,10 +1,14 @@
 import { expect, it } from 'vitest'
 import { foldLines, rowsOf } from '../../../src/cli/output/layout.js'
-import { lastStopLines, stopText } from '../../../src/cli/output/stop-text.js'
+import { stopScreen } from '../../../src/cli/output/stop-text.js'
 import { changedNodesOf } from '../../../src/core/change/changed-nodes.js'
+import { SAME_ROLLOUT } from '../../../src/core/findings/remedy.js'
 import { newChange } from '../../../src/core/model/change.js'
+import { storedStop } from '../../../src/core/remedies/again.js'
+import { UNDO } from '../../../src/core/remedies/for-changes.js'
 import { lastStopOf, withLastStop } from '../../../src/core/remedies/last-stop.js'
 import { stopOf } from '../../../src/core/remedies/stop.js'
+import { shownWays } from '../../../src/core/remedies/ways-out.js'
 import { dataOf, recordOf } from '../../../src/providers/kubernetes/records/record-data.js'
 import { aRecord } from '../../support/builders.js'
 
@@ -26,19 +30,55 @@ const remedies = numbers(7).map((at) => ({
   command: ['kubectl', `${at}`],
 }))
 
-it('fits a large stop into 80 by 24, and keeps the harm and the first way out', () => {
-  const stop = stopOf({ ...STOP, cluster: 'prod', remedies })
+it('fits a large stop into 80 by 24, with two ways on', () => {
+  const stop = stopOf({
+    ...STOP,
+    failed: STOP.failed.map((one) => ({ ...one, type: 'VerifyFailed' })),
+    cluster: 'prod',
+    remedies,
+  })
 
-  const lines = foldLines(stopText('failed', stop, [], undefined, { columns: 80, rows: 24 }), 80).split('\n')
+  const lines = foldLines(stopScreen('stopped', stop, { columns: 80 }).join('\n'), 80).split('\n')
 
   expect(rowsOf(lines, 80)).toBeLessThan(24)
-  expect(lines.slice(0, 2)).toEqual(['failed', '  Still down: shop/app-1'])
-  expect(lines).toEqual(expect.arrayContaining(['    kubectl 1', '    noderoll status --file SPEC']))
-  expect(stopText('failed', stop, [])).toContain('kubectl 7')
+  expect(lines[0]).toContain('shop/app-1')
+  expect(lines.filter((line) => line.includes('kubectl'))).toEqual(['  kubectl 1', '  kubectl 2'])
+  expect(lines.at(-1)).toContain('noderoll status --file SPEC --verbose')
+  const whole = stopScreen('stopped', stop, { columns: 80, verbose: true }).join('\n')
+  expect([whole.includes('kubectl 7'), whole.includes('shop/app-8')]).toEqual([true, true])
 })
 
 it('says when a stored account was true', () => {
-  expect(lastStopLines('prod', STOP)[0]).toMatch(/^The rollout stopped at .*03:12.*At that time:$/)
+  const nowOf = (checkedAt?: string) => storedStop({ cluster: 'prod', lastStop: { ...STOP, checkedAt } }).now
+
+  expect([nowOf(), nowOf(STOP.at)]).toEqual(['Down then: shop/app-1.', 'Down now: shop/app-1.'])
+})
+
+const UP = { outages: { count: 0, unplanned: 0, workloads: [] }, others: 'up' } as const
+
+it.each([
+  ['it has seen each workload up', UP, 'DrainBlocked', []],
+  ['the spec turns the checks off', undefined, 'DrainBlocked', null],
+  ['it could not read the pods', { outages: UP.outages }, 'DrainBlocked', null],
+  ['a failed node has Ready pods', { ...UP, doubtedNodes: ['w-1'] }, 'VerifyFailed', null],
+  ['a gate has failed', UP, 'GateFailed', null],
+  ['a pod still fails', { ...UP, failedPods }, 'WorkloadsUnhealthy', null],
+])('knows whether nothing is down if %s', (_, applications, type, down) => {
+  expect(stopOf({ cluster: 'prod', applications, failed: [{ node: 'w-1', reason: 'why', type }] }).down).toEqual(down)
+})
+
+it.each([
+  ['VerifyFailed', ['undo', 'repair', 'relax']],
+  ['WorkloadsUnhealthy', ['undo', 'repair', 'relax']],
+  ['DrainBlocked', ['repair', 'undo', 'relax']],
+])('sorts the ways out of %s', (type, kinds) => {
+  const retry = { kind: 'repair', text: 'retry', command: ['noderoll', 'run'], workflow: SAME_ROLLOUT } as const
+  const ways = [retry, UNDO, { kind: 'relax', text: 'skip the check', risk: 'it can break' } as const]
+
+  const stop = stopOf({ cluster: 'prod', failed: [{ node: 'w-1', reason: 'why', type }], remedies: ways })
+
+  expect(stop.remedies.map(({ kind }) => kind)).toEqual(kinds)
+  expect(shownWays(ways.slice(1)).first).toEqual([UNDO])
 })
 
 it('keeps a stored account only with its error', () => {
@@ -55,7 +95,6 @@ it('names the kernel and the first packages of a patched host', () => {
   const hosts = [{ name: 'w-1', effect: { kernel: { from: '55', to: '56' }, packages }, waysBack: [] }]
   const changedNodes = changedNodesOf([{ ...newChange('worker', 'task', ''), failure: { hosts } as never }], [])
 
-  expect(stopOf({ cluster: 'prod', changedNodes }).changed).toEqual([
-    'Changed on w-1: kernel 55 → 56, libc6 1 → 2, runc 1 → 2, and 2 more packages',
-  ])
+  const changes = ['kernel', 'libc6', 'runc'].map((what) => ({ what }))
+  expect(changedNodes).toMatchObject([{ name: 'w-1', changes, morePackages: 2 }])
 })

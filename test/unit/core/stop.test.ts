@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { holdCommands } from '../../../src/core/findings/reader.js'
 import { remedyLines } from '../../../src/core/findings/remedy.js'
 import { nextSteps } from '../../../src/core/remedies/again.js'
-import { causesOf, sayCause } from '../../../src/core/remedies/stop.js'
+import { causesOf, sayCause } from '../../../src/core/remedies/causes.js'
 
 const temporal = { cluster: 'prod', namespace: 'ops', taskQueue: 'noderoll', workflowId: 'my id' }
 const failure = (node: string, why: string, outcome = 'cordoned') => ({ node, reason: `${node} ${why}`, outcome })

@@ -178,6 +178,7 @@ export const CHANGE: z.ZodType<Change> = z.object({
   offers: z.array(SHARED_OFFER).optional(),
   hasRunPod: z.boolean(),
   hasHarmed: z.literal(true).optional(),
+  outages: TEXTS.optional(),
   hooks: z.array(HOOK),
   rules: RULES.nullable(),
   stage: z.object({

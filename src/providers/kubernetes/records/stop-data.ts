@@ -20,6 +20,8 @@ const APPLICATIONS = z.object({
   outages: z.looseObject({ count: z.number(), unplanned: z.number(), workloads: z.array(OUTAGE) }),
   failedPods: z.array(FAILED_POD).optional(),
   down: TEXTS.optional(),
+  others: z.enum(['up', 'downBefore']).optional(),
+  doubtedNodes: TEXTS.optional(),
   remedies: REMEDIES.optional(),
 }) as unknown as z.ZodType<Applications>
 const CHANGED_NODE = z.object({

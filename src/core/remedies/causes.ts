@@ -1,0 +1,58 @@
+import type { NodeFailure } from '../model/last-stop.js'
+import { sayNames } from '../text/lists.js'
+
+const MOST_CAUSES = 10
+/** A mark and an open change store only the start of a long reason. */
+const COMPARED_LENGTH = 200
+
+export interface StopCause {
+  readonly reason: string
+  /** The state of its first node. */
+  readonly state?: string
+  /** Names the other nodes with the same reason and state. */
+  readonly others?: string
+}
+
+/** Joins the failures that differ only in the name of their node. */
+export function causesOf(failed: readonly NodeFailure[], cluster: string): StopCause[] {
+  const alike = new Map<string, [NodeFailure, ...NodeFailure[]]>()
+  for (const one of failed) {
+    const key = JSON.stringify(`${one.reason}\n${one.outcome}`.split(one.node))
+    const earlier = alike.get(key)
+    alike.set(key, earlier ? [...earlier, one] : [one])
+  }
+  const groups = [...alike.values()]
+  const causes = groups.slice(0, MOST_CAUSES).map(([first, ...others]): StopCause => {
+    const reason = reasonOf(first, cluster).replace(/[.\s]+$/, '')
+    const { outcome } = first
+    return {
+      reason,
+      ...(outcome !== undefined && { state: outcome }),
+      ...(others.length > 0 && { others: `The same for ${namesOf(others)}` }),
+    }
+  })
+  const rest = groups.slice(MOST_CAUSES).flat()
+  return rest.length === 0 ? causes : [...causes, { reason: `${namesOf(rest)} failed for other reasons` }]
+}
+
+function namesOf(failed: readonly NodeFailure[]): string {
+  return sayNames(
+    failed.map(({ node }) => node),
+    MOST_CAUSES,
+  )
+}
+
+/** A node that has found failing workloads is not their cause, so it must not stand in front. */
+export function reasonOf({ node, reason, type }: NodeFailure, cluster: string): string {
+  return node === cluster || reason.includes(node) || type === 'WorkloadsUnhealthy' ? reason : `${node}: ${reason}`
+}
+
+/** For a place that has only one line. */
+export function sayCause({ reason, state, others }: StopCause): string {
+  return [reason, state && `State: ${state}`, others].filter(Boolean).join('. ')
+}
+
+/** True if the text already gives this reason. */
+export function repeats(text: string, reason: string): boolean {
+  return text.includes(reason.replace(/[.\s]+$/, '').slice(0, COMPARED_LENGTH))
+}
