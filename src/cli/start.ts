@@ -11,7 +11,7 @@ import {
   requireAllOption,
   workflowIdOption,
 } from './input/options.js'
-import { verboseOption } from './input/plan-options.js'
+import { strictOption, verboseOption } from './input/plan-options.js'
 import { sameCommand } from './input/repeated-options.js'
 import { addSpecArgument, type FileOption, specPathOf } from './input/spec-argument.js'
 import { EXIT, type ExitCode } from './output/exit-codes.js'
@@ -19,6 +19,7 @@ import type { Output } from './output/output.js'
 import { resultText } from './output/result-text.js'
 import { sayError } from './output/say-error.js'
 import { run, yesOption } from './run.js'
+import type { PlanCheckOptions } from './session/check-plan.js'
 import { connectedToWorkers, isLocal, lacksServer } from './session/connected.js'
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './session/follow-rollout.js'
 
@@ -32,9 +33,8 @@ Example of a spec (docs/reference/spec.md and the command schema list all fields
     worker: { offering: Standard_D8s_v5, maxUnavailable: 10% }
   rollout: true`
 
-interface StartOptions extends RolloutOptions, JobOptions, FileOption, EndOptions {
+interface StartOptions extends RolloutOptions, JobOptions, FileOption, EndOptions, PlanCheckOptions {
   readonly watch?: true
-  readonly wait: boolean
   readonly by?: string
 }
 
@@ -45,15 +45,18 @@ export function addStart(program: Command): void {
 }
 
 export function addUndo(program: Command): void {
-  addSelectionOptions(
-    startingCommand(program, 'undo', { undo: true }).addOption(yesOption()).addOption(verboseOption()),
-  ).description('Roll the nodes back to the settings before the last change')
+  addSelectionOptions(startingCommand(program, 'undo', { undo: true })).description(
+    'Roll the nodes back to the settings before the last change',
+  )
 }
 
 function startingCommand(program: Command, name: string, job: JobOptions): Command {
   return addSpecArgument(program.command(name))
     .option('-w, --watch', 'Show the progress until the rollout ends')
-    .option('--no-wait', 'Return as soon as Temporal has accepted the rollout, before the preflight checks')
+    .option('--no-wait', 'Return as soon as Temporal has accepted the rollout, before the plan and its checks')
+    .addOption(yesOption())
+    .addOption(verboseOption())
+    .addOption(strictOption())
     .addOption(requireAllOption().implies({ watch: true }))
     .addOption(byOption())
     .addOption(workflowIdOption('Start the rollout with this workflow id'))
@@ -70,8 +73,11 @@ async function start(spec: string | undefined, options: StartOptions): Promise<E
     throw new NoderollError('usage', '--no-wait and --workflow-id need shared workers; remove them')
   }
   if (options.local) throw new NoderollError('usage', 'the command start needs shared workers; use: noderoll run')
-  return connectedToWorkers(options, async ({ noderoll, settings, output }) => {
+  return connectedToWorkers(options, async (session) => {
+    const { noderoll, settings, output } = session
     const by = recordedName(options)
+    const code = await (await import('./session/check-plan.js')).checkPlan(request, options, session)
+    if (code !== EXIT.done) return code
     const { checkRollout } = await import('../client/check-request.js')
     const rollout = await noderoll.startRollout(request, {
       ...(by === null ? {} : { by }),

@@ -29,6 +29,7 @@ export type { ListedRollout, ListOptions } from './list-rollouts.js'
 export {
   NoderollClient,
   type NoderollClientOptions,
+  type PlanOptions,
   type ReleaseOptions,
   type StartOptions,
 } from './noderoll-client.js'

@@ -51,6 +51,11 @@ export interface StartOptions {
   readonly command?: readonly string[] | undefined
 }
 
+export interface PlanOptions {
+  /** Throws an `unreachable` error after this time. By default, a plan may take as long as it makes progress. */
+  readonly withinMs?: number
+}
+
 export interface ReleaseOptions {
   /** Takes the cluster's lock from a rollout that no longer exists. Copy the value from the `busy` error. */
   readonly takeOver?: string
@@ -129,8 +134,8 @@ export class NoderollClient {
   }
 
   /** Returns what `startRollout` would do with this request. Changes nothing in the cluster. */
-  async planRollout(request: RolloutRequest): Promise<PlanReport> {
-    return completePlan(await this.#runShort('plan', checkNewRollout(request).target.cluster, request))
+  async planRollout(request: RolloutRequest, { withinMs }: PlanOptions = {}): Promise<PlanReport> {
+    return completePlan(await this.#runShort('plan', checkNewRollout(request).target.cluster, request, withinMs))
   }
 
   /** Returns the stored settings, the out-of-date nodes and the holder of the lock. Changes nothing in the cluster. */
@@ -173,7 +178,7 @@ export class NoderollClient {
     return isPolled(await this.#ask(asked, () => lastPolls(this.#client, this.#taskQueue)), new Date())
   }
 
-  async #runShort<T>(kind: keyof typeof SHORT, cluster: string, input: object): Promise<T> {
+  async #runShort<T>(kind: keyof typeof SHORT, cluster: string, input: object, withinMs?: number): Promise<T> {
     const { verb, noun } = SHORT[kind]
     const what = `${noun} ${cluster}`
     const workflow = await this.#start(WORKFLOW[kind], what, {
@@ -183,7 +188,7 @@ export class NoderollClient {
       workflowExecutionTimeout: '15 minutes',
     })
     return callTemporal({ what, workflowId: workflow.workflowId }, async () => {
-      const waited = await waitForWorkflow(workflow, { onWait: this.#reporting(what), limitMs: READ_MS })
+      const waited = await waitForWorkflow(workflow, { onWait: this.#reporting(what), limitMs: READ_MS, withinMs })
       if (!('why' in waited)) return workflow.result()
       await workflow.terminate(waited.why)
       if (waited.kind === 'noWorker') {
@@ -192,7 +197,8 @@ export class NoderollClient {
           `could not ${verb} the ${what} (task queue ${this.#taskQueue}): ${waited.why}`,
         )
       }
-      const message = `could not ${verb} the ${what} within ${READ_MS / 1000} s: ${waited.why}; fix this problem, then try again`
+      const [ms, fix] = waited.kind === 'slow' ? [withinMs ?? 0, ''] : [READ_MS, '; fix this problem, then try again']
+      const message = `could not ${verb} the ${what} within ${ms / 1000} s: ${waited.why}${fix}`
       throw new NoderollError('unreachable', message)
     })
   }

@@ -64,7 +64,7 @@ export async function firstRequest(client: Client, workflowId: string, runId?: s
   }
 }
 
-async function isRunning(client: Client, workflowId: string): Promise<boolean> {
+export async function isRunning(client: Client, workflowId: string): Promise<boolean> {
   try {
     return (await client.workflow.getHandle(workflowId).describe()).closeTime === undefined
   } catch (error) {

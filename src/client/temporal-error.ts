@@ -31,10 +31,7 @@ export async function callTemporal<T>(asked: Asked, call: () => Promise<T>): Pro
 export function temporalError(error: unknown, asked: Asked): NoderollError {
   if (error instanceof NoderollError) return error
   const { what, workflowId } = asked
-  if (error instanceof WorkflowExecutionAlreadyStartedError) {
-    const message = `${what} is already running (workflow ${workflowId}); wait until this rollout ends, or cancel it`
-    return new NoderollError('busy', message, { cause: error })
-  }
+  if (error instanceof WorkflowExecutionAlreadyStartedError) return alreadyRunning(asked, error)
   const outage = unreachable(error)
   if (outage !== null) return outage
   if (error instanceof WorkflowNotFoundError || statusOf(error)?.code === CODE.notFound) {
@@ -100,4 +97,9 @@ const KIND_OF_FAILURE: { readonly [type in FailureType]?: ErrorKind } = {
 export function asResult(details: unknown): RolloutResult | null {
   const is = typeof details === 'object' && details !== null && 'cluster' in details && 'outcome' in details
   return is ? (details as RolloutResult) : null
+}
+
+export function alreadyRunning({ what, workflowId }: Asked, cause?: unknown): NoderollError {
+  const message = `${what} is already running (workflow ${workflowId}); wait until this rollout ends, or cancel it`
+  return new NoderollError('busy', message, { cause })
 }

@@ -12,6 +12,8 @@ export interface WorkflowWait {
   readonly onWait: (why: string) => void
   /** Time limit of the wait. It applies only while the current activity fails or has no worker. */
   readonly limitMs?: number
+  /** Time limit of the wait, even if the workflow makes progress. */
+  readonly withinMs?: number | undefined
   /** Returns true to stop waiting. `step` is the current activity, or null between two activities. */
   readonly isReached?: (step: string | null) => boolean
 }
@@ -19,14 +21,19 @@ export interface WorkflowWait {
 export type Waited =
   | { readonly kind: 'ended' | 'reached' }
   /** `failing`: the current activity has failed, and Temporal retries it. */
-  | { readonly kind: 'noWorker' | 'failing'; readonly why: string }
+  | { readonly kind: 'noWorker' | 'failing' | 'slow'; readonly why: string }
 
 /**
  * Waits until the workflow ends or `isReached` returns true.
  * Polls, because the SDK's `result()` leaks event listeners if it is aborted.
  */
 export async function waitForWorkflow(workflow: WorkflowHandle, wait: WorkflowWait): Promise<Waited> {
-  const { onWait, limitMs = Number.POSITIVE_INFINITY, isReached = () => false } = wait
+  const {
+    onWait,
+    limitMs = Number.POSITIVE_INFINITY,
+    withinMs = Number.POSITIVE_INFINITY,
+    isReached = () => false,
+  } = wait
   const beganAt = performance.now()
   let hasBegun = false
   let reported: string | null = null
@@ -45,6 +52,7 @@ export async function waitForWorkflow(workflow: WorkflowHandle, wait: WorkflowWa
     const step = stepOf(description, waitedMs - changed.atMs)
     if (!task && isReached(step?.name ?? null)) return { kind: 'reached' }
     if (step !== null && step.kind !== 'running' && waitedMs > limitMs) return { kind: step.kind, why: step.why }
+    if (waitedMs > withinMs) return { kind: 'slow', why: step?.why ?? 'the worker is busy' }
     if (step !== null && step.why !== reported && waitedMs > QUIET_MS) {
       reported = step.why
       onWait(reported)

@@ -4,8 +4,10 @@ import { answer } from '../support/proxy.js'
 import { CommandBed } from '../support/rollout/command.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { CLUSTER } from '../support/rollout/rollout-bed.js'
+import { waitUntil } from '../support/wait.js'
 
 const WORKFLOW = `cluster-rollout/${CLUSTER}`
+const PODS = '/api/v1/namespaces/default/pods'
 const UI = 'https://temporal.example.com'
 
 describeRollout('noderoll start', { proxy: true }, (bed) => {
@@ -29,6 +31,82 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
     return commands.file('spec.json', bed.spec({ pools, ...changes, kubernetes }))
   }
   const end = () => bed.endOf(bed.client.workflow.getHandle(WORKFLOW))
+  const lastRunId = () =>
+    bed.client.workflow
+      .getHandle(WORKFLOW)
+      .describe()
+      .then(({ runId }) => runId)
+      .catch(() => null)
+
+  async function runningTypes(): Promise<string[]> {
+    const types: string[] = []
+    for await (const { type } of bed.client.workflow.list({ query: 'ExecutionStatus = "Running"' })) types.push(type)
+    return types
+  }
+
+  /** No controller would create this pod again, so the plan expects the drain to fail. */
+  async function addBarePod(): Promise<void> {
+    const pod = { nodeName: 'w-1', containers: [{ name: 'debug', image: 'nginx' }] }
+    await bed.kube.api.ok('POST', PODS, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'debug' }, spec: pod })
+  }
+
+  it('warns of a predicted failure on stderr, and starts without a question if there is no terminal', async () => {
+    const file = await spec()
+    await addBarePod()
+
+    const { code, stdout, stderr } = await commands.run(['start', file, '-o', 'json'])
+
+    expect(code).toBe(0)
+    expect(Object.keys(JSON.parse(stdout))).toEqual(['kind', 'cluster', 'workflowId', 'runId', 'webUi'])
+    expect(stderr).toContain('default/debug')
+    expect(await end()).toMatchObject({ kind: 'failed' })
+  })
+
+  it('asks in a terminal before a predicted failure, but not in the terminal of a CI job', async () => {
+    const file = await spec()
+    await addBarePod()
+    const before = await lastRunId()
+
+    const screen = commands.screen(['start', file])
+    await screen.shows('[y/N]')
+    screen.type('n\r')
+
+    expect(await screen.ended).toBe(5)
+    expect(await lastRunId()).toBe(before)
+    expect(await commands.screen(['start', file], { CI: 'true' }).ended).toBe(0)
+    expect(await end()).toMatchObject({ kind: 'failed' })
+  })
+
+  it('with --strict, neither starts nor undoes a rollout that is expected to fail', async () => {
+    const file = await spec()
+    expect(await commands.run(['start', file, '--strict', '--watch'])).toMatchObject({ code: 0 })
+    const before = await lastRunId()
+    await addBarePod()
+
+    const undo = await commands.run(['undo', file, '--strict', '-o', 'json'])
+    const reboot = await commands.run(['start', file, '--reboot', '--strict', '--no-wait'])
+
+    expect([undo.code, reboot.code]).toEqual([7, 7])
+    expect(JSON.parse(undo.stdout)).toMatchObject({ kind: 'plan', plan: { predictedFailures: [expect.anything()] } })
+    expect(await lastRunId()).toBe(before)
+  })
+
+  it('starts before a worker runs, but not with --strict, and reports a running rollout in both ways', async () => {
+    await bed.startCluster({ workers: 1 })
+    const file = await commands.file('spec.json', bed.spec({ pools: { worker: { offering: 'large' } } }))
+    const start = (...options: string[]) => commands.run(['start', file, '--task-queue', 'no-worker-yet', ...options])
+    const before = await lastRunId()
+
+    expect(await start('--strict')).toMatchObject({ code: 4, stdout: '' })
+    expect(await lastRunId()).toBe(before)
+    expect(await start()).toMatchObject({ code: 0, stderr: expect.stringContaining('without a check of the plan') })
+    const second = await start()
+
+    expect(second).toMatchObject({ code: 3, stdout: '' })
+    expect(await start('--strict')).toEqual(second)
+    await bed.startWorker('no-worker-yet')
+    expect(await end()).toMatchObject({ result: { outcome: 'done' } })
+  })
 
   it('prints the Web UI link and the watch command when the rollout has begun', async () => {
     const file = await spec()
@@ -85,11 +163,14 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
     expect(await end()).toMatchObject({ kind: 'failed' })
   })
 
-  it('does not cancel the rollout on Ctrl-C before the rollout has begun', async () => {
+  it('starts without a plan that takes too long, and does not cancel the rollout on Ctrl-C', async () => {
     const file = await spec()
     await bed.proxy.down()
     const starting = commands.start(['start', '--file', file])
-    await starting.said('waiting for the rollout of prod to begin', 'stderr')
+    const isWaiting = () => starting.stderr.includes('waiting for the rollout of prod to begin')
+    await waitUntil(isWaiting, { for: 'the start', timeoutMs: 90_000 })
+    expect(starting.stderr).toContain('without a check of the plan')
+    expect(await runningTypes()).toEqual(['clusterRollout'])
 
     starting.signal('SIGINT')
 

@@ -26,7 +26,7 @@ const RUN: Flags = {
   takeOverSilent: '--take-over-silent',
   report: '--report',
 }
-const START: Flags = { watch: '--watch', requireAll: '--require-all' }
+const START: Flags = { watch: '--watch', strict: '--strict', requireAll: '--require-all' }
 
 /** These options belong to one computer, so a rollout does not store them. */
 export function personalOptions(options: object): Omit<NoderollUser, 'file'> {

@@ -70,6 +70,18 @@ export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_
   ).join('\n')
 }
 
+/** Returns only the paragraphs for which `--strict` refuses a plan. Empty if there are none. */
+export function faultText(plan: PlanReport, { verbose = false, knownSpec = ANY_NODEROLL_USER }: View): string {
+  const { findings = [], predictedFailures = [] } = plan
+  const failures = predictedFailures.map(
+    ({ why }) => findings.find((one) => sayFinding(one) === why) ?? note(why, 'cluster', why),
+  )
+  return paragraphs(
+    itemLines('UNKNOWN INVENTORY GROUP', '!', findings.filter(({ code }) => code === UNKNOWN_GROUP).map(sayFinding)),
+    itemLines('EXPECTED TO FAIL', '!', findingLines(failures, knownSpec, verbose)),
+  ).join('\n')
+}
+
 /** An older worker does not count the workloads. */
 function outageTitle(outages: readonly Finding[]): string {
   const { names, count: all } = joinedSummary(outages)

@@ -16,13 +16,14 @@ import { parseRollout } from '../../spec/parse.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { agrees, asksWithoutStdout } from '../input/agree.js'
 import { type EndOptions, type GlobalOptions, recordedName } from '../input/options.js'
-import { exitCodeOfPlan, type PlanViewOptions } from '../input/plan-options.js'
+import type { PlanViewOptions } from '../input/plan-options.js'
 import { sameCommand } from '../input/repeated-options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import type { WatchView } from '../output/output.js'
 import { planQuestion } from '../output/plan-summary.js'
 import { planText } from '../output/plan-text.js'
 import { sayError } from '../output/say-error.js'
+import { showPlan } from './check-plan.js'
 import { followToEnd, isOutage, openView } from './follow-rollout.js'
 import type { LocalSession } from './local-session.js'
 import { LockDialog, type TakeOverOptions } from './lock-dialog.js'
@@ -56,7 +57,7 @@ export async function runRollout(
   }
   if (unfinished !== null && !options.continue) mustHaveSameSpec(unfinished, request)
   if (unfinished !== null) mustNameSameTask(unfinished, request)
-  const offer = unfinished ? offerToContinue(unfinished) : await showPlan(request, options, session, lock)
+  const offer = unfinished ? offerToContinue(unfinished) : await offerPlan(request, options, session, lock)
   if (typeof offer === 'number') return offer
   const question = lock.question(offer.question, options)
   if (await agrees(question, options)) return roll(request, offer, options, session, lock)
@@ -91,21 +92,15 @@ function offerToContinue({ rollout, change }: Unfinished): Offer {
 }
 
 /** Prints the plan. Returns the offer to the user, or the exit code if the rollout must not start. */
-async function showPlan(
+async function offerPlan(
   request: RolloutRequest,
   options: RunOptions,
   { output }: LocalSession,
   lock: LockDialog,
 ): Promise<Offer | ExitCode> {
   const plan = await lock.plan(options)
-  output.event({ kind: 'plan', plan }, (event) => planText(event.plan, options))
-  const shown = planText(printableIn(plan), options)
-  output.hasShownPlan(plan)
-  if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(shown))
-  const code = exitCodeOfPlan(plan, options)
-  const fault = plan.predictedFailures?.length ? 'expects a failure' : 'leaves out an unknown inventory group'
-  if (code === EXIT.predictedFailure)
-    output.note(`noderoll: the rollout did not start, because the plan ${fault} (--strict). Nothing was changed`)
+  if (asksWithoutStdout(options)) output.note(stripVTControlCharacters(planText(printableIn(plan), options)))
+  const code = showPlan(plan, options, output)
   if (code !== EXIT.done) return code
   return { question: planQuestion(plan, checkRollout(request).target.kubernetes.namespace), change: plan.change }
 }
