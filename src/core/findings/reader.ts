@@ -66,6 +66,8 @@ export function withSpec(text: string, { file, connection = [], ownWorker = [] }
 export function temporalCommand({ type, fields = {} }: WorkflowCall, user: TemporalUser): string {
   const isRollout = type === 'clusterRollout'
   const id = isRollout ? ['--workflow-id', `cluster-rollout/${user.cluster}`, '--fail-existing'] : []
+  // Only the starter of a workflow can give it a summary in the Web UI.
+  const summary = isRollout ? ['--static-summary', `${fields.undo === true ? 'undo' : 'roll'} ${user.cluster}`] : []
   const words = [
     isRollout ? 'start' : 'execute',
     '--type',
@@ -74,6 +76,7 @@ export function temporalCommand({ type, fields = {} }: WorkflowCall, user: Tempo
     '--task-queue',
     user.taskQueue,
     ...id,
+    ...summary,
   ]
   return `temporal workflow ${sayCommand(words)} ${inputOptions(user.fields ?? {}, isRollout ? user.job : undefined, fields)}`
 }
