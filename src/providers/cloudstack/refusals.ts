@@ -70,7 +70,7 @@ function offeringRefusals(
 /** Refuses VMs whose type in CloudStack differs from the type of their pool, and collects the warnings. */
 export function togetherOf(changes: readonly MachineChange[], cluster: CksCluster): Together {
   const refusals: Record<string, string[]> = {}
-  const warnings = new Set(changes.flatMap((change) => cksWarnings(change, cluster)))
+  const warnings = cksWarnings(changes, cluster)
   for (const { machine, type } of changes) {
     const vm = cluster.virtualmachines?.find(({ id }) => id === machine.id)
     const shown = (vm && typeOf(vm)) ?? type
@@ -79,5 +79,5 @@ export function togetherOf(changes: readonly MachineChange[], cluster: CksCluste
         `the VM has the type ${shown} in CloudStack, but its pool has the type ${type}; correct the selector of the pool`,
       ]
   }
-  return { refusals, warnings: [...warnings] }
+  return { refusals, warnings }
 }

@@ -130,7 +130,7 @@ it('warns about the file system, and about each setting that new nodes do not ge
 
   expect(await warnings({ rootDiskGiB: 50, affinityGroups: [] })).toEqual([])
   expect(await warnings({ rootDiskGiB: 80, affinityGroups: ['spread'] })).toEqual(
-    [/original root disk size/, /does not grow the file system/, /original affinity groups/].map((says) =>
+    [/original root disk size and the original affinity groups/, /does not grow the file system/].map((says) =>
       expect.stringMatching(says),
     ),
   )

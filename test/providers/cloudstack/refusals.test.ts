@@ -53,7 +53,7 @@ describe('the settings that CloudStack refuses', () => {
 
     const { warnings } = togetherOf([change, change], cluster)
 
-    expect(warnings).toEqual([expect.stringContaining('new worker nodes with offering small, not large')])
+    expect(warnings).toEqual([expect.stringContaining('new worker nodes with offering small;')])
     expect(togetherOf([change], { ...cluster, workerofferingname: 'large' }).warnings).toEqual([])
   })
 })
