@@ -1,6 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { stringify } from 'yaml'
+import { DEFAULT_SPEC } from '../src/cli/output/known-spec.js'
 import type { DemoArguments } from './arguments.js'
 import { prepareTerminal, type TerminalOptions } from './terminal.js'
 
@@ -17,11 +19,19 @@ For all of kubectl, start the demo with --kubernetes real.`
 /** Lets the user work with the demo in another terminal. */
 export async function offerTerminal(asked: DemoArguments, options: Omit<TerminalOptions, 'program'>): Promise<void> {
   const { worlds, temporal } = options
-  const terminal = await prepareTerminal({ ...options, program: FROM_SOURCE })
+  const terminal = await prepareTerminal({ ...options, program: FROM_SOURCE, sharesWorker: asked.fail !== null })
   // The demo's own worker serves `noderoll start`, whose spec names only a context.
   process.env.KUBECONFIG = terminal.kubeconfigFile
   const [{ spec, example }] = worlds
   await writeFile(join(terminal.folder, `${spec.cluster}.json`), `${JSON.stringify(spec, null, 2)}\n`)
+  if (asked.fail !== null) {
+    await writeFile(join(terminal.folder, DEFAULT_SPEC), stringify(spec))
+    // A longer text would push the stop off a screen of 24 rows.
+    console.log(`Everything keeps running until Ctrl-C. For the commands above, open a terminal:
+  source ${terminal.script}
+Temporal's Web UI: ${temporal.uiUrl}`)
+    return
+  }
   const limits = asked.workloads === 'home' ? SMALL_API : SMALL_API + REAL_API
   console.log(`
 Everything keeps running until Ctrl-C. In another terminal, with bash or zsh:
@@ -33,13 +43,13 @@ ${commandsFor(asked, example)
 
 That terminal then works in a temporary folder, which the demo deletes at its end.
 There, noderoll reaches only this demo. temporal works too, and kubectl if you have it.${asked.kubernetes === 'embedded' ? limits : ''}
+A plan's duration is for real machines. The simulated ones are much faster.
 More to try: docs/recipes. ${spec.cluster}.json is the demo's own spec.
 Temporal's Web UI: ${temporal.uiUrl}`)
 }
 
-function commandsFor({ fail, notice, task, twoClusters, workloads }: DemoArguments, example: string): string[] {
+function commandsFor({ notice, task, twoClusters, workloads }: DemoArguments, example: string): string[] {
   if (notice) return ['noderoll list']
-  if (fail !== null) return ['noderoll status demo.json', 'noderoll report demo', 'noderoll undo demo.json']
   if (task !== null) return ['noderoll init', `noderoll plan --task ${task}`, `noderoll run --task ${task}`]
   if (twoClusters) return ['staging', 'prod'].map((name) => `noderoll init --context ${name} --file ${name}.yaml`)
   const plan = workloads === 'home' ? 'noderoll plan      # remove its two blockers with kubectl' : 'noderoll plan'

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { EXIT } from '../src/cli/output/exit-codes.js'
 import { exitCodeOf, sayError } from '../src/cli/output/say-error.js'
 import { Interrupted } from '../src/cli/session/interrupts.js'
-import { ApplicationWatch, sayAvailability } from './applications.js'
+import { ApplicationWatch, sayAvailability, sayVerdict } from './applications.js'
 import { type DemoArguments, demoArguments, isForPractice, USAGE } from './arguments.js'
 import { Cleanup } from './cleanup.js'
 import { showHome } from './home/show.js'
@@ -21,19 +21,21 @@ async function runDemo(asked: DemoArguments, cleanup: Cleanup): Promise<number> 
   // Only the failure that the user has asked for is worth keeping.
   if (code !== EXIT.done && asked.fail === null) return code
   if (!asked.keep) {
-    console.log(`\n${sayNext(asked)}`)
+    console.log(sayNext(asked))
     return code
   }
   await offerTerminal(asked, stage)
   return ended.catch((reason: unknown) => (reason instanceof Interrupted ? code : Promise.reject(reason)))
 }
 
-async function show({ notice, workloads }: DemoArguments, stage: Stage): Promise<number> {
+async function show({ fail, notice, workloads }: DemoArguments, stage: Stage): Promise<number> {
   if (workloads === 'home') return showHome(stage)
   const watch = await stage.cleanup.open(() => ApplicationWatch.start(stage.worlds[0].kubernetes))
   const code = await (notice ? showNotice(stage) : showRollout(stage))
   const availability = await watch.availability()
-  console.log(`\n${sayAvailability(availability)}`)
+  // After a failure, its stop must stay on the screen. The stop itself says what was down.
+  if (fail === null) console.log(`\n${sayAvailability(availability)}`)
+  else if (availability.verdict !== 'up') console.log(sayVerdict(availability))
   return availability.verdict === 'up' ? code : EXIT.failed
 }
 

@@ -1,3 +1,5 @@
+import type { PlanReport } from '../src/api/activities.js'
+import { DEFAULT_SPEC } from '../src/cli/output/known-spec.js'
 import { createOutput } from '../src/cli/output/output.js'
 import { planText } from '../src/cli/output/plan-text.js'
 import { exitCodeOf, sayError } from '../src/cli/output/say-error.js'
@@ -5,6 +7,7 @@ import { followRollout } from '../src/cli/session/follow-rollout.js'
 import { NoderollClient } from '../src/client/noderoll-client.js'
 import { NoderollError } from '../src/client/noderoll-error.js'
 import { workflowPage } from '../src/client/web-ui.js'
+import { sayFinding } from '../src/core/findings/finding.js'
 import { progressTab } from '../src/core/monitoring/progress-tab.js'
 import { type Stage, TASK_QUEUE } from './stage.js'
 
@@ -15,14 +18,18 @@ export async function showRollout(stage: Stage, afterPlan?: () => Promise<void>)
   const noderoll = new NoderollClient({ client, taskQueue: TASK_QUEUE })
   const output = createOutput('text')
   // With --keep, the second terminal has this file.
-  output.knownSpec.use(`${spec.cluster}.json`)
+  output.knownSpec.use(DEFAULT_SPEC)
   const plan = await noderoll.planRollout(spec)
-  say('The plan. Its duration is for real machines; the simulated ones need seconds each.', '')
-  output.answer(plan, (one) => `${planText(one, output)}\n`)
+  say(
+    'The plan. Its duration is for real machines.',
+    'The demo has faster machines, and watches new pods only briefly.',
+    '',
+  )
+  output.answer(withoutShortWaits(plan), (one) => `${planText(one, output)}\n`)
   output.hasShownPlan(plan)
 
   await afterPlan?.()
-  const rollout = await noderoll.startRollout(spec, { by: 'npm run demo' })
+  const rollout = await noderoll.startRollout(spec, { by: 'npm run demo', specFile: DEFAULT_SPEC, change: plan.change })
   const webUi = progressTab(workflowPage(`${temporal.uiUrl}`, temporal.namespace, rollout.workflowId), rollout.runId)
   say("The rollout has started. Follow it in Temporal's Web UI:", webUi, '')
   // After Ctrl-C, noderoll notes that the rollout continues. Here, it ends with the demo.
@@ -36,4 +43,11 @@ export async function showRollout(stage: Stage, afterPlan?: () => Promise<void>)
   console.log()
   say(`The rollout ended with exit code ${code}`)
   return code
+}
+
+/** The demo explains its short waits itself. The plan's advice to lengthen them is for the author of a spec. */
+function withoutShortWaits({ findings = [], ...plan }: PlanReport): PlanReport {
+  const short = findings.filter(({ code }) => code === 'shortWorkloadTimeout')
+  const warnings = plan.warnings.filter((text) => !short.some((one) => sayFinding(one) === text))
+  return { ...plan, warnings, findings: findings.filter((one) => !short.includes(one)) }
 }

@@ -18,6 +18,8 @@ export interface TerminalOptions {
   /** The arguments of Node.js that start noderoll. */
   readonly program: readonly string[]
   readonly workflowBundle: string
+  /** Set if the demo's worker has rolled. The commands then use it, so that they fit the advice of that rollout. */
+  readonly sharesWorker?: boolean
 }
 
 /** The files that let a second terminal use the demo. */
@@ -50,21 +52,23 @@ export async function prepareTerminal(options: TerminalOptions): Promise<DemoTer
     NODEROLL_WORKFLOW_BUNDLE: workflowBundle,
     DEMO_SERVERS: [temporal.address, ...worlds.flatMap(serversOf)].join(' '),
   }
-  await writeFile(join(bin, 'noderoll'), commandScript(variables, options.program), { mode: 0o700 })
+  await writeFile(join(bin, 'noderoll'), commandScript(variables, options), { mode: 0o700 })
   await symlink(temporal.cli, join(bin, 'temporal'))
   await writeFile(script, sourcedScript(forTools, bin, folder))
   return { script, folder, kubeconfigFile }
 }
 
-function commandScript(variables: Variables, program: readonly string[]): string {
+const OWN_WORKER = `# Each command brings its own worker, as on a computer without a Temporal server. Only start uses the demo's worker.
+case " $* " in *" start "*) ;; *) set -- --local "$@" ;; esac`
+
+function commandScript(variables: Variables, { program, sharesWorker }: TerminalOptions): string {
   const words = [
     ...HARMLESS.map((name) => `\${${name}+"${name}=$${name}"}`),
     ...Object.entries(variables).map(([name, value]) => quoted(`${name}=${value}`)),
     ...[process.execPath, '--import', new URL('fence.mjs', import.meta.url).href, ...program].map(quoted),
   ]
   return `#!/bin/sh
-# Each command brings its own worker, as on a computer without a Temporal server. Only start uses the demo's worker.
-case " $* " in *" start "*) ;; *) set -- --local "$@" ;; esac
+${sharesWorker ? '' : OWN_WORKER}
 exec /usr/bin/env -i ${words.join(' \\\n  ')} "$@"
 `
 }

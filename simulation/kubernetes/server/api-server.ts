@@ -14,6 +14,7 @@ import { discover } from './discovery.js'
 import type { Gate } from './gate.js'
 import { healthAt } from './health.js'
 import { listPage, parseVersion } from './list.js'
+import { sendPodLog } from './pod-log.js'
 import { type Form, formOf, inForm, listInForm } from './representation.js'
 import { KUBELETS, type User, type Users } from './users.js'
 import { startWatch } from './watch.js'
@@ -128,6 +129,7 @@ export class ApiServer {
     const form = formOf(incoming.headers.accept)
     switch (verb) {
       case 'get':
+        if (request.subresource === 'log') return sendPodLog(response, this.#one(request), request.query)
         return sendJson(response, 200, inForm(form, resource, this.#one(request)))
       case 'list':
         return sendJson(response, 200, listPage(registry.store, request, form))
@@ -185,6 +187,7 @@ const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {
   status: ['get', 'update', 'patch'],
   binding: ['create'],
   eviction: ['create'],
+  log: ['get'],
 }
 
 /** Throws `ApiError` if the path does not exist or does not support the verb. */

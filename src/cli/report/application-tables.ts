@@ -23,7 +23,7 @@ export function applicationTables({ applications }: RolloutReport): Table[] {
     {
       title: 'Outages',
       count: outages.count,
-      head: ['workload', 'without a Ready pod', 'named in the plan', 'still down'],
+      head: ['workload', 'without a Ready pod', 'expected', 'still down'],
       rows: outages.workloads.map((one) => [
         one.workload,
         sayDownTime(one, outages),

@@ -64,7 +64,7 @@ function outageFacts({ applications }: RolloutReport): [name: string, value: str
   if (applications === undefined) return []
   const { count, unplanned, isPartial } = applications.outages
   if (count === 0) return [['New outages', isPartial ? 'none seen, but noderoll has not watched all the time' : 'none']]
-  const surprises = unplanned > 0 ? `, ${unplanned} not named in the plan` : ''
+  const surprises = unplanned > 0 ? `, ${unplanned} unexpected` : ''
   return [['New outages', `${isPartial ? 'at least ' : ''}${counted(count, 'workload')}${surprises}`]]
 }
 
