@@ -24,7 +24,7 @@ import { connectedToWorkers, isLocal, lacksServer } from './session/connected.js
 import { followRollout, isOutage, stopWatching, unlessInterrupted } from './session/follow-rollout.js'
 
 const SPEC = `
-Example of a spec (docs/reference/spec.md and the command schema list all fields):
+Example of a spec (for all fields, see docs/reference/spec.md):
 
   cluster: prod-eu
   kubernetes: { context: prod-eu }
@@ -53,7 +53,7 @@ export function addUndo(program: Command): void {
 function startingCommand(program: Command, name: string, job: JobOptions): Command {
   return addSpecArgument(program.command(name))
     .option('-w, --watch', 'Show the progress until the rollout ends')
-    .option('--no-wait', 'Return as soon as Temporal has accepted the rollout, before the plan and its checks')
+    .option('--no-wait', 'Return as soon as Temporal has accepted the rollout, without waiting for any check')
     .addOption(yesOption())
     .addOption(verboseOption())
     .addOption(strictOption())
