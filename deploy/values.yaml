@@ -85,7 +85,7 @@ serviceAccount:
   name: noderoll
   annotations: {}
 
-# For files that do not fit into a Secret, such as the programs for hosts (docs/chart.md).
+# For files that do not fit into a Secret, such as the programs for hosts (docs/reference/chart.md).
 extraVolumes: []
 extraVolumeMounts: []
 initContainers: []

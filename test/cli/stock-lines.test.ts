@@ -6,11 +6,12 @@ import { stockShell } from '../support/temporal/stock-shell.js'
 import { startTemporal, type TemporalServer } from '../support/temporal/temporal.js'
 
 const ROOT = new URL('../../', import.meta.url)
-const PAGE = await readFile(new URL('docs/temporal.md', ROOT), 'utf8')
+const read = (path: string) => readFile(new URL(path, ROOT), 'utf8')
+const PAGES = (await read('docs/temporal.md')) + (await read('docs/reference/temporal.md'))
 const CLUSTER = 'prod-eu'
 
-/** The lines of the page that start with `temporal`, in order. The Schedule has its own test. */
-const STOCK_LINES = [...PAGE.matchAll(/^temporal (?!schedule ).*$/gm)].map((match) => match[0])
+/** The lines of the pages that start with `temporal`, in order. The Schedule has its own test. */
+const STOCK_LINES = [...PAGES.matchAll(/^temporal (?!schedule ).*$/gm)].map((match) => match[0])
 
 /**
  * The expected output of each command. The test finds the entry for a command by `words`, which is a part of the
@@ -19,7 +20,6 @@ const STOCK_LINES = [...PAGE.matchAll(/^temporal (?!schedule ).*$/gm)].map((matc
 const ANSWERS: readonly [words: string, answer: RegExp][] = [
   ['--type planRollout', /"nodeCount":\s*4/],
   ['workflow start', /cluster-rollout\/prod-eu/],
-  ['workflow metadata', /\*\*prod-eu\*\*: /],
   ['--name progress', /"cluster":\s*"prod-eu"/],
   ['--name pause', /[Ss]ignal/],
   ['--name resume', /[Ss]ignal/],

@@ -3,7 +3,7 @@ import { DemoBed } from '../support/recipes/demo-bed.js'
 import { readPage } from '../support/recipes/page.js'
 
 it('the recipe changes both clusters of the demo', async () => {
-  const page = readPage('../reference/cli', 'Several clusters')
+  const page = readPage('../ci', 'Several clusters')
   const bed = await DemoBed.open(page.demo)
 
   await bed.follow(page.blocks)

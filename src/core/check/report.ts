@@ -1,6 +1,6 @@
 import type { Remedy } from '../findings/remedy.js'
 
-/** The codes of each kind, the worst first. docs/reference/cli.md lists them. Never change a released code. */
+/** The codes of each kind, the worst first. docs/reference/output.md lists them. Never change a released code. */
 export const CODES = {
   block: [
     'budgetNeverAllows',

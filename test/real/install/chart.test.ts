@@ -8,7 +8,7 @@ import { ensureHelm } from '../../../scripts/programs/helm.mjs'
 import { accessFile } from '../../../src/worker/access-file.js'
 
 const DEPLOY = fileURLToPath(new URL('../../../deploy', import.meta.url))
-const PAGE = readFileSync(`${DEPLOY}/../docs/chart.md`, 'utf8')
+const PAGES = ['chart', 'reference/chart'].map((name) => readFileSync(`${DEPLOY}/../docs/${name}.md`, 'utf8')).join('')
 const DIGEST = `sha256:${'a'.repeat(64)}`
 
 let helm: string
@@ -117,8 +117,8 @@ it.each(['secrets', 'secrets.', '*', '*.longhorn.io'])('the chart refuses to gra
   expect(() => render({ access: { gateResources: [resource] } })).toThrow(/gateResources/)
 })
 
-it('the values in docs/chart.md give the workers their keys, programs and a folder for downloads', () => {
-  const [, ssh, cloud] = [...PAGE.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text = '']) => render(parse(text)))
+it('the values in the manual give the workers their keys, programs and a folder for downloads', () => {
+  const [, , cloud, ssh] = [...PAGES.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text = '']) => render(parse(text)))
   const mounts: { name: string; mountPath: string }[] = ssh?.container.volumeMounts
 
   expect(ssh?.pod.volumes).toMatchObject(mounts.map(({ name }) => ({ name })))

@@ -34,7 +34,7 @@ describeRollout('the records of an installation of an older chart', {}, (bed) =>
     }
   })
 
-  it('keep their settings when Helm refuses --force, which works after the step in docs/chart.md', async () => {
+  it('keep their settings when Helm refuses --force, which works after the step in docs/reference/chart.md', async () => {
     const installation = await Installation.open(bed)
     await installation.with('d6cf829c', 3, 'install')
     await installation.store()
@@ -68,7 +68,7 @@ describeRollout('the records of an installation of an older chart', {}, (bed) =>
     }
   })
 
-  it('survive a sync by Argo CD back to the oldest chart after the step in docs/chart.md', async () => {
+  it('survive a sync by Argo CD back to the oldest chart after the step in docs/reference/chart.md', async () => {
     const installation = await Installation.open(bed)
     const argoCd = new ArgoCd(installation)
     await argoCd.sync('d6cf829c')
@@ -94,7 +94,7 @@ describeRollout('the records of an installation of an older chart', {}, (bed) =>
     expect(await installation.stored()).toEqual(STORED)
   })
 
-  it('of the kustomization survive its upgrade, and the uninstall in docs/chart.md', async () => {
+  it('of the kustomization survive its upgrade, and the uninstall in docs/reference/chart.md', async () => {
     const installation = await Installation.open(bed)
     const { api } = installation
     const [old, current] = [await installation.folderOf('28dbdbb5'), await installation.folderOf('current')]
