@@ -79,6 +79,8 @@ export interface Failed {
   readonly failing?: readonly string[]
   /** Those that have failed beside a detached pod, whose return removes them. */
   readonly successors?: readonly NotedPod[]
+  /** The checks of the test pod that have failed. */
+  readonly checks?: readonly string[]
   /** The sentence of the message that names the workloads which a drain has left down. */
   readonly outage?: string
 }
@@ -88,10 +90,8 @@ export function failedOf(error: unknown, step: string): Failed {
   const root = rootOf(error)
   const type = 'OutcomeUnknown'
   if (root instanceof ApplicationFailure) {
-    const { refused, remedies, cause, harm, despiteHarm, failing, successors, outage }: Partial<Failed> = Object.assign(
-      {},
-      ...(root.details ?? []),
-    )
+    const { refused, remedies, cause, harm, despiteHarm, failing, successors, checks, outage }: Partial<Failed> =
+      Object.assign({}, ...(root.details ?? []))
     const known = FAILURE_TYPES.find((one) => one === root.type)
     return {
       type: known ?? type,
@@ -103,6 +103,7 @@ export function failedOf(error: unknown, step: string): Failed {
       ...(despiteHarm?.length && { despiteHarm }),
       ...(failing && { failing }),
       ...(successors?.length && { successors }),
+      ...(checks && { checks }),
       ...(outage && { outage }),
     }
   }

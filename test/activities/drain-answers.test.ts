@@ -27,7 +27,7 @@ describe('a drain that evicts pods', () => {
     await expect(bed.drain({ limitSeconds: 10 })).rejects.toMatchObject({
       type: 'DrainBlocked',
       message: expect.stringMatching(
-        /^could not drain w-1: the drain did not end within 10 s .*: 2 pods are protected by budget default\/held \(needs 2 healthy, has 2\): default\/a, default\/b$/,
+        /^could not drain w-1: after 10 s .*, 2 pods are protected by budget default\/held \(needs 2 healthy, has 2\): default\/a, default\/b$/,
       ),
     })
 
@@ -170,7 +170,7 @@ describe('a drain that evicts pods', () => {
       await expect(bed.drain({ limitSeconds: 8 })).rejects.toMatchObject({
         type: 'DrainBlocked',
         message: expect.stringMatching(
-          /the drain did not end within 8 s .*: pod default\/a is not evicted yet \(could not evict pod default\/a: /,
+          /after 8 s .*, pod default\/a is not evicted yet \(could not evict pod default\/a: /,
         ),
       })
 
@@ -276,7 +276,7 @@ describe('a drain that waits for terminating pods', () => {
     await expect(bed.drain({ limitSeconds: 5 })).rejects.toMatchObject({
       type: 'DrainBlocked',
       message:
-        'could not drain w-1: the drain did not end within 5 s (drain.timeout or batchTimeout): pod default/web is terminating, blocked by finalizer example.com/hold',
+        'could not drain w-1: after 5 s (drain.timeout or batchTimeout), pod default/web is terminating, blocked by finalizer example.com/hold',
     })
 
     const { status: is, metadata } = await bed.parts.admin.ok('GET', `${PODS}/web`)

@@ -104,7 +104,7 @@ describe('a drain of a node with attached volumes', () => {
     await expect(bed.drain({ limitSeconds: 2 })).rejects.toMatchObject({
       type: 'DrainBlocked',
       message:
-        'could not drain w-1: the drain did not end within 2 s (drain.timeout or batchTimeout): ' +
+        'could not drain w-1: after 2 s (drain.timeout or batchTimeout), ' +
         'volume pv-1 is still attached (VolumeAttachment csi-1)',
     })
   })

@@ -23,7 +23,7 @@ describe('the printed open change', () => {
       'Next: fix the cause, then start the same rollout again',
       'Or go back to the last good settings:',
       '  noderoll undo --file SPEC',
-      'Or live with the failure:',
+      'Or accept the failure (risk: it stays broken, and can spread):',
       '  noderoll accept prod 5f3a9c1e --reason TEXT',
     ])
   })

@@ -27,7 +27,7 @@ export async function blockedFailure(step: Step, drain: BlockedDrain): Promise<E
   // This read only improves the message, so its failure must not hide the blocked drain.
   const waiting = await budgetsWaitFor(step, budgets).catch(() => [])
   const { reasons, remedies } = drainAdvice(drain, waiting)
-  const message = `the drain did not end within ${limit}: ${[why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')}`
+  const message = `after ${limit}, ${[why, ...sayFirstObstacle(drain), ...reasons, ...forced].join('; ')}`
   // Only a rollout prints the remedies of its steps.
   if (unavoidable) return failure('DrainBlocked', [message, sayRemedies(remedies)].filter(Boolean).join('. '))
   const moves = standings.flatMap(({ pod }) => (!pod.terminating && drain.awaited.get(pod.uid)) || [])

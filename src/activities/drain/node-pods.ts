@@ -1,7 +1,7 @@
 import { failure } from '../../api/failures.js'
 import { type Exempt, exemptOf } from '../../core/drain/evicted.js'
 import type { PodsLeft } from '../../core/drain/filters.js'
-import { podsToLeave, whyDrainIsRefused } from '../../core/drain/phase.js'
+import { FOR_REFUSED_PODS, podsToLeave, whyDrainIsRefused } from '../../core/drain/phase.js'
 import { sayReturning } from '../../core/drain/returning.js'
 import { sayStaying } from '../../core/drain/staying-pods.js'
 import { type PodRecord, podName } from '../../core/model/pods.js'
@@ -71,7 +71,7 @@ export class NodePods {
     this.#leavingCount = leaving.length
     this.#found ??= leaving
     const why = whyDrainIsRefused(left, owner.unavoidable !== undefined)
-    if (why !== null) throw failure('DrainRefused', why)
+    if (why !== null) throw failure('DrainRefused', why, { remedies: FOR_REFUSED_PODS })
     await this.#volumes?.mustBeReadable(signal)
     await node.recordReturning(left)
     // A stopped pod has left: its successor now looks for room.

@@ -45,7 +45,7 @@ async function explained<T>(permission: string, ask: () => Promise<T>): Promise<
     throw new PortError(
       kind,
       `${(error as Error).message}; drain.volumes "detach" needs the permission to ${permission} ` +
-        '(deploy/rbac.yaml). Grant this permission, or set drain.volumes to "ignore"',
+        '(deploy/rbac.yaml). Grant this permission, or set drain.volumes to "ignore" (risk: a machine stops with attached volumes)',
       { cause: error, notAllowed: true },
     )
   }

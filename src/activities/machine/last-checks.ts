@@ -1,5 +1,6 @@
 import type { RolloutActivities } from '../../api/activities.js'
 import { failure } from '../../api/failures.js'
+import { FOR_REFUSED_PODS } from '../../core/drain/phase.js'
 import { sayFinding } from '../../core/findings/finding.js'
 import { serverName } from '../../core/model/batch.js'
 import type { NodeRecord } from '../../core/model/node.js'
@@ -89,7 +90,7 @@ export async function mustBeEmpty(
   if (keepsPods) return
   if (!node.unschedulable) throw new NotDrained(`another client uncordoned node ${node.name} after its drain`)
   const { evict, wait, refused } = await toBeGone(connections.cluster, node, spec.drain, attempt)
-  if (refused.length > 0) throw failure('DrainRefused', refused.join('; '))
+  if (refused.length > 0) throw failure('DrainRefused', refused.join('; '), { remedies: FOR_REFUSED_PODS })
   const pods = [...evict, ...wait].map(({ pod }) => podName(pod))
   if (pods.length > 0) throw new NotDrained(`new pods started on node ${node.name} after its drain: ${pods.join(', ')}`)
 }

@@ -111,12 +111,11 @@ export async function ensureMachine(
     if (fix !== undefined) return failure('OutcomeUnknown', `${last} within machineTimeout. ${fix}`)
     if (!isUntouched && (sent > 0 || refused === ''))
       return failure('OutcomeUnknown', `the provider did not confirm the change within machineTimeout: ${last}`)
-    const unchanged = isUntouched ? 'The machine was not changed. ' : ''
-    return failure(
-      'MachineFailed',
-      `the provider did not accept ${request} within machineTimeout: ${last}. ` +
-        `${unchanged}Wait until the provider accepts changes, then start the rollout again`,
-    )
+    const unchanged = isUntouched ? '. The machine was not changed' : ''
+    const message = `the provider did not accept ${request} within machineTimeout: ${last}${unchanged}`
+    return failure('MachineFailed', message, {
+      remedies: [{ kind: 'repair', text: 'wait until the provider accepts changes' }],
+    })
   }
 
   async function look(within: Attempt): Promise<Seen<Machine>> {

@@ -9,6 +9,7 @@ import type { Attempt } from './attempt.js'
 /**
  * The result of a check, or the reasons to wait.
  * - `remedies`: the ways out, if the wait ends at its time limit.
+ * - `checks`: those of the test pod that fail.
  * - `shown`: people see this instead of `why`, whose errors are normal for now. A failure still contains `why`.
  * - `isError`: a request has failed, and the step repeats it.
  * - `atOnce`: the check has just started a change, so check again immediately.
@@ -20,6 +21,7 @@ export type Seen<T> =
   | {
       readonly why: readonly string[]
       readonly remedies?: readonly Remedy[]
+      readonly checks?: readonly string[]
       readonly shown?: string | null
       readonly isError?: true
       readonly atOnce?: true
@@ -52,15 +54,15 @@ export interface Waiting<T> {
 export interface TimeLimit {
   readonly seconds: number
   /** Returns the error to throw after the time limit. `why` contains the reasons of the last check. */
-  fail(why: readonly string[], remedies?: readonly Remedy[]): Error
+  fail(why: readonly string[], remedies?: readonly Remedy[], checks?: readonly string[]): Error
 }
 
 /** Returns a time limit with an error such as "the cluster was not ready within 600 s (preflight.timeout): …". */
-export function timeLimit(seconds: number, setting: string, type: FailureType, what: string): TimeLimit {
+export function timeLimit(seconds: number, setting: string, type: FailureType, what?: string): TimeLimit {
+  const start = what ? `${what} within ${seconds} s (${setting}):` : `after ${seconds} s (${setting}),`
   return {
     seconds,
-    fail: (why, remedies) =>
-      failure(type, `${what} within ${seconds} s (${setting}): ${sayReasons(why)}`, { remedies }),
+    fail: (why, remedies, checks) => failure(type, `${start} ${sayReasons(why)}`, { remedies, checks }),
   }
 }
 
@@ -93,7 +95,8 @@ export async function waitFor<T>(attempt: Attempt, waiting: Waiting<T>): Promise
       const left = leftMs()
       // A check that begins after the time limit may judge differently. A failed request could hang again.
       const isLastCheck = beganLate || (seen.isError === true && left < 0)
-      if (limit !== null && isLastCheck && seen.againMs === undefined) throw limit.fail(seen.why, seen.remedies)
+      if (limit !== null && isLastCheck && seen.againMs === undefined)
+        throw limit.fail(seen.why, seen.remedies, seen.checks)
       if (seen.atOnce) {
         beganAt = performance.now()
         continue

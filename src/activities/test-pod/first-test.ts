@@ -12,9 +12,9 @@ import {
   nameToLose,
   notTested,
   runsLinux,
-  sayWhereToLook,
   TEST_POD_SECONDS,
   testBeforeChange,
+  whereToLook,
 } from '../../core/offer/pod-checks.js'
 import { changeNode } from '../node/change-node.js'
 import { defineStep, type Step } from '../run/define-step.js'
@@ -92,13 +92,13 @@ function untilDnsIsInReach(step: Step, pod: TestPod, job: FirstTestJob): Promise
   const mayBeCutOff = isUndo || limits.mayLose?.includes(nameToLose('pod'))
   return waitFor<TestPodState>(step.attempt, {
     slowestSeconds: 20,
-    limit: timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed', 'the network did not work'),
+    limit: timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed'),
     look: async () => {
       const state = await afterDrain(step, pod, waitSeconds)
       const cutOff = mayBeCutOff ? null : await cutOffDnsNode(step, testPod, pod.place.node, state)
       if (cutOff === null) return { done: state }
-      const shown = `the DNS pod on the changed node ${cutOff} answers there, but pods on other nodes cannot reach it`
-      return { why: [`${shown}. ${sayWhereToLook(['pod'], true)}`], shown }
+      const why = `the DNS pod on the changed node ${cutOff} answers there, but pods on other nodes cannot reach it`
+      return { why: [why], remedies: [whereToLook(['pod'])], checks: ['pod'] }
     },
   })
 }

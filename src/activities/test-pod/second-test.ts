@@ -1,4 +1,5 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { NodeTest, PodCheck, TestPodSettings, TestPodState } from '../../core/model/test-pod.js'
 import { podThatWaitsFor } from '../../core/offer/other-causes.js'
@@ -8,8 +9,8 @@ import {
   inOneList,
   notTested,
   sayFaultIn,
-  sayWhereToLook,
   TEST_POD_SECONDS,
+  whereToLook,
   without,
 } from '../../core/offer/pod-checks.js'
 import {
@@ -30,7 +31,10 @@ const NO_NODE = ''
 const POLL_MS = 500
 /** The pause between two pods grows to this. */
 const LONGEST_PAUSE_MS = 20_000
-const CHECK_WEBHOOKS = "Check the admission policies, and whether this node's API server reaches their webhooks. "
+const CHECK_WEBHOOKS: Remedy = {
+  kind: 'repair',
+  text: "check the admission policies, and whether this node's API server reaches their webhooks",
+}
 
 /** Repeats the checks that a node has passed before its change, until it passes them again. */
 export class SecondTest {
@@ -84,8 +88,11 @@ export class SecondTest {
     const incomplete = await this.#describe(node, state)
     const [fault, excuse] = [sayFaultIn(state), await this.#excuse(incomplete)]
     const shown = fault ?? `its test pod cannot check the node, because ${obstacleIn(state)}`
-    const advice = `${mayRefuseForFault(incomplete) ? CHECK_WEBHOOKS : ''}${sayWhereToLook(missing, fault !== null)}`
-    this.#wait = { why: [`${shown}. This worked before the change. ${advice}`], shown }
+    const remedies = [
+      ...(mayRefuseForFault(incomplete) ? [CHECK_WEBHOOKS] : []),
+      ...(fault ? [whereToLook(missing)] : []),
+    ]
+    this.#wait = { why: [`${shown}, unlike before the change`], remedies, checks: missing, shown }
     if (excuse.kind !== 'excused') return
     if (fault !== null) this.warnings.push(`${node.name}: ${fault}. noderoll went on, because ${excuse.why}`)
     this.#result = without(this.#wanted, missing, excuse.why)

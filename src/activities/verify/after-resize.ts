@@ -1,20 +1,23 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { LabelSelector } from '../../core/model/pods.js'
 import { SIZE_LABEL_SUFFIX, sizeLabelsFor, whyLabelsStay } from '../../core/offer/size-labels.js'
 import type { Step } from '../run/define-step.js'
 
-const STATE_FILES =
-  'on the node, run: journalctl -u kubelet. After a resize, a kubelet with a static CPU or memory manager starts only ' +
-  'if you delete /var/lib/kubelet/cpu_manager_state and /var/lib/kubelet/memory_manager_state'
+const READ_LOG: Remedy = { kind: 'repair', text: 'find the cause with journalctl -u kubelet on the node, and fix it' }
+const STATE_FILES: Remedy = {
+  kind: 'repair',
+  text: 'if the kubelet has a static CPU or memory manager, delete cpu_manager_state and memory_manager_state in /var/lib/kubelet',
+}
 
 /** Returns the advice for a kubelet that has not come back from a resize. */
-export function kubeletAdvice(job: VerifyJob, machine: Machine | null, node: NodeRecord | null): string[] {
+export function kubeletAdvice(job: VerifyJob, machine: Machine | null, node: NodeRecord | null): Remedy[] {
   if (node === null || machine?.power !== 'running' || resizedFrom(job, machine) === null) return []
-  if (node.ready !== 'ready') return [STATE_FILES]
-  const otherMachine = `the node is still Ready, so check that ${machine.name} is really its machine`
-  return node.bootId === job.baseline.bootId ? [otherMachine, STATE_FILES] : []
+  if (node.ready !== 'ready') return [READ_LOG, STATE_FILES]
+  const text = `check that ${machine.name} is really the machine of this node, which is still Ready`
+  return node.bootId === job.baseline.bootId ? [{ kind: 'repair', text }, READ_LOG, STATE_FILES] : []
 }
 
 /** Returns the labels that the uncordon must correct, or a warning if that is not safe. */

@@ -1,9 +1,10 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
 import { verifiedOffer } from '../../core/change/later-faults.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import type { Offer, VerifiedOffer } from '../../core/model/offer.js'
 import { type Fault, faultsOf, isDemanded, isLoss } from '../../core/offer/faults.js'
-import { type NodeNow, resizeWarnings, sayMayLose } from '../../core/offer/losses.js'
+import { type NodeNow, resizeWarnings, waysToLose } from '../../core/offer/losses.js'
 import { patienceSeconds } from '../../core/offer/other-causes.js'
 import { cpuWarnings } from '../../core/offer/reported-size.js'
 import { NEW_TEMPLATE } from '../../core/workloads/judgement.js'
@@ -16,6 +17,7 @@ import { withoutExempt } from './exempt-faults.js'
 export interface OfferCheck {
   readonly why: readonly string[]
   readonly warnings: readonly string[]
+  readonly remedies?: readonly Remedy[]
   readonly verified?: VerifiedOffer | undefined
 }
 
@@ -37,7 +39,7 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
   const others = faults.filter((fault) => !isLoss(fault))
   // Right after a boot, most pods are still starting. Do not read all their DaemonSets at each check.
   if (others.length > 0 && !hasWaited) return { why: others.map(({ why }) => why).sort(), warnings: [] }
-  const why: string[] = []
+  const left: Fault[] = []
   const warnings = new Set([...resizeWarnings(offer, now, limits.mayLose), ...cpuWarnings(node, now.machine, offer)])
   const startSeconds = patienceSeconds(limits.verifySeconds)
   // One of many checks would meet a short fault on another node. The last check alone hardly does.
@@ -46,15 +48,19 @@ export async function checkOffer(step: Step, job: VerifyJob, now: NodeNow, hasWa
   for (const fault of await withoutExempt(step, reader, job, real, now.pods)) {
     const excuse = hasWaited ? await excuseOf(step, reader, fault, { offer, node, startSeconds, hiccupSeconds }) : null
     if (excuse !== null) warnings.add(excuse)
-    else why.push(await sayFault(reader, fault))
+    else left.push(fault)
   }
-  return { why, warnings: [...warnings, ...reader.warnings], verified: verifiedOffer(offer, now, limits.startupTaints) }
+  const why = await Promise.all(left.map((fault) => sayFault(reader, fault)))
+  return {
+    why,
+    remedies: waysToLose(left.filter(isLoss)),
+    warnings: [...warnings, ...reader.warnings],
+    verified: verifiedOffer(offer, now, limits.startupTaints),
+  }
 }
 
 async function sayFault(reader: WorkloadReader, fault: Fault): Promise<string> {
-  if (!isLoss(fault)) return fault.why
   const before = fault.kind === 'DaemonSet' ? fault.daemonSet.revision : undefined
   const now = before === undefined ? null : await reader.workload(`DaemonSet ${fault.name}`)
-  const update = now !== null && (now.revision !== before || now.isUpdating) ? ` ${NEW_TEMPLATE}.` : ''
-  return `${fault.why}.${update} ${sayMayLose(fault)}`
+  return now !== null && (now.revision !== before || now.isUpdating) ? `${fault.why}. ${NEW_TEMPLATE}` : fault.why
 }

@@ -1,12 +1,13 @@
 import type { VerifyJob } from '../../api/verify-activities.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import { whyNoNewPods } from '../../core/groups/new-node.js'
 import { serverName } from '../../core/model/batch.js'
 import { isSameRollout } from '../../core/model/holder.js'
 import type { Machine } from '../../core/model/machine.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { hasSilentServer } from '../../core/monitoring/restart-waits.js'
-import { isDemanded } from '../../core/offer/faults.js'
-import { sayMayLose } from '../../core/offer/losses.js'
+import { faultsOf, isDemanded, waysPastTaint } from '../../core/offer/faults.js'
+import { waysToLose } from '../../core/offer/losses.js'
 import { whyNotBack } from '../../core/safety/verify.js'
 import { rulesOf } from '../../core/strategies/rules.js'
 import { whyStillStuck } from '../../core/workloads/new-pods.js'
@@ -24,7 +25,7 @@ export async function checkNode(
   input: VerifyJob,
   machine: Machine | null,
   node: NodeRecord | null,
-): Promise<{ readonly why: string[]; readonly isSilent: boolean }> {
+): Promise<{ readonly why: string[]; readonly remedies: Remedy[]; readonly isSilent: boolean }> {
   const [{ controlPlane }, { signal }] = [step.connections, step.attempt]
   const { node: job, baseline, limits, settings, peers } = input
   // The etcd member and the API server are named after the Node, or after the machine if there is no Node.
@@ -45,8 +46,10 @@ export async function checkNode(
   const why = whyNotBack(expected, { machine, node, etcd, apiServer })
   if (peers !== undefined) why.push(...whyNoNewPods(machine, node))
   const lost = why.length > 0 ? [] : await readHostLosses(step, machine, baseline.before?.host)
-  why.push(...lost.filter((loss) => isDemanded(loss, limits)).map((loss) => `${loss.why}. ${sayMayLose(loss)}`))
-  return { why, isSilent: hasSilentServer(name, etcd, apiServer) }
+  const demanded = lost.filter((loss) => isDemanded(loss, limits))
+  why.push(...demanded.map((loss) => loss.why))
+  const ofTaints = node === null ? [] : faultsOf({ node, machine }, expected).flatMap(waysPastTaint)
+  return { why, remedies: [...ofTaints, ...waysToLose(demanded)], isSilent: hasSilentServer(name, etcd, apiServer) }
 }
 
 /** A node that failed in an earlier rollout can be Ready, and still start no pod. */

@@ -1,5 +1,6 @@
 import { failure } from '../../api/failures.js'
 import type { Healthy, VerifyJob } from '../../api/verify-activities.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import { isRecreated, keepCordoned } from '../../core/marks/outcome.js'
 import { refuseAnotherMachine } from '../../core/marks/transition.js'
 import { takesDown } from '../../core/model/batch.js'
@@ -47,8 +48,9 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
   let offer: VerifiedOffer | undefined
   let pods: Kept<PodRecord> | null = null
   let wake: () => void = () => undefined
-  let advice: readonly string[] = []
-  const limit = timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed', 'the node did not pass all checks')
+  /** Of the last check that had an answer. */
+  let advice: readonly Remedy[] = []
+  const limit = timeLimit(limits.verifySeconds, 'verify.timeout', 'VerifyFailed')
 
   const node = await waitFor<NodeRecord | null>(step.attempt, {
     slowestSeconds: input.needsKubeletReport ? 1 : 2,
@@ -64,7 +66,7 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
       ]
     },
     partlyWatched: job.type !== 'worker',
-    limit: { ...limit, fail: (why) => limit.fail([...why, ...advice]) },
+    limit: { ...limit, fail: (why, remedies = advice, checks) => limit.fail(why, remedies, checks) },
     look,
   }).finally(() => Promise.all([pods?.close(), podTest.close()]))
   if (node === null) return { warnings: [...warnings], node: null }
@@ -127,8 +129,8 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     const report = input.needsKubeletReport && name !== null ? await kubelet(name) : null
     const found = name === null ? null : await cluster.node(name, signal)
     const node = found === null ? null : await podTest.cordonIfNew(await cordonAgain(found))
-    const { why, isSilent } = await checkNode(step, input, machine, node)
-    advice = kubeletAdvice(input, machine, node)
+    const { why, remedies, isSilent } = await checkNode(step, input, machine, node)
+    advice = [...kubeletAdvice(input, machine, node), ...remedies]
     if (why.length > 0) await mustNotBeRenamed(node)
     else if (node !== null) why.push(...(await whyOfferIsLacking(node)))
     if (why.length === 0 && node !== null) why.push(...(await checkEarlierFailure(step, input, node)))
@@ -141,7 +143,8 @@ export async function untilVerified(input: VerifyJob, step: Step): Promise<Healt
     readySince ??= performance.now()
     const hasWaited = isLate() || performance.now() - readySince >= patienceSeconds(limits.verifySeconds) * 1000
     const now = { node, machine, pods: await (pods?.current(signal) ?? cluster.podsOn(node.name, signal)) }
-    const { why, warnings: found, verified } = await checkOffer(step, input, now, hasWaited)
+    const { why, remedies = [], warnings: found, verified } = await checkOffer(step, input, now, hasWaited)
+    advice = remedies
     excuses = found
     offer = verified
     // Start a watch only if something is missing. Usually, all pods are ready at the first check.

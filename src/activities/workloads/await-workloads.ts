@@ -219,5 +219,5 @@ async function lookAtNodes({ spec, changes }: RecoveryJob, step: Step): Promise<
   const { timeoutSeconds } = workloadPolicy(spec)
   if (step.attempt.sinceScheduledMs() < timeoutSeconds * 1000)
     return { why: dead.length > 0 ? [sayNoWorker(dead)] : why }
-  return { done: dead.length > 0 ? noWorkerAfter(timeoutSeconds, dead) : brokenNodesAfter(timeoutSeconds, why) }
+  return { done: dead.length > 0 ? noWorkerAfter(timeoutSeconds, dead) : brokenNodesAfter(timeoutSeconds, why, lost) }
 }

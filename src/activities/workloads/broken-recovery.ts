@@ -1,6 +1,6 @@
 import type { Broken, Occasion, Recovery } from '../../api/workloads.js'
 import { unseal } from '../../core/drain/no-comeback.js'
-import type { Remedy } from '../../core/findings/remedy.js'
+import { type Remedy, safestFirst } from '../../core/findings/remedy.js'
 import type { NodeRecord } from '../../core/model/node.js'
 import { awaitsUnseal, type PodRecord, podName } from '../../core/model/pods.js'
 import { uncordon } from '../../core/remedies/for-nodes.js'
@@ -15,9 +15,20 @@ export function stillFailed(nodes: readonly NodeRecord[]): Recovery {
   return { kind: 'broken', type: 'WorkloadsUnhealthy', why, unfit: [], remedies }
 }
 
-export function brokenNodesAfter(seconds: number, reasons: readonly string[]): Broken {
-  const why = `nodes failed after their change, and did not recover within ${seconds} s (workloads.timeout): ${sayReasons(reasons)}. Check their machines and kubelets`
-  return { kind: 'broken', type: 'VerifyFailed', why, unfit: [] }
+export function brokenNodesAfter(
+  seconds: number,
+  reasons: readonly string[],
+  lost: readonly { readonly remedies: readonly Remedy[] }[],
+): Broken {
+  const why = `nodes failed after their change, and did not recover within ${seconds} s (workloads.timeout): ${sayReasons(reasons)}`
+  const repair: Remedy = { kind: 'repair', text: 'check their machines and kubelets' }
+  return {
+    kind: 'broken',
+    type: 'VerifyFailed',
+    why,
+    unfit: [],
+    remedies: safestFirst([repair, ...lost.flatMap((one) => one.remedies)]),
+  }
 }
 
 export function sayNoWorker(nodes: readonly string[]): string {

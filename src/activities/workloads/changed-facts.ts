@@ -1,5 +1,6 @@
 import { isOwn } from '../../core/change/events.js'
 import { sayLaterFault } from '../../core/change/later-faults.js'
+import type { Remedy } from '../../core/findings/remedy.js'
 import type { HostScope } from '../../core/hosts/kept-reads.js'
 import type { Baseline } from '../../core/model/baseline.js'
 import type { Change } from '../../core/model/change.js'
@@ -7,6 +8,7 @@ import { nameOf } from '../../core/model/member.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import type { Disturbed, WorkloadId } from '../../core/model/workload-state.js'
 import { isDemanded } from '../../core/offer/faults.js'
+import { waysToLose } from '../../core/offer/losses.js'
 import { baselineOf } from '../../core/workloads/baseline.js'
 import { type Reached, reachedNodes, sinceByName } from '../../core/workloads/changed-nodes.js'
 import type { Changes } from '../../core/workloads/ledger.js'
@@ -115,11 +117,15 @@ export async function lostOffers(
   reader: WorkloadReader,
   spec: RolloutSpec,
   { changes, changed }: ChangedFacts,
-): Promise<{ readonly id: string; readonly why: string }[]> {
+): Promise<{ readonly id: string; readonly why: string; readonly remedies: Remedy[] }[]> {
   const members = changed.map(({ member }) => member)
   return (await lossesSinceVerification(reader, changes, members, workloadPolicy(spec))).flatMap(({ node, losses }) =>
     losses
       .filter((loss) => isDemanded(loss, spec.limits))
-      .map((fault) => ({ id: `${fault.name} on ${node.name}`, why: sayLaterFault(node, fault) })),
+      .map((fault) => ({
+        id: `${fault.name} on ${node.name}`,
+        why: sayLaterFault(node, fault),
+        remedies: waysToLose([fault]),
+      })),
   )
 }

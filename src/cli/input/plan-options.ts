@@ -1,6 +1,7 @@
 import { Option } from 'commander'
 import type { PlanReport } from '../../api/activities.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
+import { FAILED_CHECK_OFF } from '../../core/offer/silenced-checks.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 
 /** The options of each command that shows a plan. */
@@ -19,6 +20,7 @@ export function exitCodeOfPlan(
   { strict }: PlanViewOptions,
 ): ExitCode {
   if (refusals.length > 0) return EXIT.refused
-  const hasFault = predictedFailures.length > 0 || findings.some(({ code }) => code === UNKNOWN_GROUP)
+  const hasFault =
+    predictedFailures.length > 0 || findings.some(({ code }) => code === UNKNOWN_GROUP || code === FAILED_CHECK_OFF)
   return strict && hasFault ? EXIT.predictedFailure : EXIT.done
 }

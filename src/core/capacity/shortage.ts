@@ -1,5 +1,5 @@
 import { expectedFailure, type Finding, failingAt, warning, withRemedies } from '../findings/finding.js'
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import type { NodeRecord } from '../model/node.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import { namesTheNode } from '../offer/placement.js'
@@ -92,7 +92,10 @@ function* shortageOf(
     why: `with offering ${shrink.to.offering}, no node has room for ${counted(pods.length, 'pod')} of ${names} (${amounts} in total)`,
     remedies: [
       { kind: 'repair', text: repair },
-      { kind: 'relax', text: 'select pods that may stay Pending in workloads.skip, and give them a lower priority' },
+      risky('relax', {
+        text: 'select some pods in workloads.skip, and give them a lower priority',
+        risk: 'they stay Pending',
+      }),
     ],
     autoscaler: needsOnlyNodes ? autoscalerAmong(facts.pods) : null,
   }

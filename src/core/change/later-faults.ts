@@ -7,7 +7,7 @@ import type { NodeRecord } from '../model/node.js'
 import type { Offer, VerifiedOffer } from '../model/offer.js'
 import type { PodRecord } from '../model/pods.js'
 import { type Fault, type FaultKind, faultsOf, isLoss, isOfCondition } from '../offer/faults.js'
-import { type NodeNow, sayMayLose } from '../offer/losses.js'
+import type { NodeNow } from '../offer/losses.js'
 import { staticPodsOf } from '../offer/offer-of-node.js'
 import { type CrashWatch, crashingStaticPods } from '../offer/static-crashes.js'
 import { whyNotReady } from '../safety/health.js'
@@ -98,8 +98,8 @@ export function degradedNodes(changes: readonly Change[], members: readonly Memb
 }
 
 export function sayLaterFault({ name }: Pick<NodeRecord, 'name'>, fault: Fault): string {
-  if (fault.kind === 'service' || fault.kind === 'mount') return `on host ${name}, ${fault.why}. ${sayMayLose(fault)}`
+  if (fault.kind === 'service' || fault.kind === 'mount') return `on host ${name}, ${fault.why}`
   return isLoss(fault)
-    ? `node ${name} has lost ${fault.name} since its verification (${fault.why}; if the node may lose it, add it to verify.mayLose)`
+    ? `node ${name} has lost ${fault.name} since its verification (${fault.why})`
     : `node ${name} has become unhealthy since its change (${fault.why})`
 }

@@ -39,7 +39,7 @@ export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedL
         'volumesErased',
         lost,
         `the change erases disks that can hold the data of local PersistentVolumes: ${lost}`,
-        'Move the data and delete these volumes, or list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
+        'Move the data and delete these volumes, or list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses (risk: their data is erased)',
       ),
     )
   const givenUp = sayVolumes(held, (volume) => isAccepted(volume, accepted))
@@ -62,7 +62,7 @@ export function dataVerdict(held: readonly HeldData[], acceptDataLoss: AcceptedL
         'etcdDataErased',
         sayNames(members),
         `the change erases ${disks}. A member cannot rejoin without its data and certificates`,
-        'If they are on a disk that stays, set acceptDataLoss.etcdMembers to true',
+        'If they are on a disk that stays, set acceptDataLoss.etcdMembers to true (risk: if not, etcd loses its data)',
       ),
     )
   return findings
@@ -80,7 +80,7 @@ export function tempDiskVerdict(held: readonly HeldData[], acceptDataLoss: Accep
       'temporaryDiskErased',
       lost,
       `a stop erases the temporary disk, and these local PersistentVolumes are on its usual paths, such as /mnt: ${lost}`,
-      'Move the data and delete these volumes. If they are on another disk, or may be lost, list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses',
+      'Move the data and delete these volumes. If they are on another disk, or may be lost, list them in acceptDataLoss.volumes or their classes in acceptDataLoss.storageClasses (risk: their data is erased)',
     ),
   ]
 }

@@ -1,4 +1,4 @@
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import { asSpecSelector, type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import { counted, sayNames } from '../text/lists.js'
 import { isPrimary } from '../workloads/primaries.js'
@@ -129,14 +129,11 @@ function loosened(budget: BudgetRecord, atOnce: number): Remedy {
     ...(currentHealthy > 0 && limit),
     ...(currentHealthy < expectedPods && { unhealthyPodEvictionPolicy: 'AlwaysAllow' }),
   }
-  return {
-    kind: 'relax',
-    text:
-      currentHealthy === 0
-        ? 'let the budget allow the eviction of pods that are not Ready'
-        : `lower the budget, so that ${staying === 0 ? 'all its pods may be down' : `it needs only ${counted(staying, 'Ready pod')}`}`,
+  return risky('relax', {
+    text: currentHealthy === 0 ? 'let the budget allow the eviction of pods that are not Ready' : 'lower the budget',
     command: ['kubectl', 'patch', 'pdb', name, '-n', namespace, '--type=merge', '-p', JSON.stringify({ spec })],
-  }
+    risk: staying === 0 ? 'all its pods may be down' : `only ${counted(staying, 'pod')} may be Ready`,
+  })
 }
 
 function skipped({ namespace, selector }: BudgetRecord, own: readonly PodRecord[]): Remedy[] {
@@ -144,8 +141,8 @@ function skipped({ namespace, selector }: BudgetRecord, own: readonly PodRecord[
   const pods = asSpecSelector(namespace, selector)
   // Longhorn keeps its own pod on the node for as long as a volume is in use there.
   const unless = own.some(({ claims }) => claims.length > 0) ? 'unless they use Longhorn, ' : ''
-  const text = `${unless}add ${JSON.stringify(pods)} to drain.skip, so that these pods stop and start with their node`
-  return [{ kind: 'relax', text, spec: { drain: { skip: [pods] } } }]
+  const text = `${unless}add ${JSON.stringify(pods)} to drain.skip`
+  return [risky('relax', { text, spec: { drain: { skip: [pods] } }, risk: 'these pods are down with their node' })]
 }
 
 function selectsItsHost(pod: PodRecord): boolean {

@@ -6,9 +6,7 @@ export function mayHoldData({ claims, controller }: PodRecord): boolean {
   return claims.length > 0 || controller?.kind === 'StatefulSet' || operatorKind(controller) !== null
 }
 
-/** Adds the condition under which more of these pods may stop at once. */
+/** For a remedy that lets more pods with data stop at once. */
 export function withDataWarning(remedy: Remedy): Remedy {
-  return remedy.kind === 'relax'
-    ? { ...remedy, text: `${remedy.text} (only if its pods can stop without losing data)` }
-    : remedy
+  return remedy.kind === 'relax' ? { ...remedy, risk: `${remedy.risk}, and data can be lost` } : remedy
 }

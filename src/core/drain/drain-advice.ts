@@ -1,4 +1,4 @@
-import { type Remedy, safestFirst } from '../findings/remedy.js'
+import { type Remedy, risky, safestFirst } from '../findings/remedy.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { sayNames } from '../text/lists.js'
@@ -16,15 +16,15 @@ const FOR_SLOW_PODS: readonly Remedy[] = [
   { kind: 'repair', text: 'find out why the new pods are not available' },
   { kind: 'wait', text: 'increase drain.timeout, if the pods only start slowly' },
 ]
-const AT_ONCE: Remedy = {
-  kind: 'relax',
+const AT_ONCE: Remedy = risky('relax', {
   text: 'list the pods in workloads.skip, so that the drain evicts them at once',
-}
-const TOGETHER: Remedy = {
-  kind: 'relax',
+  risk: 'all of them may be down, unnoticed',
+})
+const TOGETHER: Remedy = risky('relax', {
   text: 'set drain.order to together, if these pods wait for a later group',
   spec: { drain: { order: 'together' } },
-}
+  risk: 'critical pods stop before the pods that need them',
+})
 const FOR_SLOW_OPERATOR: Remedy = { kind: 'wait', text: 'increase drain.timeout, if the operator is still moving data' }
 
 export interface WaitingBudget {
@@ -123,7 +123,8 @@ function toGoOn(drain: StoppedDrain, waiting: readonly WaitingBudget[]): Remedy[
   // If pods are broken, the next node would only meet the same budget.
   if (!isHeld || drain.policy.onBlocked !== 'stop' || waiting.some(({ unready }) => unready.length > 0)) return []
   // Never advise `force`: it applies to all budgets, also to one that protects data on a later node.
-  return [{ kind: 'relax', text: 'set drain.onBlocked to quarantine, so that the other nodes go first' }]
+  const text = 'set drain.onBlocked to quarantine, so that the other nodes go first'
+  return [risky('relax', { text, risk: 'this node stays cordoned and unchanged' })]
 }
 
 function heldBy({ standings }: StoppedDrain, budget: BudgetRecord): PodRecord[] {

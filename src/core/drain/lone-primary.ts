@@ -1,4 +1,4 @@
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import type { PodLookup } from '../workloads/pod-lookup.js'
 import { isPrimary, isRoleLabel } from '../workloads/primaries.js'
@@ -39,13 +39,15 @@ export function lonePrimaryObstacle(
 
 /** The operator would revert a patch of the budget itself. */
 function withoutBudget({ controller, namespace }: PodRecord): Remedy {
-  const outage = 'accept an outage of the database'
+  const risk = 'the database goes down'
   if (controller === null || operatorKind(controller) !== CLOUD_NATIVE_PG)
-    return { kind: 'relax', text: `${outage}, and turn that budget off in the resource or chart that creates it` }
+    return risky('relax', { text: 'turn that budget off in the resource or chart that creates it', risk })
   const cluster = ['clusters.postgresql.cnpg.io', controller.name, '-n', namespace]
-  return atItsSource({
-    kind: 'relax',
-    text: `${outage}, and set enablePDB to false in its Cluster`,
-    command: ['kubectl', 'patch', ...cluster, '--type=merge', '-p', '{"spec":{"enablePDB":false}}'],
-  })
+  return atItsSource(
+    risky('relax', {
+      text: 'set enablePDB to false in its Cluster',
+      command: ['kubectl', 'patch', ...cluster, '--type=merge', '-p', '{"spec":{"enablePDB":false}}'],
+      risk,
+    }),
+  )
 }

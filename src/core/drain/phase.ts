@@ -1,3 +1,4 @@
+import { type Remedy, risky, sayRemedies } from '../findings/remedy.js'
 import type { PodRecord } from '../model/pods.js'
 import type { EvictionOrder } from '../model/spec.js'
 import { isDetached } from './detached.js'
@@ -39,9 +40,15 @@ export function podsToLeave({ evict, wait }: Pick<PodsLeft, 'evict' | 'wait'>): 
 /** Before an unavoidable event, a refused pod fails the drain only after the other pods have left. */
 export function whyDrainIsRefused(left: PodsLeft, isUnavoidable: boolean): string | null {
   if (left.refused.length === 0 || (isUnavoidable && podsToLeave(left).length > 0)) return null
-  const advice = `An eviction loses the local data of these pods, so save it first. Then delete them, or change the drain settings ${isUnavoidable ? 'of notices' : 'in the spec'}`
-  return `${left.refused.join('; ')}. ${advice}`
+  const why = left.refused.join('; ')
+  // Only a rollout prints the remedies of its steps.
+  return isUnavoidable ? `${why}. ${sayRemedies(FOR_REFUSED_PODS)}` : why
 }
+
+export const FOR_REFUSED_PODS: readonly Remedy[] = [
+  { kind: 'repair', text: 'save the local data of these pods, and delete them' },
+  risky('relax', { text: 'change that drain setting', risk: 'each such pod loses its local data, on every node' }),
+]
 
 function keptPods({ evict, wait }: PodsLeft, { order, tiedPods, isEarly, isTied, goesLast }: PhaseFacts): PodRecord[] {
   const running = evict.map(({ pod }) => pod)

@@ -26,14 +26,14 @@ export function withLastEvictions(earlier: Returning, pods: readonly PodRecord[]
 export function sayReturning(owner: string, node: string): string {
   return (
     `${owner} put pods on ${node} despite the cordon. noderoll stopped evicting its new pods, so they can be down during the change. ` +
-    'Remove their nodeName or their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip'
+    'Remove their nodeName or their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip (risk: they are down with their node)'
   )
 }
 
 export function sayProtectedReturn(budget: Pick<PodRecord, 'namespace' | 'name'>): string {
   return (
     `evicted pods have returned to the cordoned node, and budget ${podName(budget)} does not allow their disruption. ` +
-    'Remove their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip if that budget protects no data'
+    'Remove their toleration of node.kubernetes.io/unschedulable, or list them in drain.skip (risk: they stop despite that budget, and data can be lost)'
   )
 }
 

@@ -1,4 +1,4 @@
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import { asSpecSelector, type PodRecord } from '../model/pods.js'
 import { atItsSource } from './at-its-source.js'
 import { isPromising } from './proof.js'
@@ -20,15 +20,17 @@ export function forSingletons(moves: readonly AwaitedMove[], maySkip: boolean): 
 }
 
 function recreate({ deployment: { name }, successor: { namespace } }: AwaitedMove): Remedy {
-  return atItsSource({
-    kind: 'relax',
-    text: `if Deployment ${namespace}/${name} cannot run twice, give it the strategy Recreate, so that it is down until its new pod works`,
-    command: ['kubectl', 'patch', 'deployment', name, '-n', namespace, '--type=merge', '-p', RECREATE],
-  })
+  return atItsSource(
+    risky('relax', {
+      text: `if Deployment ${namespace}/${name} cannot run twice, give it the strategy Recreate`,
+      command: ['kubectl', 'patch', 'deployment', name, '-n', namespace, '--type=merge', '-p', RECREATE],
+      risk: 'it is down until its new pod works',
+    }),
+  )
 }
 
 function skipAll(moves: readonly AwaitedMove[]): Remedy {
   const skip = moves.map(({ deployment, successor }) => asSpecSelector(successor.namespace, deployment.selector))
-  const text = `if a new pod crashes only beside the old one, stop checking it: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
-  return { kind: 'relax', text, spec: { workloads: { skip } } }
+  const text = `if a new pod crashes only beside the old one, add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  return risky('relax', { text, spec: { workloads: { skip } }, risk: 'it can stay down, unnoticed' })
 }

@@ -1,4 +1,4 @@
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import { type PodRecord, podName } from '../model/pods.js'
 import type { DrainPolicy } from '../model/spec.js'
 import { sayNames } from '../text/lists.js'
@@ -27,11 +27,11 @@ export function forEndingPods(pods: readonly PodRecord[], policy: DrainPolicy): 
   const jobs = pods.filter((pod) => !pod.terminating && isAwaitedJob(pod, policy)).map(podName)
   const forJobs: Remedy[] = [
     { kind: 'wait', text: `increase drain.timeout, or wait until pod ${sayNames(jobs, 3)} has finished` },
-    {
-      kind: 'relax',
-      text: 'set drain.barePods to evict, which loses the work and the local data of all pods without a controller',
+    risky('relax', {
+      text: 'set drain.barePods to evict',
       spec: { drain: { barePods: 'evict' } },
-    },
+      risk: 'all pods without a controller lose their work and their local data',
+    }),
   ]
   return [
     ...forOverduePods(pods, policy),
@@ -46,10 +46,10 @@ function forOverduePods(pods: readonly PodRecord[], { timeoutSeconds }: DrainPol
   if (overdue.length === 0) return []
   return [
     { kind: 'repair', text: `check the kubelet and the finalizers of pod ${sayNames(overdue, 3)}` },
-    {
-      kind: 'relax',
-      text: `set drain.skipWaitForDelete to ${seconds}s, so that such pods stop with their machine`,
+    risky('relax', {
+      text: `set drain.skipWaitForDelete to ${seconds}s`,
       spec: { drain: { skipWaitForDelete: `${seconds}s` } },
-    },
+      risk: 'such pods stop with their machine, without a clean shutdown',
+    }),
   ]
 }

@@ -35,6 +35,13 @@ export interface Remedy {
   readonly spec?: Readonly<Record<string, unknown>>
   /** Does the same as a `command` of noderoll, for users of Temporal's tools. The operator fills in `NAME` and `TEXT`. */
   readonly workflow?: WorkflowCall
+  /** A short clause that says what can go wrong. Each `relax` and `accept` has one, except those of older versions. */
+  readonly risk?: string
+}
+
+/** The only way to make a remedy of these kinds, so that none lacks its risk. */
+export function risky(kind: 'relax' | 'accept', remedy: Omit<Remedy, 'kind'> & { readonly risk: string }): Remedy {
+  return { kind, ...remedy }
 }
 
 export const SAME_ROLLOUT: WorkflowCall = { type: 'clusterRollout' }
@@ -47,8 +54,12 @@ export function safestFirst(remedies: readonly Remedy[]): Remedy[] {
   return KINDS.flatMap((kind) => distinct.filter((one) => one.kind === kind).slice(0, MOST_OF_A_KIND))
 }
 
+function textWithRisk({ text, risk }: Remedy): string {
+  return risk === undefined ? text : `${text} (risk: ${risk})`
+}
+
 function sayRemedy(remedy: Remedy): string {
-  return [remedy.text, ...commandsOf(remedy, ANY_NODEROLL_USER)].join(': ')
+  return [textWithRisk(remedy), ...commandsOf(remedy, ANY_NODEROLL_USER)].join(': ')
 }
 
 /** For a message of one line. */
@@ -64,7 +75,7 @@ export function sayRemediesTo(reader: Reader, remedies: readonly Remedy[]): stri
   const parts = remedies.map((remedy, index) => {
     const commands = commandsOf(remedy, reader).map((one) => `\n  ${one}`)
     const next = index === remedies.length - 1 ? '' : commands.length > 0 ? '\nOr ' : '. Or '
-    return `${remedy.text}${commands.length > 0 ? ':' : ''}${commands.join('')}${next}`
+    return `${textWithRisk(remedy)}${commands.length > 0 ? ':' : ''}${commands.join('')}${next}`
   })
   return parts.join('').replace(/^./, (first) => first.toUpperCase())
 }
@@ -73,7 +84,7 @@ export function sayRemediesTo(reader: Reader, remedies: readonly Remedy[]): stri
 export function adviceOf(remedies: readonly Remedy[], reader: Reader): { text: string; commands: string[] }[] {
   return remedies.map((remedy, index) => {
     const commands = commandsOf(remedy, reader)
-    const text = `${index === 0 ? 'Next:' : 'Or'} ${remedy.text}`
+    const text = `${index === 0 ? 'Next:' : 'Or'} ${textWithRisk(remedy)}`
     return { text: commands.length === 0 ? text : `${text}:`, commands }
   })
 }

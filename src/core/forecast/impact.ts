@@ -82,8 +82,8 @@ function* refusedPods(facts: ImpactFacts): Iterable<Finding> {
       podName(pod),
       `noderoll will refuse to drain ${pod.nodeName}: pod ${podName(pod)} ${verdict.why}`,
       pod.emptyDir && facts.policy.emptyDir === 'refuse'
-        ? 'If you can do without its data, set drain.emptyDir to "delete"'
-        : 'If you can do without it, delete the pod first, or set drain.barePods to "evict"',
+        ? 'To evict it, set drain.emptyDir to "delete" (risk: the data in each emptyDir is lost)'
+        : 'If you can do without it, delete the pod first, or set drain.barePods to "evict" (risk: all such pods are lost)',
     )
     yield withSummary(failingAt('drain', finding), `noderoll will refuse to evict each pod that ${verdict.why}`)
   }

@@ -129,6 +129,8 @@ export interface ChangeFailure {
   readonly workloads?: readonly string[] | undefined
   /** The workloads that failed together with the pods which then moved back, such as their clients. */
   readonly alongside?: readonly string[] | undefined
+  /** The checks of the test pod that have failed. Versions up to 0.11.0 omit this field. */
+  readonly checks?: readonly string[] | undefined
   readonly gates: readonly Gate[]
   /** For a task: at most five of the hosts that may be the cause. Versions up to 0.10.0 omit this field. */
   readonly hosts?: readonly ChangedHost[] | undefined

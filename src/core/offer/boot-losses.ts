@@ -19,6 +19,11 @@ export function bootLossWarnings(states: ReadonlyMap<string, HostState>, mayLose
             'unless a program mounts it, add it to /etc/fstab, without noauto',
           ]
     const reason = `${name} ${fault}, so the rollout would stop after a reboot`
-    return warning('lostInReboot', name, reason, `${repair}, or add it to verify.mayLose`)
+    return warning(
+      'lostInReboot',
+      name,
+      reason,
+      `${repair}, or add it to verify.mayLose (risk: each host can lose it, unnoticed)`,
+    )
   })
 }

@@ -1,3 +1,4 @@
+import { type Remedy, risky } from '../findings/remedy.js'
 import { type Machine, sayPower } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer } from '../model/offer.js'
@@ -73,6 +74,12 @@ export function workloadOfFault(fault: Fault): WorkloadId | null {
   return fault.kind === 'DaemonSet' ? `DaemonSet ${fault.name}` : null
 }
 
+export function waysPastTaint({ kind, name }: Fault): Remedy[] {
+  const text = `if the taint ends after the uncordon, add ${name} to verify.startupTaints`
+  const risk = 'a node that takes no pods can pass'
+  return kind === 'taint' ? [risky('relax', { text, spec: { verify: { startupTaints: [name] } }, risk })] : []
+}
+
 export function sayReadiness({ ready }: NodeRecord): string {
   return ready === 'notReady' ? 'is not ready' : 'has stopped reporting its status'
 }
@@ -95,7 +102,7 @@ function* faultsOfNode({ node, machine }: Examined, { before, startupTaints = []
     if (!name.startsWith(CLOUD_PROVIDER) && before?.taints.includes(taint) !== false) continue
     const [kind, advice] = isOfCondition(name)
       ? (['condition', `find the cause with: kubectl describe node ${node.name}`] as const)
-      : (['taint', 'remove the taint, or add its key to verify.startupTaints'] as const)
+      : (['taint', 'remove the taint'] as const)
     yield { kind, name, why: `the taint ${taint} prevents new pods; ${advice}` }
   }
   if (node.hasNoRuntime) {

@@ -1,3 +1,5 @@
+import { type Remedy, risky } from '../findings/remedy.js'
+import { union } from '../model/change.js'
 import type { Machine } from '../model/machine.js'
 import type { NodeRecord } from '../model/node.js'
 import type { Offer, OfferedDaemonSet, OfferedLabel } from '../model/offer.js'
@@ -98,7 +100,7 @@ export function resizeWarnings(before: Offer, { node, machine }: NodeNow, mayLos
     .filter(({ name }) => !node.resources?.[name] && !mayLose.includes(name))
     .map(
       ({ name }) =>
-        `a node offered no ${name} after its resize from ${before.offering} to ${machine.offering}. If the new size has this resource, check the driver and the device plugin. Otherwise, add ${name} to verify.mayLose`,
+        `a node offered no ${name} after its resize from ${before.offering} to ${machine.offering}. If the new size has this resource, check the driver and the device plugin. Otherwise, add ${name} to verify.mayLose (risk: each node can lose it, unnoticed)`,
     )
 }
 
@@ -145,6 +147,9 @@ function lostDaemonSets({ daemonSets = [], uid }: Offer, pods: readonly PodRecor
   })
 }
 
-export function sayMayLose({ name }: Loss): string {
-  return `If the node may lose it, add ${name} to verify.mayLose`
+export function waysToLose(losses: readonly Pick<Loss, 'name'>[]): Remedy[] {
+  const names = union(losses.map(({ name }) => name))
+  const text = `if that loss is intended, add ${names.join(', ')} to verify.mayLose`
+  const risk = 'each node can lose the same, unnoticed'
+  return names.length === 0 ? [] : [risky('relax', { text, spec: { verify: { mayLose: names } }, risk })]
 }

@@ -1,3 +1,4 @@
+import type { Remedy } from '../findings/remedy.js'
 import type { NodeRecord } from '../model/node.js'
 import {
   type ClusterDns,
@@ -110,13 +111,12 @@ export function sayFaultIn(state: TestPodState): string | null {
     : `the node does not run a test pod (${state.why})`
 }
 
-export function sayWhereToLook(missing: readonly PodCheck[], isOfNode: boolean): string {
+/** Never advise `verify.mayLose` here: it would carry a broken network to every node. */
+export function whereToLook(missing: readonly PodCheck[]): Remedy {
   const named = missing.filter((check) => check !== 'mtu' || !missing.includes('pod'))
   const failed: readonly PodCheck[] = missing.includes('start') ? ['start'] : named
   const suspects = [...new Set(failed.flatMap((check) => PATHS[check].suspects))]
-  const names = sayAll(failed.map(nameToLose), 'and')
-  const check = isOfNode ? `Check ${sayAll(suspects, 'and')}. ` : ''
-  return `${check}To go on without it, add ${names} to verify.mayLose`
+  return { kind: 'repair', text: `check ${sayAll(suspects, 'and')}` }
 }
 
 function sayPaths(checks: readonly PodCheck[]): string {

@@ -17,5 +17,8 @@ export function withTest(before: TestedNodes | undefined, node: string, { passed
 
 export function sayTestedNodes({ tested, untested, gaps }: TestedNodes): string {
   const left = gaps.map(({ why, count, names }) => `${sayNames(names, MOST_NAMES, count)}: ${why}`)
-  return [`test pod: passed on ${tested} of ${counted(tested + untested, 'node')}`, ...left].join('; ')
+  // Each untested node has a gap, too.
+  const partly = Math.max(0, gaps.reduce((sum, { count }) => sum + count, 0) - untested)
+  const passed = `test pod: passed on ${tested - partly} of ${counted(tested + untested, 'node')}`
+  return [partly === 0 ? passed : `${passed}, ${partly} partly tested`, ...left].join('; ')
 }

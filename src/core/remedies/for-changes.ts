@@ -1,5 +1,5 @@
 import type { WorkflowCall } from '../findings/reader.js'
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 
 export const UNDO_ROLLOUT: WorkflowCall = { type: 'clusterRollout', fields: { undo: true } }
 
@@ -14,10 +14,10 @@ export const UNDO: Remedy = {
 export const SPEC_HOLDS_UNDONE = 'the spec still holds the undone change'
 
 export function acceptRemedy(cluster: string, id: string): Remedy {
-  return {
-    kind: 'accept',
-    text: 'live with the failure',
+  return risky('accept', {
+    text: 'accept the failure',
     command: ['noderoll', 'accept', cluster, id, '--reason', 'TEXT'],
     workflow: { type: 'acceptFailure', fields: { id, by: 'NAME', reason: 'TEXT' } },
-  }
+    risk: 'it stays broken, and can spread',
+  })
 }

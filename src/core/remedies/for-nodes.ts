@@ -75,6 +75,7 @@ export function remediesForLast({ member, others }: OnlyWorking): Remedy[] {
     kind: 'retry',
     text: `set preflight.tolerateUnready to ${tolerateUnready}, so that the change can repair ${sayNames(down.map(nameOf))} first`,
     spec: { preflight: { tolerateUnready } },
+    risk: 'more nodes are down at once',
   }
   if (tolerateUnready > 0) retry.push(first)
   return [repair, ...uncordon(others.flatMap(({ node }) => node ?? [])), ...retry, skip([nameOf(member)])]

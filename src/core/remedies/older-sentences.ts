@@ -19,6 +19,11 @@ export function failureIn(whyMarked: string): string | undefined {
   return /^the step "\w+" failed: (.+)$/s.exec(whyMarked)?.[1]
 }
 
+/** Up to version 0.11.0, only the advice in a failure named the failed checks of the test pod. */
+export function failedChecksIn(message: string): string[] {
+  return message.match(/(?<=(?:add|,|and) test-pod\/)\w+/g) ?? []
+}
+
 /** Version 1 of the ConfigMap stores a cancel in its field `lastError`. */
 export function isCancel(lastError: string): boolean {
   return lastError.startsWith('cancelled by ')

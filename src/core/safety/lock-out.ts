@@ -3,6 +3,7 @@ import { autoscalerAmong } from '../capacity/shortage.js'
 import { selectsPod } from '../drain/disruption-budgets.js'
 import { mayBeTied, tiedPods } from '../drain/ties.js'
 import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
+import { risky } from '../findings/remedy.js'
 import type { NodeRecord } from '../model/node.js'
 import { type BudgetRecord, type PodRecord, podName } from '../model/pods.js'
 import { namesTheNode } from '../offer/placement.js'
@@ -109,11 +110,14 @@ export function lockOutRefusal(pods: readonly PodRecord[]): Finding {
     'The pod would wait for the uncordon, and the uncordon needs Temporal and a worker'
   return withRemedies(refusal('locksItselfOut', sayNames(nodes), reason), [
     skip(nodes),
-    {
-      kind: 'relax',
+    risky('relax', {
       text: 'use noderoll run outside the cluster, with a kubeconfig in the spec and without a Temporal address. It brings its own server',
-    },
-    { kind: 'relax', text: 'if its other replicas are enough, say so with a PodDisruptionBudget' },
+      risk: 'these pods are down with their node',
+    }),
+    risky('relax', {
+      text: 'if its other replicas are enough, say so with a PodDisruptionBudget',
+      risk: 'if they are not, the rollout hangs',
+    }),
   ])
 }
 

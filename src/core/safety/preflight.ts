@@ -36,6 +36,7 @@ export interface PreflightOptions extends Pick<RolloutSpec, 'tolerateUnready' | 
   readonly running?: readonly RunningNode[] | undefined
 }
 
+const MORE_DOWN = '(risk: more nodes are down at once)'
 const NO_RESULT = { kind: 'unknown', why: 'no result' } as const
 
 /** Returns the reasons why the batch must wait. Empty if the batch may start (CKS-12, CKS-13). */
@@ -78,8 +79,8 @@ export function nodeHoldups(batch: Batch, facts: ClusterNodes, options: Prefligh
   if (unreadyWorkers.length > options.tolerateUnready && facts.members.some(({ machine }) => machine.host))
     why.push(
       facts.members.some((one) => isSilentWorker(one) && one.whySkipped === undefined)
-        ? `to continue beside these nodes, use --skip-node (skipNodes), or set preflight.tolerateUnready to ${unreadyWorkers.length}`
-        : `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length}`,
+        ? `to continue beside these nodes, use --skip-node (skipNodes), or set preflight.tolerateUnready to ${unreadyWorkers.length} ${MORE_DOWN}`
+        : `if this release repairs these nodes, set preflight.tolerateUnready to ${unreadyWorkers.length + batch.nodes.length} ${MORE_DOWN}`,
     )
   for (const node of facts.outsiders) {
     if (node.controlPlane && node.ready !== 'ready') why.push(`control-plane node ${node.name} ${sayReadiness(node)}`)

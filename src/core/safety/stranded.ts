@@ -117,6 +117,7 @@ function strandedOn(node: NodeRecord, pod: PodRecord): Stranded[] {
   // Such a pod does not fit its present node either, so the deletion takes nothing from it.
   if (needs.length === 0) return []
   const reason = `pod ${podName(pod)} could run nowhere after the deletion of ${node.name}: it needs ${needs.join(' and ')}`
-  const remedy = 'Add this to the model or to a node that stays, change the workload, or list the pod in workloads.skip'
+  const remedy =
+    'Add this to the model or to a node that stays, change the workload, or list the pod in workloads.skip (risk: it stays Pending)'
   return [{ pod, isPinned: keys.some((key) => namesTheNode(key, node)), reason, remedy }]
 }

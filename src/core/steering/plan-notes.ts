@@ -38,7 +38,7 @@ function ofCanary(pool: string, stages: readonly StageWork[]): Finding[] {
           'canaryWithDonor',
           pool,
           `pool ${pool}: if the changed nodes are empty before ${soak}, noderoll drains the next node onto them, and leaves that node unchanged`,
-          'To turn this off, set movePods to false',
+          'To turn this off, set movePods to false (risk: the soak can pass without testing a pod)',
         ),
       ]
 }

@@ -3,7 +3,7 @@
 import { waysToAccept } from '../change/ways-on.js'
 import { reachedBy } from '../cluster/reach.js'
 import { type Finding, refusal, warning, withRemedies } from '../findings/finding.js'
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import type { GoalFacts } from '../goals/goal.js'
 import { type Change, union } from '../model/change.js'
 import { type Member, nameOf } from '../model/member.js'
@@ -39,12 +39,13 @@ export function* goneBackRefusals(facts: GoalFacts, spec: JobSpec): Iterable<Fin
   const hosts = hostsOf(facts, round)
   const refuse = ({ versions, from, to }: Spread, verb: string, ways: readonly Remedy[]): Finding => {
     const reason = `${sayNames(from)} went back from ${sayNames(versions.map(say))}, which this rollout would ${verb} on ${sayNames(to)}`
-    const again: Remedy = {
-      kind: 'relax',
+    const again = risky('relax', {
       text: `if that is not the cause, end any hold or pin, and try it again with --node ${inShell(bounded(from).join())}`,
       spec: { nodes: bounded(from) },
-    }
-    const onlyThere = failed ? waysToAccept(failed, facts.record.value.cluster) : [{ ...skip(from), kind: again.kind }]
+      risk: 'it can fail there again',
+    })
+    const elsewhere: Remedy = { ...skip(from), kind: again.kind, risk: 'the other hosts get these versions' }
+    const onlyThere = failed ? waysToAccept(failed, facts.record.value.cluster) : [elsewhere]
     return withRemedies(refusal('spreadsReverted', sayNames(from), reason), [...ways, again, ...onlyThere])
   }
 

@@ -1,5 +1,5 @@
 import { mayHoldData, withDataWarning } from '../drain/data-warning.js'
-import type { Remedy } from '../findings/remedy.js'
+import { type Remedy, risky } from '../findings/remedy.js'
 import { asSpecSelector, isSealed } from '../model/pods.js'
 import { sayNames } from '../text/lists.js'
 import type { Count } from './count.js'
@@ -15,8 +15,8 @@ export function skipRemedies(harmed: readonly Count[], purpose = 'if the change 
   if (harmed.some(({ available, pods }) => available.some(isPrimary) || pods.some(isSealed))) return []
   const skip = harmed.map(selectorOf)
   const names = sayNames(harmed.map(({ id }) => id))
-  const text = `${purpose}, let drains and checks ignore the health of ${names}: add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
-  const remedy: Remedy = { kind: 'relax', text, spec: { workloads: { skip } } }
+  const text = `${purpose}, add ${skip.map((one) => JSON.stringify(one)).join(', ')} to workloads.skip`
+  const remedy = risky('relax', { text, spec: { workloads: { skip } }, risk: `${names} can stay down, unnoticed` })
   return [harmed.some(({ pods }) => pods.some(mayHoldData)) ? withDataWarning(remedy) : remedy]
 }
 

@@ -31,6 +31,7 @@ export function noteFailure(rollout: Rollout): void {
   const workloads = [...rollout.workloads.failed, ...(soak?.harmed.map(({ id }) => id) ?? [])]
   const failure = {
     ...(workloads.length > 0 && { workloads }),
+    ...(cause.checks && { checks: cause.checks }),
     id: failureIdOf(rollout.id),
     type: cause.type,
     message: reasonOf({ ...cause, reason: cause.message }, cluster).slice(0, LONGEST_MESSAGE),

@@ -54,7 +54,7 @@ async function compensate(node: RollingNode, failed: FailedStep): Promise<Compen
     const why = `could not start the machine again with its old offering ${offering}: ${restored.why}`
     return broken((await startsWithNewOffering(node, failed)) ? `${why}; noderoll started it with a new offering` : why)
   }
-  if (!restored.wasDown) return broken('the machine is running, so noderoll did not restore the old settings')
+  if (!restored.wasDown) return broken('noderoll did not roll back the running machine')
   // Do not check the disk size: the change may have enlarged the disk, and a disk cannot shrink.
   const before = { offerings: [offering], rootDiskGiB: null, affinityGroups, anyModel: true as const }
   return { kind: 'asBefore', check: node.check(before) }

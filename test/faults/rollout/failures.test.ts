@@ -204,7 +204,7 @@ describeRollout('a rollout that fails before it stops the next machine', { keeps
       },
     })
     const lastError = (await bed.record())?.lastError
-    expect(lastError).toMatch(/^could not drain w-1: the drain did not end within/)
+    expect(lastError).toMatch(/^could not drain w-1: after \d+ s \(drain\.timeout/)
     expect(lastError).toMatch(/skipped: w-3 \(its machine is stopped, and startStopped is false\)$/)
   })
 

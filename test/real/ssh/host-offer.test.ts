@@ -42,7 +42,7 @@ describeRollout('the services and mounts of a host', { keepsWorker: true }, (bed
     const task = await OwnTask.create(ssh, { apply: 'touch /etc/wanted; systemctl restart keepalived' })
     bed.expiresAt = /keepalived.service .* has failed/
     const STOP = stop(
-      /keepalived.service ran before the change, but has failed.* add keepalived.service to verify.mayLose/,
+      /keepalived.service ran before the change, but has failed.* add keepalived.service to verify.mayLose/s,
     )
 
     expect(await task.roll()).toMatchObject(STOP)

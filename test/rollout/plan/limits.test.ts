@@ -111,9 +111,7 @@ describeRollout('the time limit of a batch', { keepsWorker: true }, (bed) => {
     // the time limit of the drain or of the batch.
     expect(end).toMatchObject({
       kind: 'failed',
-      message: expect.stringMatching(
-        /could not drain w-1: the drain did not end within [1-8] s |w-1 was not drained within 13 s/,
-      ),
+      message: expect.stringMatching(/could not drain w-1: after [1-8] s |w-1 was not drained within 13 s/),
       result: { failed: [{ node: 'w-1', step: 'drain' }], state: 'Running' },
     })
     expect(await secondsOf(handle, 'drainNode')).toBeLessThan(10)

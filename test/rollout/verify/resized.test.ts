@@ -60,7 +60,7 @@ describeRollout('a resized node', { keepsWorker: true }, (bed) => {
     bed.expiresAt = /new boot id/
 
     expect(await bed.roll(TO_HUGE)).toMatchObject({
-      message: expect.stringMatching(/journalctl -u kubelet.*cpu_manager_state.*memory_manager_state/),
+      message: expect.stringMatching(/journalctl -u kubelet.*cpu_manager_state.*memory_manager_state/s),
     })
   })
 

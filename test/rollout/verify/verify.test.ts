@@ -94,9 +94,7 @@ describeRollout('the verify step of a node', { keepsWorker: true }, (bed) => {
     expect(end).toMatchObject({
       kind: 'failed',
       type: 'VerifyFailed',
-      message: expect.stringContaining(
-        `could not verify w-1: the node did not pass all checks within 5 s (verify.timeout): ${said}`,
-      ),
+      message: expect.stringContaining(`could not verify w-1: after 5 s (verify.timeout), ${said}`),
       result: { failed: [{ node: 'w-1', step: 'verify' }], leftCordoned: [{ name: 'w-1' }], state: 'Alert' },
     })
     const node = await bed.node('w-1')

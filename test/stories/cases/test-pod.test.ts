@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
+import { EXIT } from '../../../src/cli/output/exit-codes.js'
 import { play } from '../case.js'
 import { DNS } from '../draw-test-pod.js'
 import type { Story } from '../story.js'
@@ -11,14 +13,11 @@ const ONLY_DNS = { ...DNS, replicas: 1, on: ['w-1'], start: 45 }
 
 describe('a broken node', () => {
   it.each([
-    [
-      'no network',
-      /cannot reach the DNS Service or pods on other nodes\. This worked before the change\. Check the fire/,
-    ],
-    ['stuck', /does not run a test pod \(ContainerCreating\)\. This worked before the change\. Check the logs/],
+    ['no network', /cannot reach the DNS Service or pods on other nodes, unlike before the change.*check the fire/s],
+    ['stuck', /does not run a test pod \(ContainerCreating\), unlike before the change.*check the logs/s],
     ['no pulls', /its image cannot be pulled/],
-    ['no resolver', /cannot reach the node's resolver\./],
-    ['small packets', /other nodes with large packets\. .* Check the MTU .* add test-pod\/mtu to verify/],
+    ['no resolver', /cannot reach the node's resolver,/],
+    ['small packets', /other nodes with large packets, .*check the MTU/s],
   ] as const)('CKS-18 stays cordoned: %s', async (symptom, said) => {
     expect(await play({ ...ON, bad: { symptom } })).toMatchObject([{ ...AT_FIRST, said: expect.stringMatching(said) }])
   })
@@ -116,7 +115,7 @@ describe('a broken node', () => {
   ])('returns with %j, and the result says so', async (verify, words) => {
     const [stop, retry] = await play({ ...CUT_OFF, network: { isBlind: true }, runs: [{}, { spec: { verify } }] })
 
-    expect(stop?.said).toContain('add test-pod/dns and test-pod/pod to verify.mayLose')
+    expect(JSON.stringify([stop?.said, stop?.result])).not.toContain('mayLose')
     expect(retry?.type).toBe('done')
     expect(JSON.stringify(retry?.result)).toMatch(words)
   })
@@ -171,6 +170,17 @@ describe('a good change', () => {
 })
 
 describe('the plan', () => {
+  it.each([
+    ['test-pod/dns', EXIT.predictedFailure],
+    ['test-pod/resolver', EXIT.done],
+  ])('after a broken network, with %s in verify.mayLose, has the strict exit code %i', async (name, code) => {
+    const retry = { spec: { verify: { testPod: {}, mayLose: [name] } }, plansFirst: true } as const
+
+    const [, end] = await play({ ...CUT_OFF, runs: [{}, retry] })
+
+    expect(end?.planBefore && exitCodeOfPlan(end.planBefore, { strict: true })).toBe(code)
+  })
+
   it.each([
     ['says that a policy refuses the test pod', { policy: 'from the start' }, ['testPodRefused'], 0],
     ['is silent about a test pod that is admitted', {}, [], 3],

@@ -21,7 +21,7 @@ export async function tryHealthChecks(
       if (performance.now() >= endMs)
         throw failure(
           'PreflightFailed',
-          `${found}. noderoll restarted nothing on this host. Correct health.command in services.yaml, or set health.precheck to false if only the new files can pass the check`,
+          `${found}. noderoll restarted nothing on this host. Correct health.command in services.yaml, or set health.precheck to false if only the new files can pass the check (risk: a wrong check fails only after the restart)`,
         )
       await attempt.waitsFor([found])
       await pause(health.intervalSeconds * 1000, attempt.signal)

@@ -141,6 +141,7 @@ const FAILURE = z.object({
   underPods: TEXTS.optional(),
   workloads: TEXTS.optional(),
   alongside: TEXTS.optional(),
+  checks: TEXTS.optional(),
   gates: z.array(GATE),
   hosts: z.array(CHANGED_HOST).optional(),
   unlistedHosts: z.number().optional(),

@@ -77,7 +77,7 @@ it.each<[string, Partial<PodRecord>, number, boolean]>([
     mayAdd,
   ])
   expect(remedies.find(({ command }) => command)?.text).toContain(
-    'If Helm or a GitOps tool manages it, change it there',
+    'in Helm or Git if it is managed there',
   )
 })
 

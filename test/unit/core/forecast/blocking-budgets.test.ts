@@ -79,7 +79,7 @@ it.each<[string, BudgetRecord[], Partial<DrainPolicy & PodsToDrain>, number, unk
     [HOPELESS],
     on({ ...POD, claims: ['data'] }),
     1,
-    [expect.stringContaining('only if its pods can stop without losing data')],
+    [expect.stringContaining('data can be lost')],
   ],
   ['has a twin in another namespace', [FINE, { ...FINE, namespace: 'test' }], {}, 0, []],
 ])('CKS-16 the plan for a disruption budget that %s', (_, budgets, changes, warnings, failures) => {

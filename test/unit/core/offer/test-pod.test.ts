@@ -6,9 +6,11 @@ import {
   notTested,
   probesOf,
   testBeforeChange,
+  without,
 } from '../../../../src/core/offer/pod-checks.js'
 import { sayTestedNodes, withTest } from '../../../../src/core/offer/tested-nodes.js'
 import { witnessesOf } from '../../../../src/core/offer/witnesses.js'
+import { failedChecksIn } from '../../../../src/core/remedies/older-sentences.js'
 import { readNode } from '../../../../src/providers/kubernetes/nodes/node-record.js'
 import { OFFER } from '../../../../src/providers/kubernetes/nodes/offer-data.js'
 import { stateOf } from '../../../../src/providers/kubernetes/test-pod/report.js'
@@ -65,6 +67,20 @@ it('stores a test in a form that version 0.11.0 reads', () => {
 
 it('finds no gap in the report of a pod that version 0.11.0 has started', () => {
   expect(testBeforeChange(OF_0_11, [])).toEqual({ passed: OF_0_11 })
+})
+
+it('does not count a node with a skipped check as passed', () => {
+  const whole = withTest(withTest(undefined, 'w-1', { passed: OF_0_11 }), 'w-2', notTested('it was not Ready'))
+  const nodes = withTest(whole, 'w-3', without({ passed: OF_0_11 }, ['dns'], 'verify.mayLose says so'))
+
+  expect(nodes).toMatchObject({ tested: 2, untested: 1 })
+  expect(sayTestedNodes(nodes)).toMatch(/passed on 1 of 3 nodes, 1 partly tested/)
+})
+
+it('finds the failed checks in a failure that version 0.11.0 has stored', () => {
+  const message = 'To go on without it, add test-pod/dns, test-pod/pod and test-pod/api to verify.mayLose; the machine'
+
+  expect(failedChecksIn(message)).toEqual(['dns', 'pod', 'api'])
 })
 
 it('says in one short line which nodes were not tested', () => {

@@ -120,7 +120,7 @@ describe('noderoll release', () => {
         taints: ['example.com/agent-not-ready:NoExecute'],
       },
       aMachine('w'),
-      'leave: the taint example.com/agent-not-ready:NoExecute prevents new pods; remove the taint, or add its key to verify.startupTaints',
+      'leave: the taint example.com/agent-not-ready:NoExecute prevents new pods; remove the taint',
     ],
     [
       'CKS-21 returns a restarted node to service even if the provider does not list its machine',
