@@ -282,6 +282,6 @@ describe('the impact of a plan', () => {
       { policy: { ...DRAIN_POLICY, emptyDir: 'refuse' } },
     )
 
-    expect(lines).toContainEqual(expect.stringMatching(/pod shop\/cache-0 .*set drain\.emptyDir to "delete"$/))
+    expect(lines).toContainEqual(expect.stringMatching(/pod shop\/cache-0 .*set drain\.emptyDir to "delete" \(risk/))
   })
 })
