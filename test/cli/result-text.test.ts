@@ -3,7 +3,7 @@ import type { RolloutResult } from '../../src/api/results.js'
 import { createOutput } from '../../src/cli/output/output.js'
 import { failureText, resultText } from '../../src/cli/output/result-text.js'
 import { followToEnd } from '../../src/cli/session/follow-rollout.js'
-import { ACCEPTANCE, FAILED_CHANGE, FAILURE, OPEN_CHANGE } from './open-changes.js'
+import { ACCEPTANCE, FAILED_CHANGE, OPEN_CHANGE } from './open-changes.js'
 
 const result = (changes: Partial<RolloutResult>): RolloutResult => ({
   cluster: 'prod',
@@ -21,7 +21,6 @@ const result = (changes: Partial<RolloutResult>): RolloutResult => ({
 })
 
 describe('the printed result of a rollout', () => {
-  const KEPT = '  1 node was done before, and noderoll has not undone that'
   const reason = 'the host has a broken disk'
   const failed = [{ node: 'w-2', step: 'start', type: 'MachineFailed', reason, outcome: 'it stays cordoned' }]
   const pools = [{ pool: 'worker', type: 'worker', machines: 3, outOfDate: 2, unavailable: 1, settings: null }] as const
@@ -52,13 +51,7 @@ describe('the printed result of a rollout', () => {
     expect(resultText(result({ outcome: 'done', state: 'Alert', lostPods }))).toContain('lost 1 pod; the cluster')
   })
 
-  it('says of a failed undo that its finished nodes stay rolled back', () => {
-    const text = failureText(result({ failed, change: { isUndo: true } as NonNullable<RolloutResult['change']> }))
-
-    expect(text.split('\n')).toContain('  1 node was rolled back before, and stays so')
-  })
-
-  it('shows why a node failed only once, then the state of the node and the next step', () => {
+  it('shows the failure of an older worker, which does not count the nodes of the change', () => {
     const ended = result({
       failed,
       pools,
@@ -69,25 +62,18 @@ describe('the printed result of a rollout', () => {
       lastError: `start failed: ${reason}`,
     })
 
-    expect(resultText(ended).split('\n')).toEqual([
-      'prod: failed, 1 node rolled (w-1); the cluster needs attention',
-      '',
-      'w-3 stays cordoned: another client has cordoned it',
-      '',
-      expect.stringMatching(/^POOL/),
-      expect.stringMatching(/^worker/),
-    ])
+    expect(resultText(ended)).toBe('w-3 stays cordoned: another client has cordoned it')
     expect(failureText(ended).split('\n')).toEqual([
-      'the rollout of prod failed',
-      '  w-2: the host has a broken disk',
-      '  State: it stays cordoned',
-      KEPT,
-      '  Next: fix the cause, then start the same rollout again',
+      'prod: stopped.',
+      'Why:      w-2: the host has a broken disk. State: it stays cordoned.',
+      'Done:     w-1 (in this rollout).',
+      '',
+      'Next: fix the cause, then start the same rollout again',
     ])
   })
 
   it('recommends noderoll release if the rollout did not complete its release', () => {
-    expect(failureText(result({ failed, state: null }))).toContain(':\n    noderoll release --file SPEC')
+    expect(failureText(result({ failed, state: null }))).toContain(':\n  noderoll release --file SPEC')
   })
 
   it('warns that the spec repeats a change that the rollout has undone', () => {
@@ -99,25 +85,10 @@ describe('the printed result of a rollout', () => {
     expect(text).not.toContain('undo')
   })
 
-  it('ends with the three ways on, and repeats neither the failure nor a command', () => {
-    const failure = { ...FAILURE, message: `w-2: ${reason}` }
-    const ended = result({ failed, openChanges: [{ ...FAILED_CHANGE, failure }] })
+  it('shows two ways on, and leads to the others', () => {
+    const text = failureText(result({ failed, openChanges: [FAILED_CHANGE] }), { command: ['noderoll', 'run'] })
 
-    expect(`${resultText(ended)}\n\n${failureText(ended)}`.split('\n').slice(2)).toEqual([
-      'the rollout of prod failed',
-      '  w-2: the host has a broken disk',
-      '  State: it stays cordoned',
-      KEPT,
-      '  Next: fix the cause, then start the same rollout again',
-      '  Or go back to the last good settings:',
-      '    noderoll undo --file SPEC',
-      '  Or live with the failure:',
-      '    noderoll accept prod 5f3a9c1e --reason TEXT',
-    ])
-  })
-
-  it('shows the message of a failure that an earlier rollout has left', () => {
-    expect(resultText(result({ failed, openChanges: [FAILED_CHANGE] }))).toContain(FAILURE.message)
+    expect(text.match(/noderoll \w+/g)).toEqual(['noderoll run', 'noderoll undo', 'noderoll status'])
   })
 
   it.each(['cancelled', 'done'] as const)('says how to continue a change that stays open after %s', (outcome) => {
@@ -156,10 +127,11 @@ describe('the printed result of a rollout', () => {
     const nodes = (why: string, ...names: string[]) => names.map((name) => ({ name, pool: 'worker', why }))
     const [skipped, leftCordoned] = [nodes('it is in skipNodes', 'w-2', 'w-3'), nodes('not Ready', 'w-4', 'w-5')]
 
-    expect(resultText(result({ skipped, leftCordoned })).split('\n').slice(2)).toEqual([
-      'skipped w-2, w-3: it is in skipNodes',
-      'w-4, w-5 stay cordoned: not Ready',
-    ])
+    expect(
+      resultText(result({ outcome: 'done', skipped, leftCordoned }))
+        .split('\n')
+        .slice(2),
+    ).toEqual(['skipped w-2, w-3: it is in skipNodes', 'w-4, w-5 stay cordoned: not Ready'])
   })
 
   it('mentions a skipped node only once', () => {
@@ -176,8 +148,6 @@ describe('the printed result of a rollout', () => {
   it('shows who cancelled the rollout', () => {
     const text = resultText(result({ outcome: 'cancelled', state: 'Running', lastError: 'cancelled by ada' }))
 
-    expect(text).toBe(
-      'prod: cancelled, 1 node rolled (w-1); the cluster is healthy\n\nthe rollout was cancelled by ada',
-    )
+    expect(text).toMatch(/^prod: cancelled.*cancelled by ada/s)
   })
 })

@@ -105,20 +105,21 @@ describe('a terminal with 80 columns', () => {
     ],
     ['patch 6 of 9 nodes', described('task', [], patch), 'task', { kind: 'task' }, false],
     ['undo the last change on 6 of 9 nodes: offering large → small', undo, 'resize', { isUndone: true }, false],
-  ])('shows one line for the change in progress, failure and status: %s', (line, change, step, open, offersUndo) => {
+  ])('shows one line for the change in progress and status: %s', (line, change, step, open, offersUndo) => {
     const frame = { columns: COLUMNS, rows: 24, unicode: true, now: '2026-01-02T03:12:00.000Z' }
     const failed = failureOf(change, open)
     const failure = shown(`${resultText(failed)}\n\n${failureText(failed)}`)
     const status = shown(statusText({ ...LOCKED, progress: held(change) }))
     const progress = progressOf(change, step)
 
-    for (const lines of [shown(progressText(progress)), shown(liveText(progress, frame)), failure, status]) {
-      expect(lines.slice(0, 3)).toContain(`change: ${line}`)
+    const running = [shown(progressText(progress)), shown(liveText(progress, frame)), status]
+    for (const lines of running) expect(lines.slice(0, 3)).toContain(`change: ${line}`)
+    for (const lines of [...running, failure]) {
       expect(lines.filter(({ length }) => length > COLUMNS)).toEqual([])
       expect(lines.join(' ')).not.toMatch(/SPEC|waits for: [^:]*waits for/)
     }
     expect(progressMarkdown(progress).replaceAll('\\', '')).toContain(`change: ${line}`)
-    expect(failure.includes('    noderoll undo --file prod.yaml')).toBe(offersUndo)
+    expect(failure.some((one) => one.endsWith(' noderoll undo --file prod.yaml'))).toBe(offersUndo)
     expect(status).toContain(`  ${APPROVAL.command}`)
   })
 
@@ -135,22 +136,6 @@ describe('a terminal with 80 columns', () => {
       '',
       'POOL    TYPE    MACHINES  OUT OF DATE  UNAVAILABLE',
       'worker  worker  6         5            1',
-    ])
-  })
-
-  it('shows a failure, and does not claim that the earlier nodes were restored', () => {
-    expect(shown(failureText(failureOf(resize, {}), {}, { noderoll: { file: ['--file', 'prod.yaml'] } }))).toEqual([
-      'the rollout of prod-eu failed',
-      '  could not drain w-3: pod shop/cart-7f9c5d4b8-abcde is protected by budget',
-      '    shop/cart (needs 2 healthy, has 2)',
-      '  State: noderoll returned w-3 to its previous state; evicted pods stay on',
-      '    their new nodes',
-      '  1 node was done before, and noderoll has not undone that',
-      '  Next: fix the cause, then start the same rollout again',
-      '  Or go back to the last good settings:',
-      '    noderoll undo --file prod.yaml',
-      '  Or live with the failure:',
-      '    noderoll accept prod-eu 5f3a9c1e --reason TEXT --file prod.yaml',
     ])
   })
 

@@ -22,8 +22,11 @@ import { stopScreen } from './stop-text.js'
 /** Formats the end of a rollout. After a failure, `failureText` says all but the notes. */
 export function resultText(result: RolloutResult, reader?: Reader): string {
   const { cluster, outcome, applications, accepted = [], openChanges = [] } = result
+  // A stop names the nodes that noderoll has left cordoned.
+  const said = [...result.failed.map(({ node }) => node), ...(result.account?.soFar?.cordoned.names ?? [])]
+  const cordoned = result.leftCordoned.filter(({ name }) => !said.includes(name))
   const notes = [
-    ...saySkips(result.skipped).map((line) => styleText('yellow', line)),
+    ...[...saySkips(result.skipped), ...sayCordoned(cordoned)].map((line) => styleText('yellow', line)),
     ...result.warnings.map((warning) => `note: ${warning}`),
   ]
   if (result.failed.length > 0) return notes.join('\n')
@@ -44,7 +47,7 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
       result.testPod !== undefined && sayTestedNodes(result.testPod),
       ...accepted.map((one) => styleText('yellow', acceptanceLine(one))),
     ],
-    [...sayCordoned(result.leftCordoned).map((line) => styleText('yellow', line)), ...notes],
+    notes,
     result.account === undefined ? poolLines(result.pools) : [],
     changeLines(
       open.map((one) => besideRollout(one, result.change)),

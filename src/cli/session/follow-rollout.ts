@@ -103,10 +103,10 @@ async function untilEnd(rollout: RolloutHandle, over: AbortSignal): Promise<End 
 function sayEnd({ result, error }: End, output: Output, { requireAll }: EndOptions): ExitCode {
   if (result !== null) {
     const end = error === null ? '' : '\n'
-    output.event(
-      { kind: 'ended', result },
-      (ended) => `${resultText(withNewWarnings(ended.result, output), output.knownSpec)}${end}`,
-    )
+    output.event({ kind: 'ended', result }, (ended) => {
+      const text = resultText(withNewWarnings(ended.result, output), output.knownSpec)
+      return text && `${text}${end}`
+    })
   }
   if (error !== null) throw error
   if (result?.outcome === 'cancelled') return EXIT.cancelled
@@ -120,7 +120,11 @@ function withNewWarnings(result: RolloutResult, output: Output): RolloutResult {
   const unsaid = output.live ? output.notInPlan(result.warnings) : output.unsaid(result.warnings)
   const warnings = [...new Set([...unsaid, ...result.warnings.filter((one) => one.startsWith(SPEC_HOLDS_UNDONE))])]
   const earlier = new Set(result.warnings).size - warnings.length
-  return { ...result, warnings: earlier === 0 ? warnings : [...warnings, 'the warnings and notes above still apply'] }
+  return {
+    ...result,
+    warnings:
+      earlier === 0 || result.outcome !== 'done' ? warnings : [...warnings, 'the warnings and notes above still apply'],
+  }
 }
 
 async function pollProgress(rollout: RolloutHandle, view: WatchView, over: AbortSignal): Promise<void> {

@@ -56,7 +56,7 @@ export function progressMarkdown(
 
 function stopMarkdown(stop: Stop, reader: Reader): string[] {
   return [
-    ...[stop.now, ...stop.parts.map(sayPart)].flatMap((line) => [inWebUi(line), '']),
+    ...[stop.now, ...stop.parts.map(sayPart)].filter(Boolean).flatMap((line) => [inWebUi(line), '']),
     ...adviceOf(stop.remedies, reader).flatMap(({ text, commands }) => [
       inWebUi(text),
       ...commands.flatMap(codeLines),

@@ -38,6 +38,7 @@ export interface Ended {
   /** Why it stopped, if no step has failed. */
   readonly reason?: string | undefined
   readonly account?: NodeAccount | undefined
+  readonly done?: SomeNodes
   readonly undone?: unknown
   readonly applications?: Applications | undefined
   readonly changedNodes?: readonly ChangedNode[] | undefined
@@ -49,22 +50,23 @@ export interface Ended {
 }
 
 export function stopOf(ended: Ended): Stop {
-  const { cluster, failed = [], reason, applications, account, age, remedies = [] } = ended
+  const { cluster, failed = [], reason, applications, account, done, age, remedies = [] } = ended
   const ofPods = applications ? failedPodLines(applications) : []
   const isRepeated = ({ type = '' }: NodeFailure): boolean => ofPods.length > 0 && OF_PODS.includes(type)
   // The nodes of the account show that state. An older worker, or a failed cleanup, has none.
   const hasState = account?.soFar !== undefined || age !== undefined
   const own = failed.filter((one) => !isRepeated(one)).map((one) => (hasState ? { ...one, outcome: undefined } : one))
   const causes = causesOf(own, cluster)
-  const all = [...(reason ? [reason] : []), ...causes.map(sayCause), ...ofPods].map(asSentence)
+  const all = [reason ?? [], ofPods.slice(0, 1), causes.map(sayCause), ofPods.slice(1)].flat().map(asSentence)
   const [why, further] = [all.slice(0, MOST_REASONS), all.slice(MOST_REASONS)]
+  const ofThisRun = done && done.count > 0 ? [`${saySome(done)} (in this rollout).`] : []
   // A stored account lacks most outages.
   const outages = applications && age === undefined ? outageLines(applications) : []
   return {
     ...stateOf(ended),
     parts: [
       { label: 'Why', lines: further.length > 0 ? [...why, `And ${counted(further.length, 'more failure')}.`] : why },
-      ...(account?.soFar ? nodeParts(account.soFar, ended) : []),
+      ...(account?.soFar ? nodeParts(account.soFar, ended) : [{ label: 'Done', lines: ofThisRun }]),
       { label: 'Outages', lines: outages.length > 0 ? [outages.map(asSentence).join(' ')] : [] },
     ].filter(({ lines }) => lines.length > 0),
     details: [

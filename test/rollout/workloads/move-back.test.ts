@@ -14,9 +14,7 @@ import { waitUntil } from '../../support/wait.js'
 
 const RESIZE = { pools: { worker: { offering: 'large' } } }
 const AVOID = { key: 'noderoll.io/avoid', effect: 'PreferNoSchedule' }
-const MOVED = expect.stringMatching(
-  /default\/db crashed on w-1 \(container main, exit code 1\).* noderoll moved it to w-2, and it runs again/,
-)
+const MOVED = expect.stringMatching(/default\/db crashed on w-1 \(container main, exit code 1\).* runs again on w-2/)
 
 describeRollout('a pod that crashes on a changed node', {}, (bed) => {
   const azure = new ScaleSetBed(bed)
@@ -51,7 +49,7 @@ describeRollout('a pod that crashes on a changed node', {}, (bed) => {
       applications: { outages: { count: 1 } },
     })
     const { currentDetails } = await handle.query<{ currentDetails: string }>('__temporal_workflow_metadata')
-    expect(currentDetails).toContain('it runs again')
+    expect(currentDetails).toContain('runs again on w')
 
     const request = { spec: bed.target(), id: leftOpenBy(end)[0]?.failure?.id, by: 'ops', reason: 'known' }
     const accepted = await bed.endOf(await bed.startType('acceptFailure', request))

@@ -25,7 +25,7 @@ describeRollout('a workload that does not recover at once', { keepsWorker: true 
   }
 
   it.each([
-    [true, failure(/it runs again.*no pod has started on workers000001/s)],
+    [true, failure(/runs again.*no pod has started on workers000001/s)],
     [false, failure(/still starts no pod: pod default\/web-/, 'VerifyFailed')],
   ])('keeps a spare that starts no pod cordoned in the next rollout, too (moveBack: %s)', async (moveBack, end) => {
     await azure.startScaleSets({ workers: { capacity: 1 } })

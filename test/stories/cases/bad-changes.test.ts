@@ -109,7 +109,7 @@ it.each([
     runs: [...trial, {}, { first: 'repair' }],
   })
 
-  const said = saying(/on w-1 has not started.*no pod has started on w-1 .*stays cordoned/s)
+  const said = saying(/no pod has started on w-1 .*Cordoned: w-1/s)
   expect(ends.slice(-2)).toMatchObject([
     { type: UNHEALTHY, said, changed: ['w-1'], cordoned: ['w-1'] },
     { type: 'done', cordoned: [], result: { state: 'Running' } },
@@ -124,7 +124,7 @@ it('finds the changed node that starts no pod if a budget blocks the next drain,
     spec: { drain: { onBlocked: 'quarantine' } },
   })
 
-  const said = saying(/could not drain w-2.*no pod has started on w-1 since its change/s)
+  const said = saying(/no pod has started on w-1 since its change/)
   expect(end).toMatchObject({ type: UNHEALTHY, said, changed: ['w-1'], cordoned: ['w-1'] })
   expect(end?.said).not.toContain('Add a replica')
 })

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { planText } from '../../../src/cli/output/plan-text.js'
 import { play } from '../case.js'
 import type { End } from '../story.js'
 
@@ -9,33 +8,25 @@ const BAD = { app: 'db', symptom: 'crash' } as const
 const COMES_BACK = { apps: [DB, WEB], bad: BAD }
 const STAYS_DOWN = { apps: [{ ...DB, prefers: 'w-1', ignoresTaints: true }, WEB], bad: BAD } as const
 
-const linesOf = (end: End | undefined): string[] => end?.said.replace('Rollout of lab failed: ', '').split('\n') ?? []
-const planBefore = (end: End | undefined): string => (end?.planBefore ? planText(end.planBefore) : '')
+const nowOf = (end: End | undefined) => end?.planBefore?.lastStop?.applications
 
 describe('the account of a stop', () => {
   it('says what runs, what has crashed where, and what had changed there', async () => {
     const [end] = await play(COMES_BACK)
 
-    expect(linesOf(end).slice(0, 4)).toEqual([
-      'Running again: default/db',
-      expect.stringMatching(
-        /^default\/db crashed on w-1 \(container \w+, exit code 1\), and was down for \dm.* it runs again$/,
-      ),
-      'Changed on w-1: offering small → large',
-      expect.stringMatching(/^At the failure: workloads kept crashing/),
-    ])
-    expect(end?.said).not.toContain('State:')
-    expect(end?.result?.lastError).toContain('Running again: default/db')
+    expect(end?.result).toMatchObject({
+      applications: { others: 'up', failedPods: [{ node: 'w-1', exitCode: 1, runsAgain: true }] },
+      account: { soFar: { changed: { names: ['w-1'] }, notYet: { names: ['w-2', 'w-3'] } } },
+    })
+    expect(end?.result?.applications?.down).toBeUndefined()
+    expect(end?.result?.lastError).toContain('default/db crashed on w-1')
   })
 
   it('begins with what is still down, also in a retry', async () => {
     const ends = await play({ ...STAYS_DOWN, runs: [{}, { plansFirst: true }] })
 
-    expect(ends.map((end) => linesOf(end)[0])).toEqual(['Still down: default/db', 'Still down: default/db'])
-    expect(ends[0]?.result?.lastError).toContain('Still down: default/db')
-    expect(planBefore(ends[1])).toMatch(
-      /Now:\n {2}Still down: default\/db\n.*\n +kubectl logs db-0 -n default -c \w+ --previous\n/s,
-    )
+    const down = { down: ['StatefulSet default/db'] }
+    expect([...ends.map(({ result }) => result?.applications), nowOf(ends[1])]).toMatchObject([down, down, down])
   })
 
   it('is up to date in the plan after a repair, and ends with the next success', async () => {
@@ -43,7 +34,10 @@ describe('the account of a stop', () => {
 
     const [, retry, later] = await play({ ...STAYS_DOWN, runs })
 
-    expect(planBefore(retry)).toMatch(/Now:\n {2}Running again: default\/db\n/)
+    expect([nowOf(retry)?.down, nowOf(retry)?.failedPods?.every(({ runsAgain }) => runsAgain)]).toEqual([
+      undefined,
+      true,
+    ])
     expect([retry?.type, later?.planBefore?.lastStop]).toEqual(['done', undefined])
   })
 
@@ -53,7 +47,7 @@ describe('the account of a stop', () => {
 
     const [, retry] = await play({ apps, bad: { ...BAD, symptom: 600 }, spec, runs: [{}, { plansFirst: true }] })
 
-    expect(planBefore(retry)).toContain('Its pod is Ready now, but may crash again')
+    expect(nowOf(retry)?.failedPods).toMatchObject([{ runsAgain: false, since: 'betweenCrashes' }])
   })
 
   it('names only the change of the node on which the pod has failed', async () => {
@@ -61,9 +55,10 @@ describe('the account of a stop', () => {
 
     const [end] = await play({ apps, bad: BAD, pools: [2, 1] })
 
-    expect(linesOf(end).filter((line) => line.startsWith('Changed'))).toEqual([
-      'Changed on w-3: offering small → large',
+    expect(end?.result?.changedNodes).toEqual([
+      { name: 'w-3', changes: [{ what: 'offering', from: 'small', to: 'large' }] },
     ])
+    expect(end?.result?.account?.soFar?.changed.names).toEqual(['w-1', 'w-2', 'w-3'])
   })
 
   it('is not passed by new pools with the nodes of the failed one', async () => {
@@ -79,14 +74,31 @@ describe('the account of a stop', () => {
     const [end] = await play({ ...COMES_BACK, bad: { ...BAD, symptom } })
 
     expect(end?.result?.applications?.outages).toMatchObject({ unplanned: 1, workloads: [{ isPlanned: false }] })
-    expect(end?.said).not.toContain('the plan had')
   })
 
-  it('says that nothing is down after the failure of a node', async () => {
-    const [end] = await play({ apps: [WEB, { name: 'agent', kind: 'DaemonSet' }], bad: { ...BAD, app: 'agent' } })
+  it('doubts the Ready pods of a node that has failed its checks', async () => {
+    const apps = [WEB, { name: 'agent', kind: 'DaemonSet' }, { name: 'ingress', kind: 'DaemonSet' }] as const
 
-    expect(linesOf(end)).toContain('Changed on w-1: offering small → large')
-    expect(end?.said).toMatch(/left no application down|Up, but not healthy/)
+    const [end] = await play({ apps, bad: { ...BAD, app: 'agent' } })
+
+    expect(end?.result?.applications?.doubtedNodes).toEqual(['w-1'])
+  })
+
+  it('names the outages of earlier attempts when the change is done', async () => {
+    const [, retry] = await play({ ...COMES_BACK, runs: [{}, { first: 'repair' }] })
+
+    expect(retry?.result).toMatchObject({
+      outcome: 'done',
+      applications: { earlierOutages: ['StatefulSet default/db'] },
+    })
+  })
+
+  it('tells old damage from its own', async () => {
+    const life = [{ what: 'outage', app: 'old', at: -600 }] as const
+
+    const [end] = await play({ ...COMES_BACK, apps: [DB, WEB, { name: 'old', on: ['w-3'] }], life })
+
+    expect([end?.result?.applications?.others, end?.result?.applications?.down]).toEqual(['downBefore', undefined])
   })
 })
 

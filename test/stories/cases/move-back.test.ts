@@ -22,7 +22,7 @@ describe('a pod that fails on a changed node', () => {
       failedPods: [{ pod: 'default/app-0', node: 'w-1', exitCode: 1, movedTo: ['w-2'], runsAgain: true }],
       avoidedNodes: ['w-1'],
     })
-    expect(end?.said).toMatch(/default\/app crashed on w-1 .*exit code 1.* noderoll moved it to w-2, and it runs again/)
+    expect(end?.result?.applications?.failedPods).toMatchObject([{ node: 'w-1', movedTo: ['w-2'], runsAgain: true }])
   })
 
   it.each<[string, Partial<Story>]>([
@@ -65,7 +65,7 @@ describe('a pod that fails on a changed node', () => {
 
     expect(end).toMatchObject({ ...STOPS, ready: { app: 0 }, tainted: [] })
     expect(end?.downSeconds.app).toBeGreaterThan(600)
-    expect(end?.said).toContain('Still down: default/app')
+    expect(end?.result?.applications?.down).toEqual([expect.stringContaining('default/app')])
   })
 
   it('stays if its new version is Ready for a moment, because that would cost the old version its pods', async () => {
@@ -190,7 +190,7 @@ describe('the wait for a workload', () => {
 
     expect(alarm).toMatchObject({ event: 'blocked', text: expect.stringContaining('default/app has no working pod') })
     expect((failed?.at ?? 0) - (alarm?.at ?? 0)).toBeGreaterThan(150)
-    expect(failed?.text).toContain('it runs again')
+    expect(failed?.text).toContain('runs again')
   })
 
   it('causes none while the rollout waits for its next window', async () => {
@@ -214,7 +214,7 @@ describe('the wait for a workload', () => {
     const [end] = await play({ apps, life, machineSeconds: 200, spec: { notify: ['team'] } })
 
     expect(end?.notifications.map(({ event }) => event)).not.toContain('blocked')
-    expect(end?.notifications.at(-1)?.text).toMatch(/Outages that the plan had named: default\/app \(5m[^,]*\n/)
+    expect(end?.notifications.at(-1)?.text).toMatch(/Down as planned: default\/app \(5m[^,]*\n/)
   })
 })
 

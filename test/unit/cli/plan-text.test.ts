@@ -450,7 +450,7 @@ describe('the plan and the question at 80 columns', () => {
 
   it('of a retry after a failure', () => {
     expect(screen({ ...planFor(RESIZE), openChanges: [FAILED_CHANGE] })).toMatch(
-      /failure 5f3a9c1e[^\n]*\n\nWithout a repair.*\nNext: fix the cause.*noderoll undo.*noderoll accept prod 5f3a9c1e/s,
+      /failure 5f3a9c1e.*fails in the same way.*noderoll undo/s,
     )
   })
 })

@@ -54,7 +54,7 @@ it('leaves out a DaemonSet', () => {
 it('says "at least" after a gap in the watch, and does not count that gap', () => {
   const outages = follow({ 10: STARTS, 20: 'gap', 30: READY, 100: 'list' })
 
-  expect(applicationLines({ outages })[0]).toBe('Outages that the plan had not named: shop/db (at least 10s)')
+  expect(applicationLines({ outages })[0]).toBe('Down unexpectedly: shop/db (at least 10s)')
 })
 
 it('stays small for 5,000 outages, and does not guess what a shortened plan has named', () => {
