@@ -8,6 +8,19 @@ const isThisFile = (/** @type {string} */ path) => path === 'scripts/checks/forb
 /** @type {Rule[]} */
 const RULES = [
   {
+    pattern:
+      /\b(?:reason|message|why|warning|lastError|outcome)\.(?:startsWith|endsWith|match)\(|\.(?:test|exec)\((?:\w+\.)*(?:reason|message|why|warning|lastError)\)/g,
+    why: 'carry the fact as data; only older-sentences.ts reads a sentence of noderoll',
+    // A drain reads the answers of the API server.
+    in: (path) =>
+      /^src\/(?:core(?!\/drain\/)|cli|check|workflows)\//.test(path) && !/older-sentences|\.generated/.test(path),
+  },
+  {
+    pattern: /\bkind: '(?:relax|accept)'(?! \|)/g,
+    why: 'make this remedy with risky(), which demands its risk',
+    in: (path) => path.startsWith('src/'),
+  },
+  {
     pattern: /(?<![\w.])(?!this\.\w+[ +[-]|this\.monitored\.)\w+(?:\.\w+)+(?: (?:[-+]|\?\?|\|\|)?= |\+\+|--)/g,
     why: 'each piece of the workflow has one owner: call a method of that owner',
     in: (path) => path.startsWith('src/workflows/') && !path.endsWith('.generated.ts'),

@@ -13,7 +13,7 @@ export class Rights {
       return await read()
     } catch (error) {
       // An expired login is also `notAllowed`.
-      if (!(error instanceof PortError && error.notAllowed && error.message.includes('(403)'))) throw error
+      if (!(error instanceof PortError && error.notAllowed && error.status === 403)) throw error
       this.denied.add(resource)
       return instead
     }

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { NoderollError } from '../client/noderoll-error.js'
 import type { CheckReport } from '../core/check/report.js'
 import type { KubernetesAccess } from '../core/model/spec.js'
+import { hasAdvice } from '../core/remedies/older-sentences.js'
 import { DeadlineError, withDeadline } from '../ports/deadline.js'
 import { PortError, portErrorKind } from '../ports/errors.js'
 import { withSlowReads } from '../ports/slow-reads.js'
@@ -34,7 +35,7 @@ export async function runCheck({ kubeconfig, context, nodes = [], selector }: Ch
     )
   } catch (cause) {
     if (!(cause instanceof PortError || cause instanceof DeadlineError)) throw cause
-    const message = `${cause.message}${adviceFor(cause.message, new Credentials(access).loginCommand)}`
+    const message = `${cause.message}${adviceFor(cause, new Credentials(access).loginCommand)}`
     throw new NoderollError(portErrorKind(cause) === 'refused' ? 'refused' : 'unreachable', message, { cause })
   } finally {
     await api.close()
@@ -50,7 +51,8 @@ function contextOf(access: KubernetesAccess): string {
   }
 }
 
-function adviceFor(message: string, login: string): string {
-  if (message.endsWith('(401)')) return `. Log in again, and test the login. To test it, run: ${login}`
-  return /;|run: /.test(message) ? '' : '; check --context, and the network to the API server'
+function adviceFor(error: Error, login: string): string {
+  if (error instanceof PortError && error.status === 401)
+    return `. Log in again, and test the login. To test it, run: ${login}`
+  return hasAdvice(error.message) ? '' : '; check --context, and the network to the API server'
 }

@@ -28,7 +28,7 @@ export async function selectedNodes(
   const call = { doing: `list the nodes for --selector ${selector}`, path: '/api/v1/nodes' }
   const { items } = await list(api, { ...call, query: { labelSelector: selector } }, readNode, signal).catch(
     (cause) => {
-      const isInvalid = cause instanceof PortError && cause.message.endsWith('(400)')
+      const isInvalid = cause instanceof PortError && cause.status === 400
       throw isInvalid ? new NoderollError('usage', `${cause.message}; write, for example, pool=db`, { cause }) : cause
     },
   )

@@ -22,6 +22,8 @@ export class PortError extends Error {
   readonly isFinal: boolean
   /** True if a retry can succeed only after a person has logged in. */
   readonly needsLogin: boolean
+  /** The HTTP status, if the API server has refused the request. */
+  readonly status: number | undefined
 
   constructor(
     kind: PortErrorKind,
@@ -32,6 +34,7 @@ export class PortError extends Error {
       onlyHere?: boolean
       isFinal?: boolean
       needsLogin?: boolean
+      status?: number
       cause?: unknown
     } = {},
   ) {
@@ -44,6 +47,7 @@ export class PortError extends Error {
     this.onlyHere = options.onlyHere ?? false
     this.isFinal = options.isFinal ?? false
     this.needsLogin = options.needsLogin ?? false
+    this.status = options.status
   }
 }
 

@@ -66,8 +66,8 @@ describe('the lines that noderoll watch prints', () => {
     ],
     [
       'a reason that already says who waits',
-      { nodes: [node('w-1', { waitsFor: ['w-1 waits for w-2: a budget', 'more nodes wait for the pods of web'] })] },
-      ['12:00:00Z w-1 waits for w-2: a budget', '12:00:00Z w-1: more nodes wait for the pods of web'],
+      { nodes: [node('w-1', { waitsFor: ['a budget', 'node w-2 is cordoned; wait for its end'] })] },
+      ['12:00:00Z w-1 waits for: a budget', '12:00:00Z w-1 waits for: node w-2 is cordoned; wait for its end'],
     ],
     [
       'a hold, and the command that ends it',

@@ -3,6 +3,7 @@ import type { RolloutResult } from '../../src/api/results.js'
 import { createOutput } from '../../src/cli/output/output.js'
 import { failureText, resultText } from '../../src/cli/output/result-text.js'
 import { followToEnd } from '../../src/cli/session/follow-rollout.js'
+import { warning } from '../../src/core/findings/finding.js'
 import { ACCEPTANCE, FAILED_CHANGE, OPEN_CHANGE } from './open-changes.js'
 
 const result = (changes: Partial<RolloutResult>): RolloutResult => ({
@@ -28,7 +29,7 @@ describe('the printed result of a rollout', () => {
   it.each([true, false])('repeats only the warning of the plan that asks for an edit (terminal: %s)', async (live) => {
     const output = { ...createOutput('text'), live }
     const edit = 'the spec still holds the undone change of pool worker'
-    output.hasShownPlan({ warnings: ['planned', edit] })
+    output.hasShownPlan({ warnings: ['planned', edit], findings: [warning('specHoldsUndone', 'worker', edit)] })
     const ended = result({ outcome: 'done', warnings: ['planned', 'unforeseen', edit] })
     const rollout = { result: async () => ended, progress: () => Promise.reject(new Error('ended')) }
     const view = { request: () => ({}), show: vi.fn(), note: vi.fn(), close: vi.fn() }

@@ -52,7 +52,7 @@ async function look(input: ChoiceInput, step: Step, readNodes: ReadNodes): Promi
 async function viewOf({ next, notes, workloads, isHeldBack }: Decision): Promise<Seen<Choice>> {
   if (next.kind === 'wait') return { why: next.why }
   const { skipped } = next.view
-  const waits = [...sayNodeWaits(notes), ...(workloads?.notes() ?? [])]
+  const waits = [...sayNodeWaits(notes), ...(workloads?.notes() ?? []).map((one) => `more nodes wait for ${one}`)]
   const view = { ...next.view, skipped: bounded(skipped), skippedCount: skipped.length, waits }
   const news = await workloads?.news(next.kind === 'batch' ? next.batch.nodes : [])
   return { done: { ...next, view, ...(news && { workloads: news }), ...(isHeldBack && { isHeldBack }) } }

@@ -29,7 +29,7 @@ export interface WorkloadCheck {
   admit(batch: Batch): Promise<Batch>
   /** Like `admit`, for nodes that ask again before their drain. Removes them only if no node may start at all. */
   admitLater(batch: Batch): Promise<Batch>
-  /** Explains in `progress` why slots stay free. */
+  /** What further nodes wait for. */
   notes(): string[]
   news(chosen: readonly BatchNode[]): Promise<WorkloadNews>
 }
@@ -61,8 +61,8 @@ export async function workloadCheck(
   const isHeld = awaited.size > 0
   let lacksRoom = false
   const notes = (): string[] => [
-    ...(awaited.size === 0 ? [] : [`more nodes wait for the pods of ${sayNames([...awaited])}`]),
-    ...(lacksRoom ? ['more nodes wait, because the other nodes may have no room for their pods'] : []),
+    ...(awaited.size === 0 ? [] : [`the pods of ${sayNames([...awaited])}`]),
+    ...(lacksRoom ? ['room for the evicted pods on the other nodes'] : []),
   ]
   return { admit: (batch) => admit(batch, 'now'), admitLater: (batch) => admit(batch, 'later'), notes, news }
 

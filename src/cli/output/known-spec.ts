@@ -1,10 +1,8 @@
 import { type NoderollUser, type Reader, sayCommand, withSpec } from '../../core/findings/reader.js'
-import { withSpecOption } from '../../core/remedies/older-sentences.js'
+import { withKubectlOptions, withSpecOption } from '../../core/remedies/older-sentences.js'
 import { printableLine } from '../../core/text/printable.js'
 
 export const DEFAULT_SPEC = 'rollout.yaml'
-/** A whole command begins its line, or follows `run:`. The command for a login already names its cluster. */
-const KUBECTL_COMMAND = /(?:^ +|\brun: )kubectl(?= )(?! get nodes --(?:kubeconfig|context) )/gm
 
 /** The spec and the options of one call of noderoll. The commands in its output repeat them. */
 export class KnownSpec implements Reader {
@@ -29,7 +27,6 @@ export class KnownSpec implements Reader {
 
   /** Leaves the placeholder if no spec is known, because the default file can name another cluster. */
   completeCommands(text: string): string {
-    const forCluster = text.replace(KUBECTL_COMMAND, (start) => `${start}${this.#kubectl}`)
-    return withSpec(withSpecOption(forCluster), this.noderoll)
+    return withSpec(withSpecOption(withKubectlOptions(text, this.#kubectl)), this.noderoll)
   }
 }

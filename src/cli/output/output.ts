@@ -1,5 +1,6 @@
 import { stringify } from 'yaml'
 import type { PlanReport } from '../../api/activities.js'
+import { sayFinding } from '../../core/findings/finding.js'
 import type { Progress, ProgressRequest } from '../../core/model/progress.js'
 import { printable, printableIn, printableJson } from '../../core/text/printable.js'
 import type { Format } from '../input/options.js'
@@ -27,7 +28,9 @@ export interface Output {
   /** Returns the warnings that this command has not printed yet, and counts them as printed. */
   unsaid(warnings: readonly string[]): string[]
   /** Call this after printing a plan. The progress and the result then do not repeat its warnings. */
-  hasShownPlan(plan: Pick<PlanReport, 'warnings'>): void
+  hasShownPlan(plan: Pick<PlanReport, 'warnings' | 'findings'>): void
+  /** The warnings of that plan that ask for an edit of the spec. The result repeats them. */
+  readonly edits: ReadonlySet<string>
   notInPlan(warnings: readonly string[]): string[]
 }
 
@@ -51,13 +54,15 @@ function isLiveTerminal(): boolean {
 export function createOutput(format: Format, knownSpec: KnownSpec = new KnownSpec()): Output {
   const write = (text: string) => process.stdout.write(`${text}\n`)
   const writeText = (text: string) => write(foldLines(knownSpec.completeCommands(text), terminalWidth()))
-  const [said, planned] = [new Set<string>(), new Set<string>()]
+  const [said, planned, edits] = [new Set<string>(), new Set<string>(), new Set<string>()]
   const notInPlan = (warnings: readonly string[]): string[] => warnings.filter((one) => !planned.has(one))
   return {
     live: format === 'text' && isLiveTerminal(),
     knownSpec,
     notInPlan,
-    hasShownPlan: ({ warnings }) => {
+    edits,
+    hasShownPlan: ({ warnings, findings = [] }) => {
+      for (const one of findings) if (one.code === 'specHoldsUndone') edits.add(sayFinding(printableIn(one)))
       for (const one of printableIn(warnings)) planned.add(one)
     },
     unsaid: (warnings) => notInPlan(warnings).filter((one) => !said.has(one) && said.add(one)),

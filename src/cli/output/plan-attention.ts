@@ -1,7 +1,8 @@
 import type { PlanReport } from '../../api/activities.js'
-import { type FindingLevel, sayFinding } from '../../core/findings/finding.js'
+import { type Finding, type FindingLevel, sayFinding } from '../../core/findings/finding.js'
+import { bySummary, joinedSummary } from '../../core/findings/summaries.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
-import { namesByReason, withJoinedBudgets } from '../../core/monitoring/shared-reasons.js'
+import { namesByReason } from '../../core/monitoring/shared-reasons.js'
 import { counted, sayNames } from '../../core/text/lists.js'
 import { findingsOf } from './older-findings.js'
 import { isHarm } from './plan-findings.js'
@@ -38,10 +39,16 @@ export function notesOf(plan: PlanReport, isVerbose: boolean): string[] {
   const notes = findingsOf(plan).filter(({ level, code }) => level === 'note' && !hidden.includes(code))
   const guess = `the duration is only a guess, because noderoll has not rolled pool ${sayNames(notMeasured)} yet`
   return [
-    ...withJoinedBudgets(notes).map(sayFinding),
+    ...bySummary(notes).flatMap(sayAlike),
     ...(isVerbose && notMeasured.length > 0 ? [guess] : []),
     ...scopeLines(plan),
   ]
+}
+
+function sayAlike(alike: readonly Finding[]): string[] {
+  if (alike.length < 2 || alike[0]?.code !== 'sharedBudget') return alike.map(sayFinding)
+  const { reason, names, count } = joinedSummary(alike)
+  return [`${reason} (${sayNames(names, undefined, count)})`]
 }
 
 function earlierRequests({ change }: PlanReport, mostNames: number): string[] {

@@ -5,7 +5,6 @@ import { NoderollError } from '../../client/noderoll-error.js'
 import type { RolloutHandle } from '../../client/rollout-handle.js'
 import { isComplete } from '../../core/account/account.js'
 import { sayMissed } from '../../core/account/say-missed.js'
-import { SPEC_HOLDS_UNDONE } from '../../core/remedies/for-changes.js'
 import type { EndOptions } from '../input/options.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 import { linesView } from '../output/lines-view.js'
@@ -118,7 +117,7 @@ function sayEnd({ result, error }: End, output: Output, { requireAll }: EndOptio
 /** A log has each warning once. On a terminal, the progress has vanished, so only the plan counts. */
 function withNewWarnings(result: RolloutResult, output: Output): RolloutResult {
   const unsaid = output.live ? output.notInPlan(result.warnings) : output.unsaid(result.warnings)
-  const warnings = [...new Set([...unsaid, ...result.warnings.filter((one) => one.startsWith(SPEC_HOLDS_UNDONE))])]
+  const warnings = [...new Set([...unsaid, ...result.warnings.filter((one) => output.edits.has(one))])]
   const earlier = new Set(result.warnings).size - warnings.length
   return {
     ...result,

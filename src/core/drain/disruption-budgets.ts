@@ -1,4 +1,5 @@
 import { type Finding, note } from '../findings/finding.js'
+import { withSummary } from '../findings/summaries.js'
 import { type Batch, type BatchNode, batchNodeName } from '../model/batch.js'
 import { type BudgetRecord, type PodRecord, podName, selectsLabels } from '../model/pods.js'
 import { counted, sayNames } from '../text/lists.js'
@@ -82,13 +83,9 @@ export function withoutSharedBudgets(
     } else {
       const { budget, users } = clash
       const others = users.flatMap((one) => (drained.has(one.node) ? [one.node] : []))
-      notes.push(
-        note(
-          'sharedBudget',
-          name,
-          `${name} waits${others.length === 0 ? '' : ` for ${sayNames(others)}`}: disruption budget ${podName(budget)} protects its pods, and allows ${counted(budget.disruptionsAllowed, 'eviction')} now`,
-        ),
-      )
+      const first = others.length === 0 ? '' : `the drain of ${sayNames(others)}, and `
+      const allows = `which allows ${counted(budget.disruptionsAllowed, 'eviction')} now`
+      notes.push(note('sharedBudget', name, `${first}disruption budget ${podName(budget)}, ${allows}`))
     }
   }
   return { batch: { ...batch, nodes: together }, notes }
@@ -98,14 +95,10 @@ export function withoutSharedBudgets(
 export function sharedBudgets(podsOf: readonly NodePods[], budgets: readonly BudgetRecord[]): Finding[] {
   return protectionsOf(budgets, podsOf).flatMap(({ budget, users }) => {
     if (users.length < 2 || podCount(users) <= budget.disruptionsAllowed || isHopeless(budget)) return []
-    const nodes = sayNames(users.map(({ node }) => node))
-    return [
-      note(
-        'sharedBudget',
-        podName(budget),
-        `the drains of ${nodes} may wait for each other: they share disruption budget ${podName(budget)}, which allows ${counted(budget.disruptionsAllowed, 'eviction')} at a time`,
-      ),
-    ]
+    const share = `the drains of ${sayNames(users.map(({ node }) => node))} may wait for each other: they share disruption budget`
+    const evictions = `${counted(budget.disruptionsAllowed, 'eviction')} at a time`
+    const one = note('sharedBudget', podName(budget), `${share} ${podName(budget)}, which allows ${evictions}`)
+    return withSummary(one, `${share}s that each allow ${evictions}`)
   })
 }
 

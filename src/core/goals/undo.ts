@@ -13,7 +13,6 @@ import type { JobSpec } from '../model/spec.js'
 import { settingDifferences } from '../pools/differences.js'
 import { over, type PooledNodes, settingsOfPool } from '../pools/settings.js'
 import { askedSettings } from '../pools/stored-pools.js'
-import { SPEC_HOLDS_UNDONE } from '../remedies/for-changes.js'
 import { sayNames } from '../text/lists.js'
 import type { Goal, GoalFacts } from './goal.js'
 import { changeToUndo, isSame } from './last-change.js'
@@ -185,7 +184,7 @@ function stillInSpec(facts: PooledNodes, { pools = [] }: JobSpec, change: LastCh
       members.map(({ machine }) => way.notedFor(machine)?.from.offerings?.join() ?? machine.offering),
     )
     const hasSeveralSizes = sizes.size > 1 && members.some(({ machine }) => way.notedFor(machine)?.from.offerings)
-    const reason = `${SPEC_HOLDS_UNDONE} of pool ${name}, so its next rollout would repeat it`
+    const reason = `the spec still holds the undone change of pool ${name}, so its next rollout would repeat it`
     const fix = hasSeveralSizes ? POOL_FOR_EACH_SIZE : `set ${[...edits].join(', and ')}`
     return edits.size === 0 ? [] : warning('specHoldsUndone', name, reason, fix)
   })

@@ -2,7 +2,6 @@ import { isEnded, type Progress, sayStep } from '../model/progress.js'
 import { sayReasons } from '../text/lists.js'
 import { sayTimeSpan } from '../time/time-span.js'
 import type { Timing } from './timing.js'
-import { sayWait } from './waits.js'
 
 /** One cause often blocks many nodes in a row. */
 const QUIET_MS = 30 * 60_000
@@ -30,5 +29,5 @@ export function whyBlocked(
   })
   if (lines.length === 0) lines.push(`No node has started for ${since(timing.advancedAtMs)}`)
   if (hold) return [...lines, hold.reason]
-  return waitsFor.length === 0 ? lines : [...lines, sayWait(sayReasons(waitsFor), 'The rollout')]
+  return waitsFor.length === 0 ? lines : [...lines, `The rollout waits for: ${sayReasons(waitsFor)}`]
 }

@@ -1,10 +1,8 @@
 // Nodes with the same reason share a line.
 
-import type { Finding } from '../findings/finding.js'
 import type { Skip } from '../model/batch.js'
 import type { NodeProgress } from '../model/progress.js'
 import { sayNames } from '../text/lists.js'
-import { sayWait } from './waits.js'
 
 type Reason = Pick<Skip, 'name' | 'why'>
 
@@ -29,11 +27,8 @@ export function sayCordoned(nodes: readonly Reason[]): string[] {
 
 /** Returns, for example, `w-1, w-2 wait for: the host is rebooting`. */
 export function sayNodeWaits(waits: readonly Reason[]): string[] {
-  const predicates = waits.map(({ name, why }) => ({ name, why: sayWait(why, name).slice(name.length) }))
-  return namesByReason(predicates).map(
-    ([why, names]) =>
-      sayNames(names) +
-      (names.length === 1 ? why : why.replace(/^ waits\b/, ' wait').replace('its pods', 'their pods')),
+  return namesByReason(waits).map(
+    ([why, names]) => `${sayNames(names)} ${names.length === 1 ? 'waits' : 'wait'} for: ${why}`,
   )
 }
 
@@ -49,18 +44,4 @@ export function withSharedWaits(nodes: readonly NodeProgress[]): {
     return own.length === node.waitsFor.length ? node : { ...node, waitsFor: [...own, SEE_ABOVE] }
   })
   return { lines: sayNodeWaits(waits.filter(({ why }) => shared.has(why))), rows }
-}
-
-/** Joins the notes of a plan about disruption budgets that slow the same nodes in the same way. */
-export function withJoinedBudgets(notes: readonly Finding[]): Finding[] {
-  const clause = (name: string): string => `budget ${name}, which allows`
-  const textOf = ({ code, reason, subject }: Finding): string =>
-    code === 'sharedBudget' ? reason.replace(clause(subject), clause('')) : ''
-  const alike = new Map(namesByReason(notes.map((one) => ({ name: one.subject, why: textOf(one) }))))
-  return notes.flatMap((one) => {
-    const budgets = textOf(one) === '' ? [] : (alike.get(textOf(one)) ?? [])
-    if (budgets.length < 2) return one
-    const reason = textOf(one).replace(clause(''), `budgets ${sayNames(budgets)}, which each allow`)
-    return one.subject === budgets[0] ? { ...one, reason } : []
-  })
 }

@@ -10,9 +10,6 @@ export const UNDO: Remedy = {
   workflow: UNDO_ROLLOUT,
 }
 
-/** Begins the only warning that asks for an edit after an undo. */
-export const SPEC_HOLDS_UNDONE = 'the spec still holds the undone change'
-
 export function acceptRemedy(cluster: string, id: string): Remedy {
   return risky('accept', {
     text: 'accept the failure',

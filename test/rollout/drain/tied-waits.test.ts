@@ -34,7 +34,8 @@ describeRollout('the waits of a node with a tied pod', {}, (bed) => {
 
     const handle = await bed.start(bed.spec({ ...REBOOT, pools: { worker: { maxUnavailable: 2 } } }))
     const hasChosen = async () =>
-      stopped(bed).includes('w-3') || JSON.stringify(await handle.query('progress')).includes('more nodes wait')
+      stopped(bed).includes('w-3') ||
+      /the pods of|room for the evicted/.test(JSON.stringify(await handle.query('progress')))
     await waitUntil(hasChosen, { for: 'the second choice' })
     expect(stopped(bed)).toEqual(['w-2'])
     readyAfter(bed, 'web', 0)

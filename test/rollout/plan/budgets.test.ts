@@ -42,7 +42,7 @@ describeRollout('a rollout with PodDisruptionBudgets', {}, (bed) => {
     expect(batches[0]).toMatchObject({
       // No budget protects the pods of w-4 and w-5. So noderoll drains these nodes instead of w-2 and w-3.
       nodes: ['w-1', 'w-4', 'w-5'],
-      notes: ['w-2, w-3 wait for w-1: disruption budget default/web protects their pods, and allows 1 eviction now'],
+      notes: ['w-2, w-3 wait for: the drain of w-1, and disruption budget default/web, which allows 1 eviction now'],
     })
     expect(
       batches

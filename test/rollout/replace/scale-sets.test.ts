@@ -41,6 +41,6 @@ describeRollout('a replacement in different scale sets', { keepsWorker: true }, 
     await bed.endOf(handle)
 
     expect(shown).toMatchObject({ step: 'addMachine' })
-    expect(shown?.waitsFor.join()).toContain(`${first} must wait for a new node`)
+    expect(shown?.waitsFor.join()).toContain(`a new node for ${first}`)
   })
 })

@@ -34,6 +34,15 @@ it.each([
   expect(kubectlOptions({ kubernetes })).toEqual(options)
 })
 
+it('completes a command only once, although the live view prints it again', () => {
+  const known = new KnownSpec()
+  known.useKubectl(['--kubeconfig', '/other'])
+
+  expect(known.completeCommands(known.completeCommands('  kubectl logs db-0'))).toBe(
+    '  kubectl --kubeconfig /other logs db-0',
+  )
+})
+
 it('does not name the cluster twice in the command for a login', () => {
   const advice = 'To log in, run: kubectl get nodes --context test'
   const known = new KnownSpec()

@@ -395,15 +395,14 @@ describe('the plan and the question at 80 columns', () => {
 
   it('with one note for the budgets that slow the same nodes', () => {
     const shared = (nodes: string, budget: string): Finding =>
-      note(
-        'sharedBudget',
-        budget,
-        `the drains of ${nodes} may wait for each other: they share disruption budget ${budget}, which allows 1 eviction at a time`,
+      withSummary(
+        note('sharedBudget', budget, `the drains of ${nodes} share ${budget}`),
+        `the drains of ${nodes} share budgets`,
       )
     const findings = [shared('w-1, w-2', 'shop/api'), shared('w-2, w-3', 'shop/web'), shared('w-1, w-2', 'shop/db')]
 
     expect(planText({ ...planFor(RESIZE), ...listsOf(findings) }).match(/the drains of .*/g)).toEqual([
-      'the drains of w-1, w-2 may wait for each other: they share disruption budgets shop/api, shop/db, which each allow 1 eviction at a time',
+      'the drains of w-1, w-2 share budgets (shop/api, shop/db)',
       findings[1]?.reason,
     ])
   })

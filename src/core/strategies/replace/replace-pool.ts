@@ -104,7 +104,7 @@ export function mustWaitForSpare(leaving: readonly Member[], pool: ReplacePool):
   const names = sayNames(later.map(nameOf))
   return {
     machineIds: later.map(({ machine }) => machine.id),
-    why: `${names} must wait for a new node: ${sayInService(pool)}, and maxUnavailable is ${pool.bounds.unavailable}`,
+    why: `a new node for ${names}: ${sayInService(pool)}, and maxUnavailable is ${pool.bounds.unavailable}`,
   }
 }
 

@@ -93,7 +93,7 @@ export class KubernetesApi {
     // The API server has accepted this client before, so the 401 may be temporary. The kind `unreachable` makes the
     // caller retry.
     if (answer.code === 401 && this.#wasAccepted)
-      throw new PortError('unreachable', answerError(answer, call.doing).message)
+      throw new PortError('unreachable', answerError(answer, call.doing).message, { status: answer.code })
     return answer
   }
 

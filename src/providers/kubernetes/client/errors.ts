@@ -54,6 +54,7 @@ export function answerError(answer: Answer, doing: string): PortError {
   const fix = BASIC_READ.test(answer.status?.message ?? '') ? `; ${GRANT_READS}` : ''
   return new PortError(kindOf(answer), `could not ${doing}: ${sayWhy(answer)}${fix}`, {
     ...(typeof retryAfterSeconds === 'number' ? { retryAfterSeconds } : {}),
+    status: answer.code,
     notAllowed: answer.code === 401 || isForbiddenByRules(answer),
   })
 }

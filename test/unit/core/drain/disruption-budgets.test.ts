@@ -188,7 +188,7 @@ describe('a batch whose nodes have pods of the same PodDisruptionBudget', () => 
     ]
 
     expect(withoutSharedBudgets(three, podsOf, [aBudget()]).notes.map(sayFinding)).toEqual([
-      'w-2 waits for w-1: disruption budget shop/web protects its pods, and allows 1 eviction now',
+      'the drain of w-1, and disruption budget shop/web, which allows 1 eviction now',
     ])
   })
 

@@ -44,14 +44,14 @@ describe('the wait for a new node before a drain', () => {
     [
       'lasts while the new machine has no Node',
       { others: [...W, STARTING], surging: [LEAVING], surge: 1, wanted: 4 },
-      'w-4 must wait for a new node: 4 of 4 nodes are in service (not in service: new-1), and maxUnavailable is 0',
+      'a new node for w-4: 4 of 4 nodes are in service (not in service: new-1), and maxUnavailable is 0',
     ],
     ['ends when the new node is Ready', { others: [...W, READY], surging: [LEAVING], surge: 1, wanted: 4 }, null],
     ['is not necessary within maxUnavailable', { others: W, direct: [LEAVING], unavailable: 1 }, null],
     [
       'is necessary if another node is down already',
       { others: [...W.slice(1), aWorker('w-1', NOT_READY)], direct: [LEAVING], unavailable: 1 },
-      'w-4 must wait for a new node: 3 of 4 nodes are in service (not in service: w-1), and maxUnavailable is 1',
+      'a new node for w-4: 3 of 4 nodes are in service (not in service: w-1), and maxUnavailable is 1',
     ],
     [
       'does not include broken old nodes, because they wait for their own replacement',
