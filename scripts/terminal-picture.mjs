@@ -1,4 +1,4 @@
-// `node scripts/terminal-picture.mjs` runs the README's spec in a terminal emulator, and renews docs/images/terminal.png.
+// `node scripts/terminal-picture.mjs` runs the README's resize in a terminal emulator, and renews docs/images/terminal.png.
 import { execFileSync, spawn as spawnProcess } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { ROOT } from './install.mjs'
 import { ensureChromium } from './programs/chromium.mjs'
 
 const DEMO = ['scripts/demo.mjs', '--keep', '--provider', 'azure-vm']
-const RUN = 'source "$1" && printf %s "$2" > rollout.yaml && noderoll run --yes'
+const RUN = 'source "$1" && noderoll init --file - | sed "s/^    offering: .*/    $2/" > rollout.yaml && noderoll run --yes'
 const SET_BUDGET = 'source "$1" && kubectl -n shop patch pdb orders-db --type merge -p "$2"'
 const SIZE = { cols: 100, rows: 40 }
 const PICTURE = 'docs/images/terminal.png'
@@ -55,10 +55,10 @@ async function screenOfDemo() {
 
 /** @param {string} script connects a shell to the demo */
 async function screenOfRun(script) {
-  const spec = /```yaml\n(.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))?.[1] ?? ''
+  const size = /offering: \w+/.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))?.[0] ?? ''
   const terminal = new headless.Terminal({ ...SIZE, allowProposedApi: true })
   const { CI: _, NO_COLOR: __, ...env } = process.env
-  const run = spawn('bash', ['-c', RUN, 'bash', script, spec], {
+  const run = spawn('bash', ['-c', RUN, 'bash', script, size], {
     ...SIZE,
     name: 'xterm-256color',
     cwd: ROOT,

@@ -3,7 +3,7 @@ import type { Remedy } from '../core/findings/remedy.js'
 import type { RefusedSetting } from '../core/goals/refused-settings.js'
 import type { NotedPod } from '../core/model/applications.js'
 
-/** Do not rename these failure types, because scripts depend on them. docs/troubleshooting.md explains them. */
+/** Do not rename these failure types, because scripts depend on them. docs/reference/stops.md explains them. */
 export const FAILURE_TYPES = [
   'InvalidSpec',
   'SettingsRefused',

@@ -10,7 +10,7 @@ const MOST_NODES = 500
 
 const names = z.array(z.string().min(1)).max(MOST_NODES, `must have at most ${MOST_NODES} names`)
 
-/** The fields of a spec that apply to one rollout. docs/concepts.md explains them. */
+/** The fields of a spec that apply to one rollout. docs/reference/rollouts.md explains them. */
 export const jobShape = {
   reboot: z
     .union([z.boolean(), z.enum(['ifRequired', 'replace'])], 'must be true, false, ifRequired or replace')

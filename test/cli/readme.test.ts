@@ -1,49 +1,63 @@
 import { readFile } from 'node:fs/promises'
 import { expect, it } from 'vitest'
-import { succeeded } from '../support/recipes/demo-bed.js'
+import { parse, stringify } from 'yaml'
+import { merged, succeeded } from '../support/recipes/demo-bed.js'
 import { type Newcomer, openNewcomer } from '../support/recipes/newcomer.js'
-import { blocksOf, readPage } from '../support/recipes/page.js'
+import { readPage } from '../support/recipes/page.js'
 import { waitUntil } from '../support/wait.js'
 
 const README = await readFile(new URL('../../README.md', import.meta.url), 'utf8')
-/** home-plans.test.ts checks the first block. The second has `npm run demo` and `npm test`, which CI runs itself. */
-const [, , SPEC = '', RUN = '', SERVERS = '', STEERING = '', PROGRAM = '', ...REST] = blocksOf(README).map(({ text }) =>
-  text.trim(),
-)
-const QUICK_SPEC = `${SPEC.replace('verify: {', 'verify: { settle: 0,')}\nworkloads: { timeout: 20s }\n`
+const TEMPORAL = "Run it with Temporal's CLI, SDK and Web UI"
+const QUICK = { verify: { settle: 0 }, workloads: { timeout: '20s' } }
 const PODS = '/api/v1/namespaces/default/pods'
 
 it('CKS-27 the README leads through a resize with a failure, with noderoll and then with Temporal', async () => {
   const user = await openNewcomer()
+  for (const line of commandsOf('See what a drain would break')) await type(user, line)
 
-  await resizeWithNoderoll(user)
+  await resize(user)
+  expect(await sizesInService(user)).toEqual(['Standard_D4s_v5', 'Standard_D4s_v5'])
+
+  await stopAndGoBack(user)
   expect(await sizesInService(user)).toEqual(['Standard_D4s_v5', 'Standard_D4s_v5'])
 
   await resizeWithTemporal(user)
   expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D8s_v5'])
 })
 
-it('the README ends with the commands of the recipe for patches, whose test has real hosts', () => {
-  expect(REST.map((text) => `${text.replaceAll(/ +#.*/g, '')}\n`)).toEqual([readPage('patch').recipe[0]?.text])
+it('the README has the commands of the recipe for patches, whose test has real hosts', () => {
+  const ofRecipe = readPage('patch').recipe.filter(({ language }) => language === 'sh')
+
+  expect(commandsOf('Patch your hosts')).toEqual(ofRecipe.flatMap(({ text }) => linesOf(text)))
 })
 
-async function resizeWithNoderoll(user: Newcomer): Promise<void> {
-  await user.save('rollout.yaml', QUICK_SPEC)
+async function resize(user: Newcomer): Promise<void> {
+  const [init = '', run = '', ...others] = commandsOf('Resize your nodes')
+  expect(others).toEqual([])
+
+  await type(user, init)
+  await edit(user, { ...parse(textOf('Resize your nodes', 'yaml')), ...QUICK })
+  await type(user, `${run} --yes`)
+}
+
+async function stopAndGoBack(user: Newcomer): Promise<void> {
+  const [run = '', undo = '', ...others] = commandsOf('See it stop').filter((line) => !line.startsWith('kubectl'))
+  expect(others).toEqual([])
+  const [, offering] = /`offering: (\w+)`/.exec(README) ?? []
+  await edit(user, { pools: { worker: { offering } } })
 
   await addBarePod(user, 'w-2', 'Always')
-  expect(await failureOf(user, `${RUN} --yes`)).toMatch(/default\/debug.*noderoll\s+run/s)
-  expect(await sizesInService(user)).toEqual(['Standard_D4s_v5', 'Standard_D2s_v5'])
+  expect(await failureOf(user, `${run} --yes`)).toMatch(/default\/debug.*noderoll\s+undo/s)
+  expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D4s_v5'])
 
   await deleteBarePod(user)
-  await type(user, `${RUN} --yes`)
+  await type(user, `${undo} --yes`)
 }
 
 async function resizeWithTemporal(user: Newcomer): Promise<void> {
-  const [server = '', worker = '', convert = '', start = '', watch = '', cancel = '', result = '', ...others] =
-    `${SERVERS}\n${STEERING}`.split('\n')
+  const [server = '', worker = '', convert = '', start = '', cancel = '', outcome = '', program = '', ...others] =
+    commandsOf(TEMPORAL).filter((line) => !line.startsWith('npm install'))
   expect(others).toEqual([])
-  const [, nextSize = ''] = /`(offering: \w+)`/.exec(README) ?? []
-  await user.save('rollout.yaml', QUICK_SPEC.replace(/offering: \w+/, nextSize))
   user.start(server)
   await waitUntil(() => type(user, 'temporal workflow count'), { for: 'the server', everyMs: 500 })
   user.start(worker)
@@ -52,20 +66,37 @@ async function resizeWithTemporal(user: Newcomer): Promise<void> {
   await addBarePod(user, 'w-1', 'Never')
   await type(user, convert)
   await type(user, start)
-  const isDraining = async (): Promise<boolean> => /w-1\W+drain/.test(await type(user, watch))
+  const webUi = 'temporal workflow metadata --workflow-id cluster-rollout/demo'
+  const isDraining = async (): Promise<boolean> => /w-1\W+drain/.test(await type(user, webUi))
   await waitUntil(isDraining, { for: 'the drain', everyMs: 1_000, timeoutMs: 180_000 })
   await type(user, cancel)
   await deleteBarePod(user)
-  expect(await type(user, result)).toMatch(/COMPLETED.*"outcome":\s*"cancelled"/s)
+  expect(await type(user, outcome)).toBe('cancelled\n')
 
   await addBarePod(user, 'w-2', 'Always')
-  await user.save('start.mjs', PROGRAM)
-  expect(await failureOf(user, 'node start.mjs')).toContain('default/debug')
-  expect(await failureOf(user, result)).toContain('default/debug')
+  await user.save('start.mjs', textOf(TEMPORAL, 'js'))
+  expect(await failureOf(user, program)).toContain('default/debug')
   expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D4s_v5'])
 
   await deleteBarePod(user)
-  expect(await type(user, 'node start.mjs')).toMatch(/phase: .*outcome: 'done'/s)
+  expect(await type(user, program)).toBe('done\n')
+}
+
+function textOf(heading: string, language: string): string {
+  const { blocks } = readPage('../../README', heading)
+  return blocks.flatMap((block) => (block.language === language ? block.text : [])).join('')
+}
+
+function commandsOf(heading: string): string[] {
+  return linesOf(textOf(heading, 'sh'))
+}
+
+function linesOf(script: string): string[] {
+  return script.replaceAll(/\\\n| +#.*/g, '').trim().split('\n')
+}
+
+async function edit(user: Newcomer, fields: object): Promise<void> {
+  await user.save('rollout.yaml', stringify(merged(parse(await type(user, 'cat rollout.yaml')), fields)))
 }
 
 async function type(user: Newcomer, line: string): Promise<string> {

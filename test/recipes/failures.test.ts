@@ -1,14 +1,17 @@
 import { expect, it } from 'vitest'
 import { makeChangeBad, offerings } from '../support/open-change/bad-change.js'
-import { readPage } from '../support/recipes/page.js'
+import { type Block, readPage } from '../support/recipes/page.js'
 import { pageFollower } from '../support/recipes/page-follower.js'
 import { isCordoned } from '../support/rollout/batch-nodes.js'
 import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { commandsFor } from '../support/rollout/run-commands.js'
 
-const { recipe } = readPage('../failures')
+/** The page shows the stop of the demo. Here, a node fails instead of an application. */
+const commandsOf = (blocks: readonly Block[]): Block[] => blocks.filter(({ language }) => language === 'sh')
+const RUN: Block = { language: 'sh', text: 'noderoll run' }
+const DETAILS: Block = { language: 'sh', text: 'noderoll status --verbose' }
 
-describeRollout('the page "After a failure"', { judgesItself: true }, (bed) => {
+describeRollout('the page "The rollout stopped. What now?"', { judgesItself: true }, (bed) => {
   it.each([
     ['Repair the cause', ['large', 'large', 'large'], []],
     ['Go back', ['small', 'small', 'small'], []],
@@ -20,11 +23,10 @@ describeRollout('the page "After a failure"', { judgesItself: true }, (bed) => {
     })
     const waits = { verify: { timeout: '20s', settle: 0 } }
     const commands = await commandsFor(bed.spec({ pools: { worker: { offering: 'large' } }, ...waits }))
-    const follow = pageFollower(commands, (text, printed) =>
-      text.replace(/\b[\da-f]{8}\b/, (id) => /failure ([\da-f]{8})/.exec(printed)?.[1] ?? id),
-    )
+    const accept = /accept \S+ [\da-f]{8}/
+    const follow = pageFollower(commands, (text, printed) => text.replace(accept, accept.exec(printed)?.[0] ?? '$&'))
 
-    expect(await follow(recipe)).toEqual([1, 0])
+    expect(await follow([RUN, ...commandsOf(readPage('../failures').recipe), DETAILS])).toEqual([1, 0, 0])
     if (heading === 'Repair the cause') repair()
 
     expect(new Set(await follow(readPage('../failures', heading).blocks))).toEqual(new Set([0]))

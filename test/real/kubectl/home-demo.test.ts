@@ -14,7 +14,7 @@ it('a reader of "Getting started" resizes the home cluster, and the plan has nam
   timeout: 900_000,
 }, async () => {
   const { dir } = await ensureControlPlane()
-  const page = readPage('../getting-started', 'Resize')
+  const page = readPage('../getting-started', 'Make your first plan')
   const bed = await DemoBed.open(page.demo)
   const type = async (commands: string) => succeeded(await bed.start(commands).ended)
   const watch = await ApplicationWatch.start((bed.worlds[0] as DemoWorld).kubernetes, [POSTGRES])

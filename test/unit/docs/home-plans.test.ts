@@ -1,4 +1,4 @@
-// test/demo/home-plan.test.ts checks that noderoll prints these two plans.
+// test/demo/home-plan.test.ts checks that noderoll prints these texts.
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { REMEDIES } from '../../../demo/home/remedies.js'
@@ -11,11 +11,9 @@ const textsOf = (language: string, page: string, heading?: string) =>
     .blocks.filter((block) => block.language === language)
     .map(({ text }) => text)
 
-it('the README begins with the plan of the home cluster', () => {
-  const [first] = readPage('../../README').blocks
-
-  expect(first?.language).toBe('console')
-  expectPrinted(`$ noderoll plan\n${planIn('home-plan')}`, first?.text)
+it('the README and the guide show the check of the home cluster', () => {
+  expectPrinted(planIn('home-check'), textsOf('text', '../../README', 'See what a drain would break')[0])
+  expect(textsOf('text', '../check')[0]).toBe(planIn('home-check'))
 })
 
 it('"Getting started" shows both plans, and the remedies that the demo applies', () => {
