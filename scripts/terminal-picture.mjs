@@ -10,7 +10,8 @@ import { ROOT } from './install.mjs'
 import { ensureChromium } from './programs/chromium.mjs'
 
 const DEMO = ['scripts/demo.mjs', '--keep', '--provider', 'azure-vm']
-const RUN = 'source "$1" && noderoll init --file - | sed "s/^    offering: .*/    $2/" > rollout.yaml && noderoll run --yes'
+const RUN =
+  'source "$1" && noderoll init --file - | sed "s/^    offering: .*/    $2/" > rollout.yaml && noderoll run --yes'
 const SET_BUDGET = 'source "$1" && kubectl -n shop patch pdb orders-db --type merge -p "$2"'
 const SIZE = { cols: 100, rows: 40 }
 const PICTURE = 'docs/images/terminal.png'

@@ -92,7 +92,10 @@ function commandsOf(heading: string): string[] {
 }
 
 function linesOf(script: string): string[] {
-  return script.replaceAll(/\\\n| +#.*/g, '').trim().split('\n')
+  return script
+    .replaceAll(/\\\n| +#.*/g, '')
+    .trim()
+    .split('\n')
 }
 
 async function edit(user: Newcomer, fields: object): Promise<void> {

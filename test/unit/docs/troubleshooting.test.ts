@@ -13,8 +13,9 @@ const source = readdirSync(new URL('src', ROOT), { recursive: true, encoding: 'u
   .map((path) => textOf(`src/${path}`))
   .join('\n')
 
-const cells = [...reference.matchAll(/^\| message.*\n((?:\|.*\n)+)/gm)]
-  .flatMap(([, rows = '']) => rows.split('\n').map((row) => row.split('|')[1] ?? ''))
+const cells = [...reference.matchAll(/^\| message.*\n((?:\|.*\n)+)/gm)].flatMap(([, rows = '']) =>
+  rows.split('\n').map((row) => row.split('|')[1] ?? ''),
+)
 const messages = [...(page.match(/^### .*/gm) ?? []), ...cells].flatMap((text) =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, message = '']) => message),
 )
