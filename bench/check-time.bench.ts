@@ -17,7 +17,7 @@ import { listedCluster } from './listed-cluster.js'
 import { HEAP_OF_CHART } from './measured-worker.js'
 import { nodeCount, sized } from './size.js'
 
-// Measures `noderoll check` for the home cluster, and for the cluster of `large-plan`. See docs/reference/benchmarks.md.
+// Measures `noderoll check` for the home cluster, and for the cluster of `large-plan`. See bench/README.md.
 const NAME = 'check-time'
 const NODES = nodeCount({ full: 5_000, tiny: 20 })
 const RUNS = sized({ full: 5, tiny: 1 })

@@ -4,7 +4,7 @@ import { judgeCluster, type Score, type Scores, startJudge } from './check/judge
 import { figure } from './figure.js'
 import { sized } from './size.js'
 
-// The real `kubectl drain` judges `noderoll check`. See docs/reference/benchmarks.md.
+// The real `kubectl drain` judges `noderoll check`. See bench/README.md.
 const { values } = parseArgs({
   options: { from: { type: 'string', default: '2000' }, seeds: { type: 'string' }, tiny: { type: 'boolean' } },
 })

@@ -43,7 +43,7 @@ export async function installPrograms(): Promise<void> {
   if (OPTIONS.against !== undefined) await installRelease(OPTIONS.against)
 }
 
-/** Restarts the nodes of the real cluster in four ways, and counts the failed requests. See docs/reference/benchmarks.md. */
+/** Restarts the nodes of the real cluster in four ways, and counts the failed requests. See bench/README.md. */
 export async function measureDisruption(): Promise<void> {
   const cluster = await RealCluster.start(UPGRADE)
   let noderoll: Installation | undefined

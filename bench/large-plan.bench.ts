@@ -13,7 +13,7 @@ import { HEAP_OF_CHART, LOG_BLOCKS, startMeasuredWorker } from './measured-worke
 import { SERVER_DEFAULTS } from './server-defaults.js'
 import { nodeCount } from './size.js'
 
-// Measures the plan for the largest cluster that Kubernetes supports. See docs/reference/benchmarks.md.
+// Measures the plan for the largest cluster that Kubernetes supports. See bench/README.md.
 const NAME = 'large-plan'
 const NODES = nodeCount({ full: 5_000, tiny: 20 })
 process.env.NODE_OPTIONS = `${HEAP_OF_CHART} ${LOG_BLOCKS} ${process.env.NODE_OPTIONS ?? ''}`

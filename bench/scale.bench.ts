@@ -11,7 +11,7 @@ import { HEAP_OF_CHART, LOG_BLOCKS, type MeasuredWorker, startMeasuredWorker } f
 import { SERVER_DEFAULTS } from './server-defaults.js'
 import { sized } from './size.js'
 
-// Measures whether the cost of a node depends on the size of the cluster. See docs/reference/benchmarks.md.
+// Measures whether the cost of a node depends on the size of the cluster. See bench/README.md.
 const SIZES = sized({ full: process.argv[2] ?? '100,1000', tiny: '50' })
   .split(',')
   .map(Number)
