@@ -162,7 +162,9 @@ export function rolloutFailure(
   // A program that has started the rollout repeats it by itself, and may run each command that it finds.
   const whole = { ...result, remedies: command ? nextSteps({ ...result, remedies }, command) : remedies }
   const stop = stopOf({ ...whole, remedies: nextSteps(whole) })
-  return stopFailure(failures[0]?.type ?? 'OutcomeUnknown', result.cluster, stop, reader, whole)
+  const skipped = sayNames(result.skipped.map(({ name }) => name))
+  const details = skipped === '' ? stop.details : [...stop.details, `Skipped: ${skipped}.`]
+  return stopFailure(failures[0]?.type ?? 'OutcomeUnknown', result.cluster, { ...stop, details }, reader, whole)
 }
 
 /** Builds the error of a failed final cleanup. Even if all nodes are done, the rollout may still hold the Lease. */

@@ -25,12 +25,12 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
     const run = ['run', '--file', await commands.file('spec.json', spec), '--yes']
 
     const failed = await commands.run(run)
-    const status = await commands.run(['status', 'prod', '--local'])
+    const status = await commands.run(['status', 'prod', '--local', '--verbose'])
 
     const [command = '', id = ''] = /noderoll accept prod (\w+) --reason TEXT/.exec(status.stdout) ?? []
     expect(failed.code, failed.stderr).toBe(1)
     expect(status.stdout).toContain(`failure ${id} (WorkloadsUnhealthy)`)
-    expect(`${failed.stdout}${failed.stderr}`.split(command)).toHaveLength(2)
+    expect(failed.stderr).toContain('noderoll status --file spec.json --verbose')
 
     const pasted = await commands.run([...command.split(' ').slice(1), '--local'])
     expect(pasted).toMatchObject({ code: 2, stderr: expect.stringContaining('TEXT is a placeholder') })

@@ -346,7 +346,7 @@ rollout: true
     expect(strict).toMatchObject({ code: 7, stdout: expect.stringContaining('- a note') })
   })
 
-  it('start --watch prints why a rollout failed on stderr, and its result on stdout', async () => {
+  it('start --watch prints why a rollout failed on stderr, and no second summary', async () => {
     const reason = 'w-1 is blocked by the budget shop/web'
     await begin({ drainNode: refusing('DrainBlocked', reason) })
 
@@ -356,7 +356,7 @@ rollout: true
     expect(stderr).toContain(reason)
     expect(`${stdout}${stderr}`.split(reason)).toHaveLength(2)
     expect(stderr).not.toContain('    at ')
-    expect(stdout).toContain(`${cluster}: failed, 0 nodes rolled`)
+    expect(stdout).not.toMatch(/stopped|nodes rolled/)
   })
 
   it.each([

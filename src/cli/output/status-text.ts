@@ -66,7 +66,8 @@ export function statusText(status: ClusterStatus & HolderNow, reader?: Reader, v
     log,
     changeLines(changes, reader, isSaid),
     holder !== null || lastStop ? [] : (needsRepair ? waysOnAfterStop : waysOn)(cluster, openChanges, reader),
-    nodeLines(status),
+    // A second count would take a changed node that has failed for one that is out of date.
+    nodeLines(lastStop ? undefined : status.account, status),
     poolLines(status.pools, status.account),
     [
       ...status.pools.map(settingsLine),
@@ -128,7 +129,7 @@ function markedLines({ marked, failed: reasons, cluster }: ClusterStatus, errors
 }
 
 /** Counts the nodes, and names each out-of-date node once. Only the lists of the pools have pages. */
-function nodeLines({ account, pools, nextPage }: ClusterStatus): (string | false)[] {
+function nodeLines(account: ClusterStatus['account'], { pools, nextPage }: ClusterStatus): (string | false)[] {
   const listed = new Set(pools.flatMap(({ outOfDateNodes }) => outOfDateNodes))
   const inPools = pools.reduce((sum, { outOfDate }) => sum + outOfDate, 0)
   const isListed = ({ why, count, names }: AccountReason): boolean =>

@@ -8,7 +8,7 @@ const COMPARED_LENGTH = 200
 export interface StopCause {
   readonly reason: string
   /** The state of its first node. */
-  readonly state?: string
+  readonly state?: string | undefined
   /** Names the other nodes with the same reason and state. */
   readonly others?: string
 }

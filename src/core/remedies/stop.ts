@@ -6,6 +6,7 @@ import { sayValues } from '../description/say.js'
 import type { Reader } from '../findings/reader.js'
 import { type Remedy, remedyLines } from '../findings/remedy.js'
 import type { Applications } from '../model/applications.js'
+import { union } from '../model/change.js'
 import type { ChangeDescription } from '../model/description.js'
 import type { ChangedNode, NodeFailure } from '../model/last-stop.js'
 import type { WorkloadId } from '../model/workload-state.js'
@@ -53,11 +54,14 @@ export function stopOf(ended: Ended): Stop {
   const { cluster, failed = [], reason, applications, account, done, age, remedies = [] } = ended
   const ofPods = applications ? failedPodLines(applications) : []
   const isRepeated = ({ type = '' }: NodeFailure): boolean => ofPods.length > 0 && OF_PODS.includes(type)
-  // The nodes of the account show that state. An older worker, or a failed cleanup, has none.
-  const hasState = account?.soFar !== undefined || age !== undefined
-  const own = failed.filter((one) => !isRepeated(one)).map((one) => (hasState ? { ...one, outcome: undefined } : one))
-  const causes = causesOf(own, cluster)
-  const all = [reason ?? [], ofPods.slice(0, 1), causes.map(sayCause), ofPods.slice(1)].flat().map(asSentence)
+  const causes = causesOf(
+    failed.filter((one) => !isRepeated(one)),
+    cluster,
+  )
+  // The nodes of the account show most of their state. An older worker, or a failed cleanup, has no account.
+  const isStateDetail = account?.soFar !== undefined || age !== undefined
+  const reasons = causes.map((one) => sayCause(isStateDetail ? { ...one, state: undefined } : one))
+  const all = [reason ?? [], ofPods.slice(0, 1), reasons, ofPods.slice(1)].flat().map(asSentence)
   const [why, further] = [all.slice(0, MOST_REASONS), all.slice(MOST_REASONS)]
   const ofThisRun = done && done.count > 0 ? [`${saySome(done)} (in this rollout).`] : []
   // A stored account lacks most outages.
@@ -71,6 +75,7 @@ export function stopOf(ended: Ended): Stop {
     ].filter(({ lines }) => lines.length > 0),
     details: [
       ...further,
+      ...union(causes.flatMap(({ state }) => (state && isStateDetail ? `State: ${state}.` : []))),
       ...causesOf(failed.filter(isRepeated), cluster).map((one) => asSentence(`The check that failed: ${one.reason}`)),
     ],
     remedies: safestWays(remedies, failed, applications),

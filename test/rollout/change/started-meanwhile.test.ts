@@ -73,7 +73,7 @@ describeRollout('a stopped machine that another client starts during the rollout
       kind: 'failed',
       type: 'NodeChanged',
       message: expect.stringMatching(
-        /could not stop w-1: the machine was off when the batch was planned, .*Start the rollout again\nState: noderoll returned w-1 to its previous state/,
+        /could not stop w-1: the machine was off when the batch was planned, .*Start the rollout again[\s\S]*\nState: noderoll returned w-1 to its previous state/,
       ),
       result: { failed: [{ node: 'w-1', step: 'stop' }], leftCordoned: [] },
     })

@@ -42,7 +42,7 @@ describeRollout('one stop', {}, (bed) => {
     const text = call.body.data.lines.join('\n')
     expect(text.match(/^State: /gm), text).toHaveLength(1)
     expect(text).toMatch(
-      /The same for w-., w-., w-.\n.*no application down\nNext: .*\n {2}noderoll start --file SPEC\n {2}temporal workflow start/,
+      /The same for w-., w-., w-.\.\n(.*\n)+Next: .*\n {2}noderoll start --file SPEC\n {2}temporal workflow start/,
     )
     expect(text).toContain('\n  noderoll undo --file SPEC\n')
   })
