@@ -94,19 +94,15 @@ export class ApplicationWatch implements WatchHandlers<KubeObject> {
   }
 }
 
-export function sayVerdict({ verdict, applications }: Availability): string {
-  return {
+export function sayAvailability({ verdict, applications }: Availability): string {
+  const headline = {
     up: `All ${applications.length} applications stayed up`,
     down: `${applications.filter(wentDown).map(nameOf).join(', ')} WENT DOWN`,
     unknown: 'The demo cannot tell whether the applications stayed up, because its watch was interrupted',
   }[verdict]
-}
-
-export function sayAvailability(availability: Availability): string {
-  const { applications } = availability
   const width = Math.max(...applications.map((one) => nameOf(one).length))
   return [
-    `${sayVerdict(availability)}. The fewest ready pods that a watch saw at any moment:`,
+    `${headline}. The fewest ready pods that a watch saw at any moment:`,
     ...applications.map((one) => `  ${nameOf(one).padEnd(width)}  ${one.fewestReady} of ${one.replicas}`),
   ].join('\n')
 }

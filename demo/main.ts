@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { EXIT } from '../src/cli/output/exit-codes.js'
 import { exitCodeOf, sayError } from '../src/cli/output/say-error.js'
 import { Interrupted } from '../src/cli/session/interrupts.js'
-import { ApplicationWatch, sayAvailability, sayVerdict } from './applications.js'
+import { ApplicationWatch, sayAvailability } from './applications.js'
 import { type DemoArguments, demoArguments, isForPractice, USAGE } from './arguments.js'
 import { Cleanup } from './cleanup.js'
 import { showHome } from './home/show.js'
@@ -35,7 +35,6 @@ async function show({ fail, notice, workloads }: DemoArguments, stage: Stage): P
   const availability = await watch.availability()
   // After a failure, its stop must stay on the screen. The stop itself says what was down.
   if (fail === null) console.log(`\n${sayAvailability(availability)}`)
-  else if (availability.verdict !== 'up') console.log(sayVerdict(availability))
   return availability.verdict === 'up' ? code : EXIT.failed
 }
 

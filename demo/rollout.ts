@@ -7,7 +7,7 @@ import { followRollout } from '../src/cli/session/follow-rollout.js'
 import { NoderollClient } from '../src/client/noderoll-client.js'
 import { NoderollError } from '../src/client/noderoll-error.js'
 import { workflowPage } from '../src/client/web-ui.js'
-import { sayFinding } from '../src/core/findings/finding.js'
+import { listsOf } from '../src/core/findings/lists.js'
 import { progressTab } from '../src/core/monitoring/progress-tab.js'
 import { type Stage, TASK_QUEUE } from './stage.js'
 
@@ -47,7 +47,6 @@ export async function showRollout(stage: Stage, afterPlan?: () => Promise<void>)
 
 /** The demo explains its short waits itself. The plan's advice to lengthen them is for the author of a spec. */
 function withoutShortWaits({ findings = [], ...plan }: PlanReport): PlanReport {
-  const short = findings.filter(({ code }) => code === 'shortWorkloadTimeout')
-  const warnings = plan.warnings.filter((text) => !short.some((one) => sayFinding(one) === text))
-  return { ...plan, warnings, findings: findings.filter((one) => !short.includes(one)) }
+  const others = findings.filter(({ code }) => code !== 'shortWorkloadTimeout')
+  return { ...plan, ...listsOf(others), findings: others }
 }

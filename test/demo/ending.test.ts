@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { ROOT } from '../../scripts/install.mjs'
 import { ensureTemporalCli } from '../../scripts/programs/temporal-cli.mjs'
+import { rowsOf } from '../../src/cli/output/layout.js'
 import { CommandProcess } from '../support/rollout/command.js'
+import { waitUntil } from '../support/wait.js'
 
 const WITHOUT_ROOT = 'data:text/javascript,if (process.getuid() === 0) process.setuid(65534)'
 let folder: string
@@ -77,3 +79,20 @@ it('Ctrl-C during the rollout ends the demo, which does not claim that the rollo
   expect(demo.stdout).not.toContain('stayed up')
   await expectNothingLeft()
 })
+
+it('a kept failure leaves its stop on the screen, and the advice of its report works as printed', async () => {
+  const demo = await startDemo(['--keep', '--fail', 'network'])
+  await waitUntil(() => demo.stdout.includes('  source '), { for: 'the end of the rollout', timeoutMs: 180_000 })
+  const [, script] = / {2}source (\S+)/.exec(demo.stdout) ?? []
+  const type = (line: string) => new CommandProcess(spawn('bash', ['-c', `source ${script}; ${line}`])).ended
+
+  const closing = demo.stdout.slice(demo.stdout.search(/.*The rollout ended/)).split('\n')
+  expect(rowsOf(closing, 80)).toBeLessThan(10)
+  expect(demo.stdout).not.toContain('workloads.timeout')
+  const { stdout: report } = await type('noderoll report demo')
+  const [accept = 'false', undo = 'false'] = ['accept', 'undo'].map((name) => report.match(`noderoll ${name}.*`)?.[0])
+  expect(await type(accept.replace('TEXT', 'known'))).toMatchObject({ code: 0 })
+  expect(await type(undo)).toMatchObject({ code: 0 })
+  demo.signal('SIGINT')
+  await demo.ended
+}, 300_000)

@@ -3,18 +3,9 @@ import { KnownSpec } from '../output/known-spec.js'
 import { applicationTables } from './application-tables.js'
 import { html, type Markup, tableMarkup } from './markup.js'
 import { nodeTables, packageTables } from './node-tables.js'
+import { type ReportedStop, reportedStop } from './stop.js'
 import { STYLE } from './style.js'
-import {
-  alertsOf,
-  asidesOf,
-  changeOf,
-  detailTables,
-  factsOf,
-  nextLines,
-  problemTables,
-  saySource,
-  type Table,
-} from './tables.js'
+import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.js'
 import { overview, timeline, toneOf } from './timeline.js'
 
 /** A longer table starts closed, so that the timeline stays near the top. */
@@ -35,8 +26,8 @@ export function reportHtml(report: RolloutReport, spec: KnownSpec = new KnownSpe
 <body>
 <h1>Rollout of ${cluster} <span class="${toneOf(outcome)}">${outcome}</span></h1>
 ${changeOf(report).map((change) => html`<p><b>${change}</b></p>`)}
+${stopMarkup(reportedStop(report, spec))}
 ${alertsOf(report, spec).map((alert) => html`<p class="alert">${alert}</p>`)}
-${nextLines(report, spec).map((line) => html`<pre>${line}</pre>`)}
 <dl>${factsOf(report).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
 ${asidesOf(report).map((aside) => html`<p>${aside}</p>`)}
 ${report.nodes.length + report.holds.length === 0 ? '' : overview(report)}
@@ -47,6 +38,15 @@ ${report.runIds.length === 0 ? '' : timeline(report)}
 </body>
 </html>
 `.source
+}
+
+function stopMarkup({ now, parts, ways, otherWays, details }: ReportedStop): Markup {
+  if (now === '' && ways.length + otherWays.length === 0) return html``
+  const pre = (lines: readonly string[]): Markup[] =>
+    lines.map((line) => (line.startsWith(' ') ? html`<pre>${line}</pre>` : html`<div>${line}</div>`))
+  const rows = parts.map(([label, text]) => html`<tr><th>${label}</th><td>${text}</td></tr>`)
+  const more = html`<details><summary>${otherWays.length > 0 ? 'Other ways' : 'Details'}</summary>${pre([...otherWays, ...details])}</details>`
+  return html`<section class="stop-account"><b>${now}</b><table>${rows}</table>${pre(ways)}${otherWays.length + details.length > 0 ? more : ''}</section>`
 }
 
 function section(table: Table, isOpen: boolean): Markup {

@@ -4,24 +4,15 @@ import { KnownSpec } from '../output/known-spec.js'
 import { paragraphs } from '../output/layout.js'
 import { applicationTables } from './application-tables.js'
 import { nodeTables, packageTables } from './node-tables.js'
-import {
-  alertsOf,
-  asidesOf,
-  changeOf,
-  detailTables,
-  factsOf,
-  nextLines,
-  problemTables,
-  saySource,
-  type Table,
-} from './tables.js'
+import { type ReportedStop, reportedStop } from './stop.js'
+import { alertsOf, asidesOf, changeOf, detailTables, factsOf, problemTables, saySource, type Table } from './tables.js'
 
 export function reportMarkdown(report: RolloutReport, spec: KnownSpec = new KnownSpec()): string {
   const lines = paragraphs(
     [`# Rollout of ${inMarkdown(report.cluster)}: ${report.outcome}`],
     changeOf(report).map(inMarkdown),
+    ...stopParagraphs(reportedStop(report, spec)),
     ...alertsOf(report, spec).map((alert) => [`**Note:** ${inMarkdown(alert)}`]),
-    nextLines(report, spec).map((line) => `    ${line}`),
     factsOf(report).map(([name, value]) => `- ${name}: ${value}`),
     ...asidesOf(report).map((aside) => [inMarkdown(aside)]),
     ...[
@@ -34,6 +25,17 @@ export function reportMarkdown(report: RolloutReport, spec: KnownSpec = new Know
     [inMarkdown(saySource(report))],
   )
   return `${lines.join('\n')}\n`
+}
+
+function stopParagraphs({ now, parts, ways, otherWays, details }: ReportedStop): string[][] {
+  const code = (lines: readonly string[]): string[] => lines.map((line) => `    ${line}`)
+  return [
+    now === '' ? [] : [`**${inMarkdown(now)}**`],
+    ...parts.map(([label, text]) => [`**${label}:** ${inMarkdown(text)}`]),
+    code(ways),
+    otherWays.length === 0 ? [] : ['Other ways:', '', ...code(otherWays)],
+    ...details.map((line) => [inMarkdown(line)]),
+  ]
 }
 
 function section({ title, about, head, rows }: Table): string[] {

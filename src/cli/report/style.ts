@@ -16,7 +16,6 @@ dl { display: flex; flex-wrap: wrap; gap: 8px 48px; margin: 0 }
 dt, th, small, footer, .legend, .head, .ticks { color: var(--faint); font-size: 12px; font-weight: normal }
 dd { margin: 0; font-size: 16px; font-weight: 600 }
 pre { margin: 0; white-space: pre-wrap }
-pre + dl { margin-top: 16px }
 footer { margin-top: 24px }
 summary { cursor: pointer }
 table { margin: 4px 0; border-collapse: collapse; font-size: 13px }
@@ -26,7 +25,10 @@ td:first-child:not(:last-child), th { white-space: nowrap }
 .table { padding: 6px 0; border-bottom: 1px solid var(--line) }
 .table summary { font-weight: 600 }
 .table table, .table p { margin-left: 16px }
-.alert { padding: 8px 12px; border-left: 4px solid var(--bad); background: var(--tint) }
+.alert, .stop-account { margin: 14px 0; padding: 8px 12px; border-left: 4px solid var(--bad); background: var(--tint) }
+.stop-account table { margin-bottom: 10px; font-size: inherit }
+.stop-account th { font-size: inherit }
+.stop-account details { margin-top: 6px }
 .good { color: var(--good) }
 .bad { color: var(--bad); font-weight: 700 }
 .other { color: var(--other); font-weight: 700 }

@@ -1,10 +1,7 @@
 import type { AccountReason } from '../../core/account/account.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
-import { remedyLines } from '../../core/findings/remedy.js'
 import { repeats } from '../../core/remedies/causes.js'
-import { sayPart, stopOf } from '../../core/remedies/stop.js'
-import { rescueFirst } from '../../core/remedies/ways-out.js'
 import {
   type Period,
   type ReportedNode,
@@ -13,9 +10,9 @@ import {
   secondsOf,
 } from '../../core/report/report.js'
 import { counted } from '../../core/text/lists.js'
-import { printableLine } from '../../core/text/printable.js'
 import { sayTimeSpan } from '../../core/time/time-span.js'
 import type { KnownSpec } from '../output/known-spec.js'
+import { namesNodes } from './stop.js'
 
 /** The content that the Markdown and the HTML page share. Its texts are not escaped. */
 export interface Table {
@@ -50,9 +47,10 @@ export function factsOf(report: RolloutReport): [name: string, value: string][] 
   if (report.outcome === 'running' && report.workflowId === '') return [['Started', `${sayTime(report.start)} UTC`]]
   const outcomes = report.nodes.map(({ outcome }) => outcome)
   const counts = [...new Set(outcomes)].map((kind) => `${outcomes.filter((one) => one === kind).length} ${kind}`)
+  const nodes: [string, string][] = [['Nodes', counts.join(', ') || 'none changed by this rollout']]
+  if (report.account) nodes.push(['Cluster', sayAccount(report.account)])
   return [
-    ['Nodes', counts.join(', ') || 'none changed by this rollout'],
-    ...(report.account ? [['Cluster', sayAccount(report.account)] satisfies [string, string]] : []),
+    ...(namesNodes(report) ? [] : nodes),
     ...outageFacts(report),
     ['Duration', sayLength(report)],
     [report.isComplete ? 'Started' : 'Covers from', `${sayTime(report.start)} UTC`],
@@ -73,13 +71,12 @@ export function alertsOf(report: RolloutReport, spec: KnownSpec): string[] {
   const { error, failed, isComplete, account } = report
   const incomplete =
     'This report is incomplete: Temporal has deleted the first runs. Raise the retention of the namespace'
-  const { now, parts } = stopOf(report)
-  const told = [now, ...parts.map(sayPart)].filter(Boolean)
-  const causes = failed ? told : error === null ? [] : [error]
+  // The stop says the rest.
+  const isTold = failed !== undefined || namesNodes(report)
   return [
     ...(isComplete ? [] : [incomplete]),
-    ...causes.map((text) => spec.completeCommands(text)),
-    ...reasonsOf(account, 'outOfDate'),
+    ...(isTold || error === null ? [] : [spec.completeCommands(error)]),
+    ...(namesNodes(report) ? [] : reasonsOf(account, 'outOfDate')),
   ]
 }
 
@@ -90,10 +87,6 @@ export function asidesOf({ account }: RolloutReport): string[] {
 
 function reasonsOf(account: RolloutReport['account'], group: AccountReason['group']): string[] {
   return account?.reasons.filter((one) => one.group === group).map(sayAccountReason) ?? []
-}
-
-export function nextLines({ applications, remedies = [] }: RolloutReport, spec: KnownSpec): string[] {
-  return remedyLines(rescueFirst(applications, remedies), spec).map(printableLine)
 }
 
 export function saySource({ workflowId, runIds }: RolloutReport): string {

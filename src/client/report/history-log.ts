@@ -6,6 +6,7 @@ import { isRefusal, sayFinding } from '../../core/findings/finding.js'
 import { type BatchNode, batchNodeName } from '../../core/model/batch.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
+import { stopOfCancel } from '../../core/monitoring/end-story.js'
 import { nextSteps } from '../../core/remedies/again.js'
 import { nodeStories, reportedStep } from '../../core/report/node-stories.js'
 import type { RecordedStep, ReportedCommand, ReportedHold, RolloutReport } from '../../core/report/report.js'
@@ -96,6 +97,8 @@ export class HistoryLog {
       holds: this.#holds.map((hold) => ({ ...hold, end: hold.end || end })),
       ...wholeCluster(nodeStories(steps, isRunning), this.#earlier, this.#cleanup),
       steps: steps.filter(({ nodes }) => nodes.length === 0).map(reportedStep),
+      ...(this.#result?.undone && { undone: this.#result.undone }),
+      ...(this.#result?.outcome === 'cancelled' && { remedies: stopOfCancel(this.#result).remedies }),
     }
   }
 

@@ -10,7 +10,7 @@ export interface Notification {
   readonly cluster: string
   readonly title: string
   readonly lines: readonly string[]
-  /** The first line says the same. Missing for a notice, and before the rollout has a plan. */
+  /** One of the lines says the same. Missing for a notice, and before the rollout has a plan. */
   readonly change?: ChangeDescription
   /** The state of every node. Only for the end of a rollout. */
   readonly account?: NodeAccount

@@ -1,45 +1,27 @@
 import { sayChange } from '../description/say.js'
 import { ANY_NODEROLL_USER, holdCommands, type Reader } from '../findings/reader.js'
-import { adviceOf } from '../findings/remedy.js'
-import type { Applications } from '../model/applications.js'
 import type { PoolCounts, Skip } from '../model/batch.js'
+import type { ChangeDescription } from '../model/description.js'
+import { butLostPods } from '../model/lost-pods.js'
 import { type Progress, sayStep } from '../model/progress.js'
-import { applicationLines } from '../outages/application-lines.js'
-import { type Stop, sayPart } from '../remedies/stop.js'
-import { bounded, sayReasons } from '../text/lists.js'
-import { inWebUi, printableLine } from '../text/printable.js'
+import type { Stop } from '../remedies/stop.js'
+import { bounded, counted, sayReasons } from '../text/lists.js'
+import { inWebUi } from '../text/printable.js'
 import { headline } from './headline.js'
 import { sayCordoned, saySkips, withSharedWaits } from './shared-reasons.js'
+import { codeLine, stopMarkdown } from './stop-markdown.js'
 import { sayWaits } from './waits.js'
 
-/** Returns the progress as Markdown for Temporal's Web UI. A failure comes first, then the nodes that wait. */
-export function progressMarkdown(
-  progress: Progress,
-  reader: Reader = ANY_NODEROLL_USER,
-  stop: Stop | null = null,
-  leftCordoned: readonly Skip[] = [],
-  applications?: Applications,
-): string {
+/** Returns the progress as Markdown for Temporal's Web UI. The nodes that wait come first. */
+export function progressMarkdown(progress: Progress, reader: Reader = ANY_NODEROLL_USER): string {
   const shared = withSharedWaits(progress.nodes)
   const nodes = shared.rows.sort((a, b) => Number(b.waitsFor.length > 0) - Number(a.waitsFor.length > 0))
   const lines = [`**${inWebUi(progress.cluster)}**: ${inWebUi(headline(progress))}`, '']
-  if (stop !== null) lines.push(...stopMarkdown(stop, reader))
-  else if (progress.lastError !== null) lines.push(inWebUi(progress.lastError), '')
-  if (stop === null) {
-    const left = {
-      down: null,
-      now: '',
-      parts: [],
-      details: applicationLines(applications),
-      remedies: applications?.remedies ?? [],
-    }
-    lines.push(...stopMarkdown(left, reader))
-  }
-  for (const line of sayCordoned(leftCordoned)) lines.push(inWebUi(line), '')
-  if (progress.change) lines.push(`change: ${inWebUi(sayChange(progress.change))}`, '')
+  if (progress.lastError !== null) lines.push(inWebUi(progress.lastError), '')
+  if (progress.change) lines.push(changeLine(progress.change), '')
   const waits = sayWaits(progress)
   for (const line of waits.lines) lines.push(`- ${inWebUi(line)}`)
-  if (progress.hold) lines.push(...holdCommands(progress.hold, reader).flatMap(codeLines))
+  if (progress.hold) lines.push(...holdCommands(progress.hold, reader).flatMap((command) => ['', codeLine(command)]))
   if (shared.lines.length > 0) lines.push('', ...bounded(shared.lines).map((line) => `- ${inWebUi(line)}`))
   if (nodes.length > 0) {
     lines.push('', row(['node', 'step', 'since (UTC)', 'waits for']), '| --- | --- | --- | --- |')
@@ -47,28 +29,37 @@ export function progressMarkdown(
       lines.push(row([node, sayStep(step), shortUtc(since), sayReasons(waitsFor, FEW_REASONS)]))
     }
   }
-  lines.push('')
-  for (const pool of progress.pools) lines.push(`- ${sayPool(pool)}`)
-  for (const line of saySkips(progress.skipped)) lines.push(`- ${inWebUi(line)}`)
-  for (const note of progress.notes) lines.push(`- note: ${inWebUi(note)}`)
-  return lines.join('\n')
+  return [...lines, '', ...progress.pools.map((pool) => `- ${sayPool(pool)}`), ...noteLines(progress)].join('\n')
 }
 
-function stopMarkdown(stop: Stop, reader: Reader): string[] {
+/** The same for a rollout that has ended. After a stop, `end` already says which nodes have changed. */
+export function endMarkdown(
+  progress: Progress,
+  end: Stop,
+  at: string,
+  reader: Reader,
+  leftCordoned: readonly Skip[],
+): string {
+  const { cluster, outcome, done, lostPods, change, pools } = progress
+  const isDone = outcome === 'done'
+  const rolled = `done, ${counted(done.count, 'node')} ${change?.isUndo ? 'rolled back' : 'rolled'}${butLostPods(lostPods)}`
+  // The page can be opened days later, so it says when the account was true.
+  const what = isDone ? rolled : `${outcome === 'cancelled' ? outcome : 'stopped'}, ${shortUtc(at)} UTC`
+  const left = isDone ? pools.filter(({ outOfDate, unavailable }) => outOfDate + unavailable > 0) : []
   return [
-    ...[stop.now, ...stop.parts.map(sayPart)].filter(Boolean).flatMap((line) => [inWebUi(line), '']),
-    ...adviceOf(stop.remedies, reader).flatMap(({ text, commands }) => [
-      inWebUi(text),
-      ...commands.flatMap(codeLines),
-      '',
-    ]),
-    ...stop.details.flatMap((line) => [inWebUi(line), '']),
-  ]
+    ...stopMarkdown(`**${inWebUi(cluster)}**: ${inWebUi(what)}.`, end, reader),
+    ...sayCordoned(leftCordoned).map(inWebUi),
+    ...(change ? [changeLine(change)] : []),
+    [...left.map((pool) => `- ${sayPool(pool)}`), ...noteLines(progress)].join('\n'),
+  ].join('\n\n')
 }
 
-/** The Web UI wraps code in a paragraph, but cuts off a block of code. A backtick would end the code. */
-function codeLines(command: string): string[] {
-  return ['', command.includes('`') ? inWebUi(command) : `\`${printableLine(command)}\``]
+function changeLine(change: ChangeDescription): string {
+  return `change: ${inWebUi(sayChange(change))}`
+}
+
+function noteLines({ skipped, notes }: Progress): string[] {
+  return [...saySkips(skipped), ...notes.map((note) => `note: ${note}`)].map((line) => `- ${inWebUi(line)}`)
 }
 
 /** Keeps a gap between the table columns in the Web UI. Markdown would remove a normal space at the end of a cell. */

@@ -94,6 +94,8 @@ export interface RolloutReport extends Period {
   readonly steps: readonly ReportedStep[]
   readonly holds: readonly ReportedHold[]
   readonly commands: readonly ReportedCommand[]
+  /** The nodes that noderoll rolled back after a failed soak. Missing if it began no undo. */
+  readonly undone?: { readonly count: number; readonly names: readonly string[] }
 }
 
 export function secondsOf({ start, end }: Period): number {

@@ -5,7 +5,6 @@ import type { RolloutResult } from '../../api/results.js'
 import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
 import { holdCommands, type Reader } from '../../core/findings/reader.js'
-import { remedyLines } from '../../core/findings/remedy.js'
 import type { FleetView } from '../../core/model/batch.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import type { Hold } from '../../core/model/hold.js'
@@ -18,10 +17,8 @@ import { sayState } from '../../core/monitoring/cluster-state.js'
 import { sayOutOfDate } from '../../core/monitoring/headline.js'
 import type { Notification } from '../../core/monitoring/notification.js'
 import { startTiming, type Timing, withProgress } from '../../core/monitoring/timing.js'
-import { applicationLines } from '../../core/outages/application-lines.js'
 import { type Stop, stopLines } from '../../core/remedies/stop.js'
 import { counted } from '../../core/text/lists.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
 import { team } from '../starter.js'
 import { resultIn } from '../stop-message.js'
 import { notify } from './notify.js'
@@ -37,6 +34,7 @@ const TITLES: Readonly<Record<Notification['event'], string>> = {
 
 /** Temporal logs a warning if a memo has more than 2 KiB. */
 const LONGEST_REASON = 400
+const MOST_WARNINGS = 5
 
 /** The part of the monitor that continue-as-new carries. */
 export interface Monitored {
@@ -111,27 +109,20 @@ export class Monitor {
     this.recordHold(hold?.kind === 'pause' ? null : hold)
   }
 
-  ended(end: RolloutResult | TemporalFailure, stop: Stop | null): void {
-    const { done, startedAt, lastError } = this.rollout.progress()
-    const total = `${counted(done.count, 'node')} done in ${sayTimeSpan((Date.now() - Date.parse(startedAt)) / 1000)}`
-    const remarks = lastError === null ? [] : [lastError]
-    const { account, applications } = resultIn(end)
+  ended(end: RolloutResult | TemporalFailure, story: Stop | null): void {
+    const { outcome, done } = this.rollout.progress()
+    const { account, applications, warnings = [] } = resultIn(end)
     const data = { ...(account && { account }), ...(applications && { applications }) }
-    const rescue = remedyLines(applications?.remedies ?? [], team(this.rollout.reader))
-    const nodes = account === undefined ? [] : [sayAccount(account), ...account.reasons.map(sayAccountReason)]
-    const send = (event: Notification['event'], first: string, ...rest: string[]): void =>
-      this.send(
-        event,
-        [first, ...applicationLines(applications), ...rescue, ...nodes, ...rest],
-        this.subscriptions,
-        data,
-      )
-    if ('outcome' in end) {
+    const told = story === null ? [] : stopLines(story, team(this.rollout.reader))
+    if (outcome === 'failed' || outcome === 'cancelled') {
+      const notes = outcome === 'cancelled' ? warnings.slice(0, MOST_WARNINGS) : []
+      this.send(outcome, [...told, ...notes], this.subscriptions, data)
+    } else if ('outcome' in end) {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
-      const state = `${total}${left}${butLostPods(end.lostPods)}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
-      send(end.outcome === 'cancelled' ? 'cancelled' : 'done', state, ...remarks, ...end.warnings.slice(0, 5))
-    } else if (stop === null) send('cancelled', total, ...remarks)
-    else this.send('failed', stopLines(stop, team(this.rollout.reader)), this.subscriptions, data)
+      const state = `${counted(done.count, 'node')} done${left}${butLostPods(end.lostPods)}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
+      const nodes = account === undefined ? [] : [sayAccount(account), ...account.reasons.map(sayAccountReason)]
+      this.send('done', [state, ...told, ...nodes, ...warnings.slice(0, MOST_WARNINGS)], this.subscriptions, data)
+    }
     this.subscriptions = []
   }
 
@@ -187,7 +178,10 @@ export class Monitor {
     const { cluster } = this.rollout.progress()
     const title = `Rollout of ${cluster} ${TITLES[event]}`
     const { description: change } = this.rollout
-    const content = change ? { lines: [`Change: ${sayChange(change)}`, ...lines], change } : { lines }
+    const subject = change ? [`Change: ${sayChange(change)}`] : []
+    // A stop begins with what is down.
+    const isStop = event === 'failed' || event === 'cancelled'
+    const content = { lines: isStop ? [...lines, ...subject] : [...subject, ...lines], ...(change && { change }) }
     this.starting++
     void notify(to, { kind: 'rollout', event, cluster, title, ...content, ...data }).then(() => this.starting--)
   }

@@ -17,7 +17,8 @@ import type { LostPods } from '../../core/model/lost-pods.js'
 import { expectedEnd, type Phase, type Progress, skippedIn } from '../../core/model/progress.js'
 import type { RolloutSpec } from '../../core/model/spec.js'
 import { NO_STEERING, type SteeringPolicy } from '../../core/model/steering-policy.js'
-import { progressMarkdown } from '../../core/monitoring/progress-markdown.js'
+import { goodEnd, stopOfCancel } from '../../core/monitoring/end-story.js'
+import { endMarkdown, progressMarkdown } from '../../core/monitoring/progress-markdown.js'
 import { type OutageNews, type OutageSums, outagesOf, withAccidents, withNews } from '../../core/outages/outage-sums.js'
 import { withoutPassedBudgets } from '../../core/remedies/older-sentences.js'
 import type { Stop } from '../../core/remedies/stop.js'
@@ -25,7 +26,7 @@ import { expectedSteeredEnd } from '../../core/steering/expected-end.js'
 import { bounded } from '../../core/text/lists.js'
 import { Monitor, type Monitored } from '../monitoring/monitor.js'
 import { starter } from '../starter.js'
-import { stopIn } from '../stop-message.js'
+import { resultIn, stopIn } from '../stop-message.js'
 import type { Fleet } from './fleet.js'
 import { NodeTests, type TestsSoFar } from './node-tests.js'
 import type { Requests } from './requests.js'
@@ -64,9 +65,9 @@ export class Display {
   hold: Hold | null
   lastError: string | null = null
   private outcome: Progress['outcome']
-  private stop: Stop | null = null
+  /** Null until the end, and if the rollout has only stored settings. */
+  private story: Stop | null = null
   private leftCordoned: RolloutResult['leftCordoned'] = []
-  private applications: Applications | undefined
   private cluster: string
   private jobFields: Fields | undefined
   private policy: SteeringPolicy | undefined
@@ -210,8 +211,7 @@ export class Display {
   ): Applications | undefined {
     if (this.outages === undefined) return undefined
     this.hearOutages(outages ?? { ...this.outages, workloads: [], isPartial: true })
-    this.applications = { outages: outagesOf(withAccidents(this.outages, aftermath, hasFailed)), ...aftermath }
-    return this.applications
+    return { outages: outagesOf(withAccidents(this.outages, aftermath, hasFailed)), ...aftermath }
   }
 
   lastCheckFound(lostPods: readonly LostPods[]): void {
@@ -236,17 +236,25 @@ export class Display {
   }
 
   end(how: RolloutResult | TemporalFailure): void {
-    this.stop = stopIn(how, this.cluster)
-    this.outcome = 'outcome' in how ? how.outcome : this.stop ? 'failed' : 'cancelled'
+    const stop = stopIn(how, this.cluster)
+    const ended = { ...resultIn(how), cluster: this.cluster, reason: this.lastError ?? undefined }
+    this.outcome = 'outcome' in how ? how.outcome : stop ? 'failed' : 'cancelled'
+    if (this.outcome === 'done') this.story = goodEnd(ended, (Date.now() - this.startedAtMs) / 1000)
+    else this.story = this.outcome === 'cancelled' ? stopOfCancel(ended) : stop
     if ('outcome' in how) this.leftCordoned = how.leftCordoned
     this.enter('ended')
-    this.monitor.ended(how, this.stop)
+    this.monitor.ended(how, this.story)
   }
 
   show(): void {
     this.shownAtMs = Date.now()
     const progress = this.progress()
-    setCurrentDetails(progressMarkdown(progress, this.reader, this.stop, this.leftCordoned, this.applications))
+    const { story, reader } = this
+    setCurrentDetails(
+      story
+        ? endMarkdown(progress, story, new Date().toISOString(), reader, this.leftCordoned)
+        : progressMarkdown(progress, reader),
+    )
     this.monitor.see(progress)
   }
 

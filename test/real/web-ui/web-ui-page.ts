@@ -27,7 +27,7 @@ export class WebUiPage {
       args: ['--no-sandbox', '--disable-dev-shm-usage'],
       timeout: LONGEST_WAIT_MS,
     })
-    const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
+    const page = await browser.newPage({ viewport: { width: 1366, height: 900 } })
     page.setDefaultTimeout(LONGEST_WAIT_MS)
     return new WebUiPage(
       browser,
@@ -83,6 +83,12 @@ export class WebUiPage {
     if (folder === undefined) return
     await from.evaluate((element) => element.scrollIntoView())
     await this.page.screenshot({ path: join(folder, name), animations: 'disabled' })
+  }
+
+  /** Returns how far below the top of the page the first advised command ends, in pixels. */
+  async endOfFirstCommand(): Promise<number> {
+    const box = await this.currentDetails().locator('code', { hasText: 'temporal workflow' }).first().boundingBox()
+    return box === null ? Number.POSITIVE_INFINITY : box.y + box.height
   }
 
   heading(name: string): Locator {

@@ -149,40 +149,45 @@ describe("a rollout in Temporal's Web UI", () => {
     azure.arm.finishOperations()
     await bed.kube.api.ok('DELETE', `${BUDGETS}/web`)
     const end = await bed.endOf(handle)
-    const details = await ui.look('user-metadata', ['demo: cancelled, 3 done, 3 out of date'])
-    const table = await ui.table()
+    const details = await ui.look('user-metadata', [
+      'demo: cancelled',
+      'Changed: w-1, w-2, w-3',
+      'Not yet: w-4, w-5, w-6',
+    ])
     const result = await ui.look('timeline', ['"outcome": "cancelled"', 'release • rollout cancelled', 'COMPLETED'])
     const attributes = await ui.look('search-attributes', ['NoderollPhase'])
 
     expect(event).toContain('cancel')
     expect(end).toMatchObject({ kind: 'completed', result: { outcome: 'cancelled', done: { count: 3 } } })
     expect(details).toContain('cancelled by')
-    expect(table.slice(1).map(([node, step]) => [node?.trim(), step?.trim()])).toEqual([
-      ['w-2', 'done'],
-      ['w-3', 'done'],
-    ])
     expect(result).toContain('COMPLETED')
     expect(attributes).toContain('"NoderollPhase": "ended"')
     const changed = new Set(azure.acts().map((act) => act.split(' ').at(-1)))
     expect([...changed].sort()).toEqual(['w-1', 'w-2', 'w-3'])
   })
 
-  it('begins a failed rollout with its cause, and gives commands that can be pasted', async () => {
+  it('shows a failure and its first command on the first screen, and gives commands that can be pasted', async () => {
     bed.cluster.kubelets.script('w-4', { neverReady: true })
     const spec = azure.spec({
       pools: { worker: { offering: 'Standard_D4s_v5' } },
       verify: { timeout: '5s', settle: 0 },
     })
     const options = { taskQueue: TASK_QUEUE, workflowId: handle.workflowId, args: [{ ...spec, cluster: CLUSTER }] }
-    const failed = await bed.client.workflow.start('clusterRollout', options)
+    const failed = await bed.client.workflow.start('clusterRollout', {
+      ...options,
+      staticSummary: 'Resize the worker nodes',
+    })
     await bed.endOf(failed)
     await ui.close()
     ui = await WebUiPage.open(temporal.uiUrl ?? '', failed.workflowId, failed.firstExecutionRunId)
 
-    const text = await ui.look('user-metadata', ['demo: failed', 'FAILED'])
+    const text = await ui.look('user-metadata', ['demo: stopped', 'FAILED', 'Resize the worker nodes'])
     await ui.picture('web-ui-failed.png')
 
-    expect(text).toMatch(/demo: failed.*could not verify w-4.*State: .*Next: .*pool worker/s)
+    expect(text).toMatch(
+      /demo: stopped.*could not verify w-4.*Changed: w-1, w-2, w-3, w-4.*--static-summary.*Other ways/s,
+    )
+    expect(await ui.endOfFirstCommand()).toBeLessThan(900)
     expect(text).toContain(`--input "$(cat rollout.json)" --input '{"id":`)
   })
 })
