@@ -17,7 +17,7 @@ import { waitUntil } from '../support/wait.js'
 const DEPLOY = fileURLToPath(new URL('../../deploy', import.meta.url))
 const PAGE = readFileSync(`${DEPLOY}/../docs/object-gates.md`, 'utf8')
 const BLOCKS = [...PAGE.matchAll(/^```yaml\n(.*?)^```/gms)].map(([, text = '']) => parse(text))
-const EXAMPLES = BLOCKS.flatMap(({ gates = [] }) => gates)
+const EXAMPLES = BLOCKS.flatMap(({ gates = [] }) => gates).filter(({ objects }) => objects)
 const [LONGHORN, CEPH, CEPH_WITH_NOOUT, POSTGRES] = EXAMPLES
 /** The cluster has no `widgets`, and the chart grants no `jobs`. */
 const GRANTED: string[] = [...BLOCKS.at(-1).access.gateResources, 'deployments.apps', 'widgets.example.com']

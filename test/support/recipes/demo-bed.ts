@@ -14,6 +14,7 @@ import { CommandProcess, type Ended } from '../rollout/command.js'
 import { compiled } from '../run/compiled.js'
 import { realTemporal } from '../run/parts.js'
 import { workflowBundle } from '../temporal/bundle.js'
+import { expectPrinted } from './example.js'
 import type { Block } from './page.js'
 
 /** The demo has six. Each more costs ten seconds. */
@@ -116,7 +117,7 @@ export function succeeded({ code, stdout, stderr }: Ended): string {
 }
 
 function expectExampleIn(printed: string, example: string): void {
-  expect(withoutCounts(printed)).toContain(withoutCounts(example))
+  expectPrinted(withoutCounts(printed), withoutCounts(example))
 }
 
 /** The examples show the whole demo, and the tests have fewer nodes. */
