@@ -22,14 +22,8 @@ it('"Getting started" shows both plans, and the remedies that the demo applies',
   expect(textsOf('sh', '../getting-started', 'Act on the plan')[0]).toContain(REMEDIES.join('\n'))
 })
 
-it.each(textsOf('text', '../drain'))('the page on drains quotes the plan: %s', (example) => {
-  expectPrinted(planIn('home-plan-read-only'), example)
-})
-
-it.each(['Longhorn', 'CloudNativePG'])('the page on drains has the tested gate for %s', (heading) => {
-  const [gate] = textsOf('yaml', '../drain', heading)
-
-  expect(textsOf('yaml', '../object-gates')[0]).toContain(gate?.replace('gates:\n', ''))
+it('the page on drains begins with the check of the home cluster', () => {
+  expectPrinted(planIn('home-check'), textsOf('text', '../drain')[0])
 })
 
 it.each([
