@@ -26,7 +26,7 @@ export function reportHtml(report: RolloutReport, spec: KnownSpec = new KnownSpe
 <body>
 <h1>Rollout of ${cluster} <span class="${toneOf(outcome)}">${outcome}</span></h1>
 ${changeOf(report).map((change) => html`<p><b>${change}</b></p>`)}
-${stopMarkup(reportedStop(report, spec))}
+${stopMarkup(reportedStop(report, spec), outcome)}
 ${alertsOf(report, spec).map((alert) => html`<p class="alert">${alert}</p>`)}
 <dl>${factsOf(report).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
 ${asidesOf(report).map((aside) => html`<p>${aside}</p>`)}
@@ -40,13 +40,13 @@ ${report.runIds.length === 0 ? '' : timeline(report)}
 `.source
 }
 
-function stopMarkup({ now, parts, ways, otherWays, details }: ReportedStop): Markup {
+function stopMarkup({ now, parts, ways, otherWays, details }: ReportedStop, outcome: string): Markup {
   if (now === '' && ways.length + otherWays.length === 0) return html``
   const pre = (lines: readonly string[]): Markup[] =>
     lines.map((line) => (line.startsWith(' ') ? html`<pre>${line}</pre>` : html`<div>${line}</div>`))
   const rows = parts.map(([label, text]) => html`<tr><th>${label}</th><td>${text}</td></tr>`)
   const more = html`<details><summary>${otherWays.length > 0 ? 'Other ways' : 'Details'}</summary>${pre([...otherWays, ...details])}</details>`
-  return html`<section class="stop-account"><b>${now}</b><table>${rows}</table>${pre(ways)}${otherWays.length + details.length > 0 ? more : ''}</section>`
+  return html`<section class="stop-account" data-outcome="${outcome}"><b>${now}</b><table>${rows}</table>${pre(ways)}${otherWays.length + details.length > 0 ? more : ''}</section>`
 }
 
 function section(table: Table, isOpen: boolean): Markup {

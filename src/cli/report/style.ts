@@ -26,6 +26,7 @@ td:first-child:not(:last-child), th { white-space: nowrap }
 .table summary { font-weight: 600 }
 .table table, .table p { margin-left: 16px }
 .alert, .stop-account { margin: 14px 0; padding: 8px 12px; border-left: 4px solid var(--bad); background: var(--tint) }
+.stop-account[data-outcome=cancelled] { border-color: var(--other) }
 .stop-account table { margin-bottom: 10px; font-size: inherit }
 .stop-account th { font-size: inherit }
 .stop-account details { margin-top: 6px }

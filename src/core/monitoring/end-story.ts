@@ -1,4 +1,7 @@
+import { sayAccount, sayAccountReason } from '../account/say.js'
 import type { OpenChange } from '../change/view.js'
+import type { TestedNodes } from '../model/test-pod.js'
+import { sayTestedNodes } from '../offer/tested-nodes.js'
 import { applicationLines } from '../outages/application-lines.js'
 import { waysOnOf } from '../remedies/again.js'
 import { type Ended, type Stop, stopOf } from '../remedies/stop.js'
@@ -13,8 +16,13 @@ export function stopOfCancel(ended: Cancelled): Stop {
   return stopOf({ ...ended, remedies: waysOnOf(ended.cluster, ended.openChanges ?? [], ended.change) })
 }
 
-/** Says how long a rollout that is done has taken, and what was down. */
-export function goodEnd({ applications }: Ended, seconds: number): Stop {
+/** Says how long a rollout that is done has taken, what was down, and where the nodes stand. */
+export function goodEnd(
+  { applications, account, testPod, reason }: Ended & { readonly testPod?: TestedNodes },
+  seconds: number,
+): Stop {
   const now = `${[`It took ${sayTimeSpan(seconds)}`, ...applicationLines(applications)].join('. ')}.`
-  return { down: null, now, parts: [], details: [], remedies: applications?.remedies ?? [] }
+  const nodes = account ? [sayAccount(account), ...account.reasons.map(sayAccountReason)] : []
+  const details = [...(reason ? [reason] : []), ...nodes, ...(testPod ? [sayTestedNodes(testPod)] : [])]
+  return { down: null, now, parts: [], details, remedies: applications?.remedies ?? [] }
 }

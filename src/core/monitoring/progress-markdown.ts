@@ -32,7 +32,7 @@ export function progressMarkdown(progress: Progress, reader: Reader = ANY_NODERO
   return [...lines, '', ...progress.pools.map((pool) => `- ${sayPool(pool)}`), ...noteLines(progress)].join('\n')
 }
 
-/** The same for a rollout that has ended. After a stop, `end` already says which nodes have changed. */
+/** The same for a rollout that has ended. `end` already says which nodes have changed. */
 export function endMarkdown(
   progress: Progress,
   end: Stop,
@@ -40,17 +40,16 @@ export function endMarkdown(
   reader: Reader,
   leftCordoned: readonly Skip[],
 ): string {
-  const { cluster, outcome, done, lostPods, change, pools } = progress
+  const { cluster, outcome, done, lostPods, change } = progress
   const isDone = outcome === 'done'
   const rolled = `done, ${counted(done.count, 'node')} ${change?.isUndo ? 'rolled back' : 'rolled'}${butLostPods(lostPods)}`
   // The page can be opened days later, so it says when the account was true.
   const what = isDone ? rolled : `${outcome === 'cancelled' ? outcome : 'stopped'}, ${shortUtc(at)} UTC`
-  const left = isDone ? pools.filter(({ outOfDate, unavailable }) => outOfDate + unavailable > 0) : []
   return [
     ...stopMarkdown(`**${inWebUi(cluster)}**: ${inWebUi(what)}.`, end, reader),
     ...sayCordoned(leftCordoned).map(inWebUi),
     ...(change ? [changeLine(change)] : []),
-    [...left.map((pool) => `- ${sayPool(pool)}`), ...noteLines(progress)].join('\n'),
+    noteLines(progress).join('\n'),
   ].join('\n\n')
 }
 

@@ -31,7 +31,7 @@ export function stopMarkdown(title: string, { now, parts, details, remedies }: S
     ways.slice(0, first.length).join(LINE_BREAK),
     ...cuts.map(({ label, rest }) => rest && `**${label}, continued:** … ${inWebUi(rest)}`),
     others.length > 0 ? ['**Other ways**', ...ways.slice(first.length)].join(LINE_BREAK) : '',
-    ...details.map(inWebUi),
+    details.map((line) => `- ${inWebUi(line)}`).join('\n'),
   ].filter((paragraph) => paragraph !== '')
 }
 
@@ -40,11 +40,11 @@ export function codeLine(command: string): string {
   return command.includes('`') ? inWebUi(command) : `\`${printableLine(command)}\``
 }
 
-/** Cuts after a sentence if that keeps half of the room, and otherwise after a word. */
+/** Cuts after a sentence if that keeps a third of the room, and otherwise after a word. */
 function cut(text: string, room: number): { start: string; rest: string } {
   if (text.length <= room) return { start: text, rest: '' }
-  const sentence = text.lastIndexOf('. ', room) + 1
+  const sentence = Math.max(text.lastIndexOf('. ', room), text.lastIndexOf('; ', room)) + 1
   const word = text.lastIndexOf(' ', room)
-  const at = sentence > room / 2 ? sentence : word > 0 ? word : room
+  const at = sentence > room / 3 ? sentence : word > 0 ? word : room
   return { start: text.slice(0, at), rest: text.slice(at).trim() }
 }

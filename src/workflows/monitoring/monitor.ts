@@ -2,7 +2,6 @@ import type { TemporalFailure } from '@temporalio/common'
 import { CancellationScope, condition, setHandler, sleep, upsertMemo } from '@temporalio/workflow'
 import { metricsQuery } from '../../api/monitoring.js'
 import type { RolloutResult } from '../../api/results.js'
-import { sayAccount, sayAccountReason } from '../../core/account/say.js'
 import { sayChange } from '../../core/description/say.js'
 import { holdCommands, type Reader } from '../../core/findings/reader.js'
 import type { FleetView } from '../../core/model/batch.js'
@@ -120,8 +119,7 @@ export class Monitor {
     } else if ('outcome' in end) {
       const left = account === undefined ? `, ${sayOutOfDate(end.pools)}` : ''
       const state = `${counted(done.count, 'node')} done${left}${butLostPods(end.lostPods)}. The cluster ${end.state === null ? 'state is unknown' : sayState(end.state)}`
-      const nodes = account === undefined ? [] : [sayAccount(account), ...account.reasons.map(sayAccountReason)]
-      this.send('done', [state, ...told, ...nodes, ...warnings.slice(0, MOST_WARNINGS)], this.subscriptions, data)
+      this.send('done', [state, ...told, ...warnings.slice(0, MOST_WARNINGS)], this.subscriptions, data)
     }
     this.subscriptions = []
   }
