@@ -36,7 +36,7 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
 
     expect(printed.match(/Rollout of prod failed: could not verify w-1/g)).toHaveLength(1)
     expect(printed).not.toMatch(/noderoll (start|run|undo|accept)|SPEC/)
-    expect(details).toMatch(/\*\*prod\*\*: failed.*could not verify w-1.*Next: .*temporal workflow start.*pool worker/s)
+    expect(details).toMatch(/\*\*prod\*\*: stopped.*could not verify w-1.*Changed:.*temporal workflow start.*Other ways/s)
     expect(await type(RESULT)).toMatch(/"outcome":\s*"done"/)
     expect(offerings(bed)).toEqual(['large', 'large', 'large'])
   })
