@@ -88,7 +88,11 @@ describe('a webhook for new pods', () => {
     ['no pod', []],
     ['a database', [local('db', 'w-1')]],
   ])('that a control node no longer reaches stops the rollout, while %s waits for that node', async (_, more) => {
-    const stop = { ...stopAt('w-1'), changed: ['w-1'], said: expect.stringMatching(/failed calling webhook.*Check/) }
+    const stop = {
+      ...stopAt('w-1'),
+      changed: ['w-1'],
+      said: expect.stringMatching(/failed calling webhook.*check the admission/s),
+    }
     const runs = [{}, ...REPAIRED]
 
     const ends = await play({ ...CONTROL, apps: [...CONTROL.apps, ...more], bad: { symptom: 'no network' }, runs })
