@@ -20,9 +20,9 @@ describe('the printed open change', () => {
       'open change of pool worker, since 2026-01-02 03:00:00Z',
       '  failure 5f3a9c1e (WorkloadsUnhealthy): shop/web has 1 of 2 pods Ready',
       '',
-      'Next: fix the cause, then start the same rollout again',
-      'Or go back to the last good settings:',
+      'Next: go back to the last good settings:',
       '  noderoll undo --file SPEC',
+      'Or fix the cause, then start the same rollout again',
       'Or accept the failure (risk: it stays broken, and can spread):',
       '  noderoll accept prod 5f3a9c1e --reason TEXT',
     ])

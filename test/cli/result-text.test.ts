@@ -89,7 +89,7 @@ describe('the printed result of a rollout', () => {
   it('shows two ways on, and leads to the others', () => {
     const text = failureText(result({ failed, openChanges: [FAILED_CHANGE] }), { command: ['noderoll', 'run'] })
 
-    expect(text.match(/noderoll \w+/g)).toEqual(['noderoll run', 'noderoll undo', 'noderoll status'])
+    expect(text.match(/noderoll \w+/g)).toEqual(['noderoll undo', 'noderoll run', 'noderoll status'])
   })
 
   it.each(['cancelled', 'done'] as const)('says how to continue a change that stays open after %s', (outcome) => {

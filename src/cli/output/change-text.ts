@@ -7,7 +7,7 @@ import type { Acceptance } from '../../core/model/change.js'
 import type { ChangeDescription } from '../../core/model/description.js'
 import { sayMoment } from '../../core/model/hold.js'
 import { sharedCommand, waysOnOf } from '../../core/remedies/again.js'
-import { isBeside } from '../../core/remedies/ways-out.js'
+import { isBeside, safestWays } from '../../core/remedies/ways-out.js'
 import { sayNames } from '../../core/text/lists.js'
 import { paragraphs } from './layout.js'
 
@@ -55,7 +55,7 @@ export function isOwnKind(open: OpenChange, change: ChangeDescription | undefine
 
 /** Lists the ways on for a cluster that no rollout holds. */
 export function waysOn(cluster: string, changes: readonly OpenChange[], reader?: Reader): string[] {
-  return remedyLines(waysOnOf(cluster, changes), reader)
+  return remedyLines(safestWays(waysOnOf(cluster, changes), { openChanges: changes }), reader)
 }
 
 /** For a stop that an open change does not record as its failure, such as a blocked drain. */
@@ -63,7 +63,7 @@ export function waysOnAfterStop(cluster: string, changes: readonly OpenChange[],
   const remedies = waysOnOf(cluster, changes).map((one) =>
     one.kind === 'retry' ? { ...one, text: `fix the cause, then ${one.text}` } : one,
   )
-  return remedyLines(remedies, reader)
+  return remedyLines(safestWays(remedies, { openChanges: changes }), reader)
 }
 
 export function acceptanceLine({ id, by, at, reason }: Acceptance): string {

@@ -4,15 +4,14 @@ import type { Reader } from '../../core/findings/reader.js'
 import { remedyLines } from '../../core/findings/remedy.js'
 import { butLostPods } from '../../core/model/lost-pods.js'
 import { sayState } from '../../core/monitoring/cluster-state.js'
+import { sayCourse, stopOfCancel } from '../../core/monitoring/end-story.js'
 import { sayCordoned, saySkips } from '../../core/monitoring/shared-reasons.js'
 import { sayTestedNodes } from '../../core/offer/tested-nodes.js'
-import { applicationLines } from '../../core/outages/application-lines.js'
 import { nextSteps, waysOnOf } from '../../core/remedies/again.js'
 import { repeats } from '../../core/remedies/causes.js'
 import { stopOf } from '../../core/remedies/stop.js'
-import { hasFailure, rescueFirst } from '../../core/remedies/ways-out.js'
+import { hasFailure, safestWays } from '../../core/remedies/ways-out.js'
 import { counted, sayNames } from '../../core/text/lists.js'
-import { sayTimeSpan } from '../../core/time/time-span.js'
 import { accountLines } from './account-text.js'
 import { acceptanceLine, besideRollout, changeLines } from './change-text.js'
 import { paragraphs, terminalWidth } from './layout.js'
@@ -21,7 +20,7 @@ import { stopScreen } from './stop-text.js'
 
 /** Formats the end of a rollout. After a failure, `failureText` says all but the notes. */
 export function resultText(result: RolloutResult, reader?: Reader): string {
-  const { cluster, outcome, applications, accepted = [], openChanges = [] } = result
+  const { cluster, outcome, accepted = [], openChanges = [] } = result
   // A stop names the nodes that noderoll has left cordoned.
   const said = [...result.failed.map(({ node }) => node), ...(result.account?.soFar?.cordoned.names ?? [])]
   const cordoned = result.leftCordoned.filter(({ name }) => !said.includes(name))
@@ -32,16 +31,15 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
   if (result.failed.length > 0) return notes.join('\n')
   // Settings that are only stored are always open.
   const open = openChanges.filter(({ failure }) => outcome !== 'stored' || failure !== undefined)
-  const remedies = waysOnOf(cluster, open, result.change)
   if (outcome === 'cancelled') {
-    const stop = stopOf({ ...result, reason: result.lastError ?? undefined, remedies })
+    const stop = stopOfCancel({ ...result, reason: result.lastError ?? undefined })
     return paragraphs(notes, stopScreen(`${cluster}: cancelled`, stop, { reader, columns: terminalWidth() })).join('\n')
   }
   return paragraphs(
     [
       headline(result),
       changeLine(result.change),
-      ...courseLines(result),
+      sayCourse(result.seconds, result.applications) || false,
       ...accountLines(result.account, ({ why }) => !result.skipped.some((skip) => repeats(skip.why, why))),
       result.added !== undefined && `new nodes: ${sayNames(result.added.names, MOST_NEW_NODES, result.added.count)}`,
       result.testPod !== undefined && sayTestedNodes(result.testPod),
@@ -53,14 +51,8 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
       open.map((one) => besideRollout(one, result.change)),
       reader,
     ),
-    remedyLines(rescueFirst(applications, remedies), reader),
+    remedyLines(safestWays(waysOnOf(cluster, open, result.change), result), reader),
   ).join('\n')
-}
-
-function courseLines({ seconds, applications }: RolloutResult): string[] {
-  const took = seconds === undefined ? [] : [`It took ${sayTimeSpan(seconds)}`]
-  const sentences = [...took, ...applicationLines(applications)]
-  return sentences.length === 0 ? [] : [`${sentences.join('. ')}.`]
 }
 
 const MOST_NEW_NODES = 20

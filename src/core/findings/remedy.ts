@@ -37,6 +37,8 @@ export interface Remedy {
   readonly workflow?: WorkflowCall
   /** A short clause that says what can go wrong. Each `relax` and `accept` has one, except those of older versions. */
   readonly risk?: string
+  /** Set if its command takes a task back on the hosts. */
+  readonly isWayBack?: true
 }
 
 /** The only way to make a remedy of these kinds, so that none lacks its risk. */

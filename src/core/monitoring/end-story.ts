@@ -1,5 +1,4 @@
 import { sayAccount, sayAccountReason } from '../account/say.js'
-import type { OpenChange } from '../change/view.js'
 import type { TestedNodes } from '../model/test-pod.js'
 import { sayTestedNodes } from '../offer/tested-nodes.js'
 import { applicationLines } from '../outages/application-lines.js'
@@ -7,12 +6,8 @@ import { waysOnOf } from '../remedies/again.js'
 import { type Ended, type Stop, stopOf } from '../remedies/stop.js'
 import { sayTimeSpan } from '../time/time-span.js'
 
-interface Cancelled extends Ended {
-  readonly openChanges?: readonly OpenChange[] | undefined
-}
-
 /** A cancel is told like any other stop. */
-export function stopOfCancel(ended: Cancelled): Stop {
+export function stopOfCancel(ended: Ended): Stop {
   return stopOf({ ...ended, remedies: waysOnOf(ended.cluster, ended.openChanges ?? [], ended.change) })
 }
 
@@ -21,8 +16,14 @@ export function goodEnd(
   { applications, account, testPod, reason }: Ended & { readonly testPod?: TestedNodes },
   seconds: number,
 ): Stop {
-  const now = `${[`It took ${sayTimeSpan(seconds)}`, ...applicationLines(applications)].join('. ')}.`
+  const now = sayCourse(seconds, applications)
   const nodes = account ? [sayAccount(account), ...account.reasons.map(sayAccountReason)] : []
   const details = [...(reason ? [reason] : []), ...nodes, ...(testPod ? [sayTestedNodes(testPod)] : [])]
   return { down: null, now, parts: [], details, remedies: applications?.remedies ?? [] }
+}
+
+/** An older worker reports no time. Empty if nothing is known. */
+export function sayCourse(seconds: number | undefined, applications: Ended['applications']): string {
+  const took = seconds === undefined ? [] : [`It took ${sayTimeSpan(seconds)}`]
+  return [...took, ...applicationLines(applications)].map((sentence) => `${sentence}.`).join(' ')
 }

@@ -88,7 +88,7 @@ export function storedStop({ cluster, lastStop, openChanges = [], account, avoid
     cluster,
     account,
     applications: applications && { ...applications, ...(avoidedNodes && { avoidedNodes }) },
-    isUndo: openChanges.length > 0 && openChanges.every(({ isUndone }) => isUndone),
+    openChanges,
     remedies: nextSteps({ ...stopped, remedies: waysOut(stopped, lastStop.remedies) }, sharedCommand(openChanges)),
     age: checkedAt ? 'checked' : 'stored',
   })

@@ -2,6 +2,7 @@
 // Each output only lays it out.
 
 import type { NodeAccount, NodesSoFar, SomeNodes } from '../account/account.js'
+import type { OpenChange } from '../change/view.js'
 import { sayValues } from '../description/say.js'
 import type { Reader } from '../findings/reader.js'
 import { type Remedy, remedyLines } from '../findings/remedy.js'
@@ -44,7 +45,9 @@ export interface Ended {
   readonly applications?: Applications | undefined
   readonly changedNodes?: readonly ChangedNode[] | undefined
   readonly change?: ChangeDescription | undefined
+  /** For a caller that leaves out `change`. */
   readonly isUndo?: boolean
+  readonly openChanges?: readonly OpenChange[] | undefined
   readonly remedies?: readonly Remedy[] | undefined
   /** For a stored account: whether noderoll has read its failed workloads again. */
   readonly age?: 'stored' | 'checked'
@@ -78,7 +81,7 @@ export function stopOf(ended: Ended): Stop {
       ...union(causes.flatMap(({ state }) => (state && isStateDetail ? `State: ${state}.` : []))),
       ...causesOf(failed.filter(isRepeated), cluster).map((one) => asSentence(`The check that failed: ${one.reason}`)),
     ],
-    remedies: safestWays(remedies, failed, applications),
+    remedies: safestWays(remedies, ended),
   }
 }
 
@@ -110,8 +113,9 @@ function stateOf({ applications, failed = [], age }: Ended): Pick<Stop, 'down' |
 }
 
 function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended: Ended): Stop['parts'] {
-  const { undone, change, applications } = ended
-  const isUndo = ended.isUndo ?? (undone !== undefined || change?.isUndo === true)
+  const { undone, change, applications, openChanges = [] } = ended
+  const areUndone = openChanges.length > 0 && openChanges.every(({ isUndone }) => isUndone)
+  const isUndo = ended.isUndo ?? (undone !== undefined || change?.isUndo === true || areUndone)
   const avoided = applications?.avoidedNodes ?? []
   const reached = [...changed.names, ...begun.names]
   // After a rollout has undone its own change, its aim is the opposite of what the nodes have.

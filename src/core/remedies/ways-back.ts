@@ -13,6 +13,6 @@ export function waysBack(changes: readonly OpenChange[]): Remedy[] {
     const own = ways.filter((way) => way.what === what)
     const [command, ...further] = own.map((way) => way.command)
     const text = `go back to the old ${what} on ${sayNames(own.map(({ name }) => name))}${others}, then retry`
-    return command ? [{ kind: 'repair', text, command, ...(further.length > 0 && { further }) }] : []
+    return command ? [{ kind: 'repair', text, command, isWayBack: true, ...(further.length > 0 && { further }) }] : []
   })
 }

@@ -67,14 +67,20 @@ export function rescueFirst(applications: Aftermath | undefined, others: readonl
 /** Sorts the ways out for people. After a failed check, a retry can repeat the harm, so each way back comes before it. */
 export function safestWays(
   remedies: readonly Remedy[],
-  failed: readonly { readonly type?: string | undefined }[],
-  applications: Aftermath | undefined,
+  {
+    failed = [],
+    openChanges = [],
+    applications,
+  }: {
+    readonly failed?: readonly { readonly type?: string | undefined }[] | undefined
+    readonly openChanges?: readonly OpenChange[] | undefined
+    readonly applications?: Aftermath | undefined
+  },
 ): Remedy[] {
-  const hasHarmed = applications?.failedPods !== undefined || failed.some(({ type = '' }) => OF_CHECKS.includes(type))
-  const goesBack = ({ kind, command, workflow }: Remedy): boolean =>
-    kind === 'undo' || kind === 'release' || (kind === 'repair' && command !== undefined && workflow === undefined)
-  const back = hasHarmed ? remedies.filter(goesBack) : []
-  return rescueFirst(applications, union(back, remedies))
+  const failures = [...failed, ...openChanges.flatMap(({ failure }) => failure ?? [])]
+  const hasHarmed = applications?.failedPods !== undefined || failures.some(({ type = '' }) => OF_CHECKS.includes(type))
+  const back = remedies.filter(({ kind, isWayBack }) => kind === 'release' || kind === 'undo' || isWayBack)
+  return rescueFirst(applications, union(hasHarmed ? back : [], remedies))
 }
 
 /** A stop shows two ways at most. Neither turns a check off, or lives with the damage. */

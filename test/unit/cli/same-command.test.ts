@@ -42,7 +42,7 @@ it('open changes of different jobs each show their own command', () => {
   const patch = { ...FAILED_CHANGE, command: ['noderoll', 'start', '--task', '/my task'] }
   const reboot = { ...FAILED_CHANGE, command: ['noderoll', 'run', '--reboot'] }
 
-  expect(waysOn('prod', [patch, patch])[1]).toBe("  noderoll start --task '/my task'")
+  expect(waysOn('prod', [patch, patch])).toContain("  noderoll start --task '/my task'")
   expect(waysOn('prod', [patch, reboot]).join()).not.toMatch(/--task|--reboot/)
   expect(changeLines([patch, reboot]).join()).toMatch(/--task.*--reboot/)
 })
