@@ -25,6 +25,7 @@ interface Options {
   readonly against?: string
   readonly same?: true
   readonly exact?: true
+  readonly advice?: true
   readonly verbose?: true
 }
 
@@ -35,6 +36,7 @@ const command = new Command('npm run bench -- stories')
   .option('--count <N>', 'Play this many stories', integerFrom(0), sized({ full: 1_000, tiny: 10 }))
   .option('--threads <N>', 'Play this many at the same time', integerFrom(1), Math.min(8, availableParallelism()))
   .option('--verbose', 'Also print the explained wrong ends, and the accepted differences')
+  .option('--advice', 'Follow the first advice in each story with a stop, and not only in a sample')
   .option('--against <VERSION>', 'List each story and year that is worse than with this release or commit', commitIn)
   .option(
     '--years <N>',
@@ -53,6 +55,8 @@ const command = new Command('npm run bench -- stories')
   .parse()
 const options = command.opts<Options>()
 
+const further = options.advice ? ({ triesAdvice: true } as const) : {}
+
 if (options.against === undefined && (options.same || options.years !== undefined))
   command.error('error: --same and --years need another version. Add --against HEAD, or name a release.')
 if (options.show !== undefined) await show(options.show, options)
@@ -61,13 +65,19 @@ else if (options.against !== undefined) await compare(options.against, options)
 else await measure(options)
 
 async function measure({ seed, count, threads, verbose }: Options): Promise<void> {
-  report(await new Figures().play(seed, upTo(count), threads), verbose)
+  report(await new Figures(undefined, further).play(seed, upTo(count), threads), verbose)
   const { user, system } = process.cpuUsage()
   figure('stories', 'stories_per_cpu_second', (count * 1e6) / (user + system), '1/s')
 }
 
 async function compare(commit: string, { seed, count, years, threads, same, verbose }: Options): Promise<void> {
-  const draw = { seed, threads, stories: upTo(count), years: upTo(years ?? Math.ceil(count / STORIES_PER_YEAR)) }
+  const draw = {
+    seed,
+    threads,
+    further,
+    stories: upTo(count),
+    years: upTo(years ?? Math.ceil(count / STORIES_PER_YEAR)),
+  }
   console.error(
     `playing ${count} stories and ${draw.years.length} years, with ${commit.slice(0, 8)} and with this checkout`,
   )
@@ -99,7 +109,7 @@ function report({ counts, reports, machinesReached, crashOutages, retryMachines 
 }
 
 async function show(number: number, { seed, exact, against }: Options): Promise<void> {
-  const story = { ...storyOf(seed, number), ...(exact && { isExact: exact }) }
+  const story = { ...storyOf(seed, number), ...further, ...(exact && { isExact: exact }) }
   const { ends, timeline } = await new Player(undefined, against && (await sourceOf(against))).play(story)
   console.log([...timeline, '', tell(story, ends), '', `As data: ${JSON.stringify(story)}`].join('\n'))
 }

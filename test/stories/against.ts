@@ -5,6 +5,7 @@ import { firstDifference, isSlower, setbacks } from './comparison.js'
 import { Figures } from './figures.js'
 import { inThreads } from './in-threads.js'
 import { sourceOf } from './other-version.js'
+import type { Story } from './story.js'
 import { worseSteps } from './year/compare-years.js'
 import { yearOf } from './year/draw-year.js'
 import { YearPlayer } from './year/player.js'
@@ -15,6 +16,8 @@ export interface Draw {
   readonly stories: readonly number[]
   readonly years: readonly number[]
   readonly threads: number
+  /** Further fields of each story. */
+  readonly further?: Partial<Story>
 }
 
 /** Each line begins with its case, such as `story 12` or `year 3`. */
@@ -29,10 +32,11 @@ export interface Comparison {
   readonly otherTimelines: string[]
 }
 
-export async function compareWith(commit: string, { seed, stories, years, threads }: Draw): Promise<Comparison> {
+export async function compareWith(commit: string, draw: Draw): Promise<Comparison> {
+  const { seed, stories, years, threads, further } = draw
   const source = await sourceOf(commit)
-  const old = await new Figures(source).play(seed, stories, threads)
-  const figures = await new Figures().play(seed, stories, threads)
+  const old = await new Figures(source, further).play(seed, stories, threads)
+  const figures = await new Figures(undefined, further).play(seed, stories, threads)
   const found: Comparison = { figures, worse: [], accepted: [], better: [], slower: [], faster: [], otherTimelines: [] }
   const note = (name: string, worse: readonly string[], better: readonly string[], timeline: string | undefined) => {
     const line = `${name}: ${worse.join('; ')}`

@@ -10,6 +10,8 @@ import type { App, BadChange, LifeEvent, Run, Story, Symptom } from './story.js'
 const SECONDS_PER_NODE = 130
 const LONG_AGO = -1_500
 const OVER_A_DAY = 92_000
+/** Each try of an advice costs as much as two stories. */
+const ADVICE_SHARE = 0.125
 
 interface Stage extends Dice {
   readonly nodes: number
@@ -40,6 +42,7 @@ export function storyOf(seed: number, number: number): Story {
     spec: { stages: chance(0.15) && [{ nodes: 1, soak: '5m' }], drain: chance(0.4) && { startFirst: 'auto' } },
     runs: runsOf(stage),
     hasToll: true,
+    triesAdvice: diceOf(seed, number, 2).chance(ADVICE_SHARE),
   }
   const eventful = chance(0.25) ? withIncident(story, dice) : story
   const tested = chance(0.2) ? withTestPod(eventful, dice) : eventful

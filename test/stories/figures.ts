@@ -2,7 +2,7 @@ import { type Outcome, outcomeOf } from './comparison.js'
 import { storyOf } from './draw.js'
 import { inThreads } from './in-threads.js'
 import { Player } from './player.js'
-import { AT_BAD_CHANGE, type End, HARM_KINDS, WRONG_KINDS } from './story.js'
+import { AT_BAD_CHANGE, type End, HARM_KINDS, type Story, WRONG_KINDS } from './story.js'
 import { tell } from './tell.js'
 
 type PlayedStory = Outcome & { readonly timeline: readonly string[] }
@@ -18,10 +18,12 @@ export class Figures {
   readonly retryMachines: number[] = []
   readonly #stories = new Map<number, PlayedStory>()
   readonly #source: string | undefined
+  readonly #further: Partial<Story>
   #machines = 0
 
-  /** `source` has another version of the product. */
-  constructor(source?: string) {
+  /** `source` has another version of the product. Each story gets the fields of `further`. */
+  constructor(source?: string, further: Partial<Story> = {}) {
+    this.#further = further
     this.#source = source
     for (const kind of [...WRONG_KINDS, ...HARM_KINDS]) this.counts[kind] = 0
   }
@@ -42,7 +44,7 @@ export class Figures {
   }
 
   async #playOne(player: Player, seed: number, number: number): Promise<void> {
-    const story = storyOf(seed, number)
+    const story = { ...storyOf(seed, number), ...this.#further }
     const { ends, timeline, error } = await player.play(story).then(
       (played) => ({ ...played, error: null }),
       (thrown: Error) => ({ ends: [], timeline: [], error: thrown.stack }),
@@ -52,6 +54,8 @@ export class Figures {
     const verdicts = ends.map(({ verdict }) => `verdict: ${verdict}`)
     const hitsDaemonSet = story.apps.some(({ name, kind }) => name === story.bad?.app && kind === 'DaemonSet')
     if (!hitsDaemonSet && ends.some(({ verdict }) => verdict === AT_BAD_CHANGE)) verdicts.push('stops_for_apps')
+    if (ends.some(({ account }) => account)) verdicts.push('accounts')
+    for (const { triedAdvice } of ends) if (triedAdvice) verdicts.push('advice_tried', `advice_tried: ${triedAdvice}`)
     this.crashOutages.push(...ends.flatMap(({ crashOutages }) => crashOutages))
     this.retryMachines.push(...ends.flatMap(({ retryMachines }) => retryMachines ?? []))
     for (const name of new Set(['stories', ...figures, ...verdicts, ...(reached.length > 0 ? ['bad_changes'] : [])]))

@@ -4,19 +4,23 @@ import { ApplicationFailure } from '@temporalio/common'
 import { isFinished } from '../../simulation/kubernetes/kinds/pod.js'
 import { failedOf } from '../../src/api/failures.js'
 import type { RolloutResult } from '../../src/api/results.js'
+import type { Remedy } from '../../src/core/findings/remedy.js'
 import { rescueFirst } from '../../src/core/remedies/ways-out.js'
 import { listenForCrashes } from '../../src/ports/crashes.js'
 import { acceptFailure } from '../../src/workflows/accept-failure.js'
 import { currentRollout } from '../../src/workflows/cluster-rollout.js'
 import { clusterStatus, planRollout } from '../../src/workflows/read-only.js'
+import { accountOf } from './account.js'
 import { type Spec, writtenByInit } from './init.js'
+import { AdviceHarms } from './judge/advice-harm.js'
 import { leftAtStop, retryMachinesOf, spreadByRetry } from './judge/aftermath.js'
 import { type Count, censusOf } from './judge/census.js'
 import { BLOCKED, judge } from './judge/judge.js'
+import { DownApps } from './judge/reported-down.js'
 import { TollKeeper, worseThanWaiting } from './judge/toll.js'
 import { Witness } from './judge/witness.js'
 import { firstSizesOf } from './sizes.js'
-import { specOf, TARGET } from './spec.js'
+import { specOf, TARGET, withFields } from './spec.js'
 import type { End, Played, Run, Story } from './story.js'
 import { AT_BAD_CHANGE } from './story.js'
 import { later, resetClock, runUntil, seconds, sleep } from './virtual/clock.js'
@@ -34,8 +38,28 @@ const FIRST_LOOK_MS = 300
 /** In a longer pause, the kubelets report only at its ends. */
 const REPORTED_SECONDS = 900
 const TAIL_SECONDS = 1_800
+/** A user reads a stop for so long. */
+const READING_SECONDS = 30
 
 export async function play(story: Story): Promise<Played> {
+  const played = await playBesideWaiting(story)
+  return story.triesAdvice ? withFirstAdvice(story, played) : played
+}
+
+/** Plays the story again up to its last stop, so that the advice changes no other figure. */
+async function withFirstAdvice(story: Story, { ends, timeline }: Played): Promise<Played> {
+  const at = ends.findLastIndex(({ account }) => account?.advice)
+  const stop = ends[at]
+  if (!stop?.account?.advice) return { ends, timeline }
+  const again = await playOnce({ ...story, hasNoControl: true }, at + 1)
+  const harms = [...stop.harms, ...(again.ends[at]?.harms.filter(({ kind }) => kind === 'advice_harms') ?? [])]
+  return {
+    ends: ends.with(at, { ...stop, harms, triedAdvice: stop.account.advice.kind }),
+    timeline: [...timeline, `once more, from the end of rollout ${at + 1}:`, ...again.timeline],
+  }
+}
+
+async function playBesideWaiting(story: Story): Promise<Played> {
   const { ends, timeline, hasMovedPods } = await playOnce(story)
   const last = ends.at(-1)
   if (!last?.toll || !hasMovedPods || story.runs?.some(({ follows }) => follows)) return { ends, timeline }
@@ -49,7 +73,7 @@ export async function play(story: Story): Promise<Played> {
   return { ends: ends.with(-1, { ...last, harms }), timeline: [...timeline, ...tolls] }
 }
 
-async function playOnce(story: Story): Promise<Played & { readonly hasMovedPods: boolean }> {
+async function playOnce(story: Story, adviceAfter?: number): Promise<Played & { readonly hasMovedPods: boolean }> {
   resetClock(story.isExact === true)
   const world = new World(story)
   const user = new User(world)
@@ -57,8 +81,15 @@ async function playOnce(story: Story): Promise<Played & { readonly hasMovedPods:
   world.moments.subscribe((moment) => {
     hasMovedPods ||= moment.endsWith('is tainted')
   })
-  const played = await runUntil(user.runAll(), () => user.execution?.wake() ?? false)
+  const played = await runUntil(user.runAll(adviceAfter), () => user.execution?.wake() ?? false)
   return { ...played, hasMovedPods }
+}
+
+function remedyFor({ follows }: Run, last: End | undefined): Remedy {
+  const usable = last?.remedies.filter(({ command, spec }) => command ?? spec)
+  const remedy = usable?.find(({ kind, text }) => (follows instanceof RegExp ? follows.test(text) : kind === follows))
+  if (remedy === undefined) throw new Error(`there is no remedy of the kind ${follows}: ${last?.said}`)
+  return remedy
 }
 
 /** The person who starts the rollouts of a story. */
@@ -86,7 +117,8 @@ class User implements Controls {
     this.#worker = this.#startWorker()
   }
 
-  async runAll(): Promise<Played> {
+  /** After so many rollouts, the user follows the first advice instead of the story. The timeline then has only that. */
+  async runAll(adviceAfter?: number): Promise<Played> {
     const world = this.#world
     await world.build(firstSizesOf(world.story))
     if (world.story.init) this.#fromInit = (await writtenByInit(world)).spec
@@ -97,7 +129,8 @@ class User implements Controls {
     later(() => {
       for (const app of world.apps.values()) app.lackedPodAtStart = app.ready < app.replicas
     }, FIRST_LOOK_MS)
-    const keeper = world.story.hasToll && new TollKeeper(world)
+    const keeper = (world.story.hasToll || adviceAfter !== undefined) && new TollKeeper(world)
+    const downApps = new DownApps(world)
     const ends: End[] = []
     for (const run of world.story.runs ?? [{}]) {
       const last = ends.at(-1)
@@ -105,9 +138,14 @@ class User implements Controls {
       if (run.onlyAfter && run.onlyAfter !== (last?.type === 'done' ? 'done' : 'stop')) continue
       if (run.spec?.undo && world.changed.length === 0) continue
       if (last !== undefined) await this.#prepare(run)
-      ends.push(await this.#roll(run.follows ? await this.#follow(run, last) : run, before, last))
-      if (run.looksAfter) ends.push({ ...(ends.pop() as End), ...(await this.#lookAfter(run)) })
+      const own = run.follows ? await this.#follow(run, remedyFor(run, last)) : run
+      const end = await this.#roll(own, before, last, downApps)
+      ends.push({ ...end, ...(run.looksAfter && (await this.#lookAfter(run))) })
       world.moments.emit(`run ${ends.length} ends`)
+      if (!keeper || !end.account?.advice || ends.length !== adviceAfter) continue
+      world.timeline.length = 0
+      const harms = await this.#tryAdvice(own, end.account.advice, keeper)
+      return { ends: ends.with(-1, { ...end, harms }), timeline: world.timeline }
     }
     const last = ends.at(-1)
     if (!keeper || !last) return { ends, timeline: world.timeline }
@@ -128,18 +166,36 @@ class User implements Controls {
     return { ...worker, activities: Object.fromEntries(activities) }
   }
 
+  /** Follows the advice to the letter. No advice can know a fault that has not shown yet, so none comes. */
+  async #tryAdvice(stopped: Run, advice: Remedy, keeper: TollKeeper): Promise<End['harms']> {
+    const world = this.#world
+    world.isCalm = true
+    if (!world.faults.hasChangeShown) world.faults.repair()
+    await sleep(READING_SECONDS * 1000)
+    const harms = new AdviceHarms(world, keeper)
+    const { command = [], workflow, spec } = advice
+    // The command for an undo has no limit.
+    const same = command[1] === 'undo' ? { ...stopped, spec: {} } : stopped
+    const run = await this.#follow({ ...same, uncordons: true }, { ...advice, spec: {} })
+    if (spec || workflow || command[0] === 'noderoll') {
+      world.isRolling = true
+      const { type, said } = await this.#execute(withFields(specOf(world.story, run, this.#fromInit), spec))
+      world.isRolling = false
+      world.trace(`= ${type}: ${said}`)
+      world.moments.emit('run 0 ends')
+    }
+    await sleep(OLD_SECONDS * 1000)
+    return harms.close()
+  }
+
   /** Does what a remedy says, and returns the run with the fields that it names. */
-  async #follow(run: Run, last: End | undefined): Promise<Run> {
-    const usable = last?.remedies.filter(({ command, spec }) => command ?? spec)
-    const remedy = usable?.find(({ kind, text }) =>
-      run.follows instanceof RegExp ? run.follows.test(text) : kind === run.follows,
-    )
-    if (remedy === undefined) throw new Error(`there is no remedy of the kind ${run.follows}: ${last?.said}`)
+  async #follow(run: Run, remedy: Remedy): Promise<Run> {
     this.#world.trace(`* the user follows the advice: ${remedy.text}`)
     const { command, further = [] } = remedy
     if (command?.[1] === 'undo') return { ...run, spec: { ...run.spec, undo: true } }
     if (command?.[1] === 'accept') await this.#accept(command[3])
-    else if (command) for (const one of [command, ...further]) await kubectl(this.#world, one.slice(1))
+    else if (command && command[0] !== 'noderoll')
+      for (const one of [command, ...further]) await kubectl(this.#world, one.slice(1))
     if (further.length > 0) await sleep(OLD_SECONDS * 1000)
     if (run.uncordons && command?.[1] === 'cordon') await kubectl(this.#world, ['uncordon', ...command.slice(2)])
     return { ...run, spec: { ...run.spec, ...remedy.spec } }
@@ -179,7 +235,7 @@ class User implements Controls {
     }
   }
 
-  async #roll(run: Run, before: readonly Count[], last: End | undefined): Promise<End> {
+  async #roll(run: Run, before: readonly Count[], last: End | undefined, downApps: DownApps): Promise<End> {
     const planBefore = run.plansFirst ? await this.#plan(run) : undefined
     const [world, began] = [this.#world, seconds()]
     const witness = new Witness(world, run.spec?.undo)
@@ -200,6 +256,7 @@ class User implements Controls {
     const counts = censusOf(world, before)
     const stops = world.stops.splice(0)
     const state = {
+      account: accountOf(told.result),
       stopped: stops.map(({ name }) => name),
       cordonedAtStops: stops.map(({ cordoned }) => cordoned),
       changed: world.changed,
@@ -219,7 +276,7 @@ class User implements Controls {
       hasMetPod: world.faults.hasChangeShown || counts.some(({ hurt }) => hurt.length > 0),
       seconds: Math.round(seconds() - began),
     }
-    const judged = await judge({ ...told, ...state, world, run, counts: atFailure ?? counts, witness })
+    const judged = await judge({ ...told, ...state, world, run, counts: atFailure ?? counts, witness, downApps })
     const end = { ...told, ...state, planBefore, ...judged, retryMachines: retryMachinesOf(last, run, state) }
     const left = judged.verdict === AT_BAD_CHANGE ? leftAtStop(counts, world) : []
     return { ...end, harms: [...witness.harms.found, ...left, ...spreadByRetry(end)] }

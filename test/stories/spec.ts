@@ -15,6 +15,16 @@ export function specOf(story: Story, run: Run, fromInit: Spec | undefined): obje
   return { ...written, ...story.spec, ...run.spec }
 }
 
+/** Merges the fields of a remedy into a spec. The items of a list are additions. */
+export function withFields(spec: object, fields: object = {}): object {
+  const merged = Object.entries(fields).map(([name, value]) => {
+    const old = Reflect.get(spec, name)
+    if (Array.isArray(value)) return [name, [...(old ?? []), ...value]]
+    return [name, typeof value === 'object' && typeof old === 'object' ? withFields(old, value) : value]
+  })
+  return { ...spec, ...Object.fromEntries(merged) }
+}
+
 function resized(spec: Spec, offering: string): Spec {
   const edited = (pool: WrittenPool): WrittenPool => (pool.offering === KEPT_SIZE ? pool : { ...pool, offering })
   return {

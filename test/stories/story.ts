@@ -44,6 +44,8 @@ export interface Story {
   readonly hasNoControl?: true
   /** The world goes on for half an hour after the last rollout, and the judge compares the story with mere waiting. */
   readonly hasToll?: true
+  /** The story runs once more, up to its last stop. There, the user follows the first advice, and repairs nothing. */
+  readonly triesAdvice?: true | undefined
   /** Idle steps poll as often as in real time. That takes several times longer. */
   readonly isExact?: boolean | undefined
 }
@@ -229,6 +231,8 @@ export const WRONG_KINDS = [
   'unnamed_outages',
   'needless_outages',
   'outages_misreported',
+  'nodes_misreported',
+  'down_misreported',
   'damage',
 ] as const
 
@@ -248,6 +252,7 @@ export const HARM_KINDS = [
   'apps_down_beside_room',
   'retries_spread',
   'worse_than_waiting',
+  'advice_harms',
 ] as const
 
 export interface Harm {
@@ -258,11 +263,29 @@ export interface Harm {
 
 export const AT_BAD_CHANGE = 'stop at the bad change'
 
+interface Nodes {
+  readonly count: number
+  /** May lack some. */
+  readonly names: readonly string[]
+}
+
+/** What a user is told after a failure or a cancel. */
+export interface Account {
+  readonly nodes: { readonly changed: Nodes; readonly begun?: Nodes; readonly notYet?: Nodes }
+  /** The apps that are down. Null if it makes no claim. */
+  readonly down: readonly string[] | null
+  /** The first way on. */
+  readonly advice: Remedy | undefined
+}
+
 export interface End {
   /** The outcome, or the failure type. */
   readonly type: string
   /** The warnings, or the error. */
   readonly said: string
+  readonly account: Account | undefined
+  /** Only for the last stop of a story with `triesAdvice`: the kind of that advice. */
+  readonly triedAdvice?: Remedy['kind']
   /** What the judge calls this end. */
   readonly verdict: string
   readonly wrongs: readonly Wrong[]

@@ -8,15 +8,18 @@ import { brokenNodesInService } from './broken-nodes.js'
 import { aQuarterOf, type Count } from './census.js'
 import { causeOfBlockedDrain, causeOfFalseDone, causeOfStop } from './limits.js'
 import { doesPlainDrainWork } from './plain-drain.js'
+import type { DownApps } from './reported-down.js'
+import { misreportedNodes } from './reported-nodes.js'
 import { misreportedOutages } from './reported-outages.js'
 import type { Witness } from './witness.js'
 
-interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result' | 'givenUp'> {
+interface Case extends Pick<End, 'type' | 'said' | 'plan' | 'result' | 'givenUp' | 'account'> {
   readonly world: World
   readonly run: Run
   /** From before any pod has moved back, because a cure hides why the rollout has stopped. */
   readonly counts: readonly Count[]
   readonly witness: Witness
+  readonly downApps: DownApps
 }
 
 type Judged = Pick<End, 'verdict' | 'wrongs'>
@@ -31,6 +34,8 @@ export async function judge(ended: Case): Promise<Judged> {
   const onTheWay = [
     ...ended.witness.wrongs.filter((one) => !isAccepted(one)),
     ...misreported,
+    ...misreportedNodes(ended.account, ended.run, ended.world),
+    ...ended.downApps.misreportedIn(ended.account),
     ...unnamedOutages(ended),
     ...unfinishedNodes(ended),
     ...brokenNodesInService(ended.world, ended.type),

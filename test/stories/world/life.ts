@@ -42,6 +42,7 @@ export function lifeBeforeSteps(world: World, controls: Controls): (step: string
 }
 
 function beginEvent(event: LifeEvent, world: World, controls: Controls): void {
+  if (world.isCalm) return
   world.trace(`* ${event.what} ${event.app ?? ''}`)
   void happen(event, world, controls).then(() => world.kubelets.syncAll())
   world.kubelets.syncAll()

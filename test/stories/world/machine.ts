@@ -32,6 +32,7 @@ export class Machine {
   power: 'running' | 'stopping' | 'stopped' | 'starting' = 'running'
   isUp = true
   hasDied = false
+  hasBeenStopped = false
   isChanged = false
   isPatched = false
   isCordonedByHand = false
@@ -90,6 +91,7 @@ export class Machine {
     const serving = kubelets.on(this).filter(({ isServing }) => isServing)
     stops.push({ name: this.name, cordoned: cordoned.length })
     this.power = 'stopping'
+    this.hasBeenStopped = true
     this.fallSilent()
     for (const pod of serving) takenDown.emit(pod)
     moments.emit(`${this.name} stops`)

@@ -39,6 +39,8 @@ export class World {
   readonly faults: Faults
   readonly story: Story
   isRolling = false
+  /** While this is set, no further event of the story begins. */
+  isCalm = false
 
   constructor(story: Story) {
     this.story = story
