@@ -17,7 +17,7 @@ export function accountOf(result: RolloutResult | undefined): Account | undefine
   if (result?.outcome !== 'failed' && result?.outcome !== 'cancelled') return undefined
   const stop = stopOf({ ...result, remedies: nextSteps(result) })
   const { down = downInWords(result, stop) }: AnyStop = stop
-  const { nodes = nodesInWords(result) }: RolloutResult & Partial<Pick<Account, 'nodes'>> = result
+  const nodes = result.account?.soFar ?? nodesInWords(result)
   return { nodes, down: down?.map((id) => id.slice(id.lastIndexOf('/') + 1)) ?? null, advice: stop.remedies[0] }
 }
 

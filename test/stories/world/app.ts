@@ -99,6 +99,12 @@ export class RunningApp {
     this.deploy(symptom, { 'kubectl.kubernetes.io/restartedAt': timestamp() })
   }
 
+  /** Deploys the earlier program as a new version. Kubernetes replaces no stuck pod, so the team deletes it. */
+  rollBack(): void {
+    this.deploy(this.versions.at(-2))
+    for (const pod of this.pods) if (this.faultOfVersion(pod) !== undefined) later(() => pod.delete(), UPDATE_MS)
+  }
+
   faultOfVersion(pod: RunningPod): Symptom | undefined {
     return this.versions[versionOf(pod)]
   }

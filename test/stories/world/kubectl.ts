@@ -11,5 +11,6 @@ export async function kubectl(world: World, [verb, ...words]: readonly string[])
     for (const node of words) await world.machine(node).setCordon(verb === 'cordon')
   else if (verb === 'patch') await world.api.call('PATCH', path, JSON.parse(words.at(-1) ?? ''))
   else if (verb === 'delete') await world.api.call('DELETE', path)
+  else if (verb === 'rollout' && kind === 'undo') world.app(name?.split('/')[1]).rollBack()
   else throw new Error(`stories cannot run kubectl ${verb}`)
 }
