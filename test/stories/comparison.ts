@@ -1,12 +1,13 @@
 // Compares two versions story by story, because equal sums can hide a regression.
 
 import type { End } from './story.js'
+import { headOf } from './tell.js'
 
 /** What all rollouts of one story have come to. */
 export interface Outcome {
   /** Its wrong ends and harms, without their causes. */
   readonly figures: readonly string[]
-  /** The type of each end, and the first line of each failure. */
+  /** The type of each end, and the head of each failure. */
   readonly ends: readonly { readonly type: string; readonly why: string }[]
   /** The rollouts that have stopped although no bad change had met a pod. */
   readonly goodStops: number
@@ -23,7 +24,7 @@ export const NOISE_SECONDS = 120
 export function outcomeOf(ends: readonly End[], figures: readonly string[]): Outcome {
   return {
     figures: [...new Set(figures.filter((name) => !name.includes(':')))],
-    ends: ends.map(({ type, said }) => ({ type, why: isStop(type) ? (said.split('\n')[0] ?? '') : '' })),
+    ends: ends.map(({ type, said }) => ({ type, why: isStop(type) ? headOf(said) : '' })),
     goodStops: ends.filter(({ type, hasMetPod }) => !hasMetPod && isStop(type)).length,
     machines: Math.max(0, ...ends.map(({ hasMetPod, changed }) => (hasMetPod ? changed.length : 0))),
     downSeconds: Math.round(Math.max(0, ...ends.flatMap(({ downSeconds }) => Object.values(downSeconds)))),

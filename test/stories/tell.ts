@@ -9,8 +9,8 @@ export function tell({ apps, bad, life = [], runs = [{}], ...cluster }: Story, e
     ...life.map(({ what, ...event }) => `${what}: ${sayFields(event)}`),
     `rollouts: ${runs.map(sayFields).join('; then ')}`,
     ...ends.flatMap(({ type, seconds, changed, ready, said, wrongs, harms }) => [
-      `${type} after ${seconds} s, with ${changed.length} changed nodes. Ready: ${sayFields(ready)}. ${firstLine(said)}`,
-      ...wrongs.map(({ kind, what, cause = 'unexplained' }) => `  ${kind} (${cause}): ${firstLine(what)}`),
+      `${type} after ${seconds} s, with ${changed.length} changed nodes. Ready: ${sayFields(ready)}. ${headOf(said)}`,
+      ...wrongs.map(({ kind, what, cause = 'unexplained' }) => `  ${kind} (${cause}): ${headOf(what)}`),
       ...harms.map(({ kind, app, how }) => `  ${kind} (${how}): ${app}`),
     ]),
   ]
@@ -22,6 +22,8 @@ function sayFields(fields: object): string {
   return words.join(', ').replaceAll('"', '') || 'as usual'
 }
 
-function firstLine(text: string): string {
-  return text.split('\n')[0] ?? ''
+/** Returns the first line of a message, and the reason of a stop. */
+export function headOf(text: string): string {
+  const lines = text.split('\n').filter((line, at) => at === 0 || line.startsWith('Why: '))
+  return lines.join(' ')
 }

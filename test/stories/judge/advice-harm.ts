@@ -11,6 +11,7 @@ export class AdviceHarms {
   readonly #world: World
   readonly #keeper: TollKeeper
   readonly #atStop: readonly Count[]
+  readonly #hadPending: boolean
   readonly #erased: readonly string[]
   readonly #found = new Map<RunningApp, 'new crash' | 'goes down'>()
 
@@ -18,6 +19,7 @@ export class AdviceHarms {
     this.#world = world
     this.#keeper = keeper
     this.#atStop = censusOf(world)
+    this.#hadPending = this.#atStop.some(({ app }) => app.pending.length > 0)
     this.#erased = keeper.toll.erased
     for (const { app, hurt, sound } of this.#atStop) {
       // A pod that lacked a node has not worked either.
@@ -49,6 +51,7 @@ export class AdviceHarms {
   #lossOf({ app, lost, broken }: Count): string | undefined {
     const brokenAtStop = this.#atStop.find((one) => one.app === app)?.broken.length ?? 0
     if (lost <= 0) return undefined
-    return lost > broken.length - brokenAtStop ? 'lasting loss' : 'meets an outside fault'
+    if (lost <= broken.length - brokenAtStop) return 'meets an outside fault'
+    return this.#hadPending && lost <= app.pending.length ? 'another pod lacks room' : 'lasting loss'
   }
 }
