@@ -19,6 +19,9 @@ const MOST = {
   'worse_than_waiting: data lost': 0,
   'worse_than_waiting: stays down': 0,
   outages_misreported: 2,
+  nodes_misreported: 0,
+  down_misreported: 0,
+  advice_harms: 2,
   needless_stops: 51,
   limits_broken: 1,
   unnamed_outages: 4,
@@ -35,6 +38,7 @@ it(`has no more wrong ends in ${COUNT} stories`, { timeout: 1_800_000 }, async (
   const { counts, reports } = await new Figures().play(SEED, upTo(COUNT), 2)
 
   expect(counts.bad_changes).toBeGreaterThan(COUNT / 4)
+  expect(counts.advice_tried).toBeGreaterThan(COUNT / 20)
   for (const [name, most] of Object.entries(MOST)) {
     const stories = reports.filter(({ figures }) => figures.includes(name)).map(({ text }) => text)
     expect.soft(counts[name] ?? 0, [name, ...stories].join('\n\n')).toBeLessThanOrEqual(most)

@@ -51,7 +51,8 @@ export class AdviceHarms {
   #lossOf({ app, lost, broken }: Count): string | undefined {
     const brokenAtStop = this.#atStop.find((one) => one.app === app)?.broken.length ?? 0
     if (lost <= 0) return undefined
-    if (lost <= broken.length - brokenAtStop) return 'meets an outside fault'
+    const hasBadDeploy = app.versions.at(-1) !== undefined
+    if (hasBadDeploy || lost <= broken.length - brokenAtStop) return 'meets an outside fault'
     return this.#hadPending && lost <= app.pending.length ? 'another pod lacks room' : 'lasting loss'
   }
 }
