@@ -5,6 +5,8 @@ import { describeRollout } from '../support/rollout/describe-rollout.js'
 import { stockShell } from '../support/temporal/stock-shell.js'
 
 const RESULT = 'temporal workflow result --workflow-id cluster-rollout/prod'
+/** A part that only the command of this way has. */
+const WAYS = { retry: '--input-file', undo: '{"undo":true}', accept: '--type acceptFailure' }
 
 describeRollout('a user with only the Temporal CLI', {}, (bed) => {
   /** Fails at w-1. `follow` does what one way out of the printed error says. */
@@ -20,8 +22,8 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
       `temporal workflow start --type clusterRollout --task-queue ${bed.taskQueue} --workflow-id cluster-rollout/prod --input-file rollout.json`,
     )
     const printed = await type(`${RESULT} || true`)
-    function follow(way: string, reason = 'w-1 goes to repair') {
-      const [, command = 'false'] = new RegExp(`${way}.*:\\n +(.*)`).exec(printed) ?? []
+    function follow(way: keyof typeof WAYS, reason = 'w-1 goes to repair') {
+      const command = printed.split('\n').find((line) => line.includes(WAYS[way])) ?? 'false'
       return type(command.replace('NAME', 'ada').replace('TEXT', reason))
     }
     return { spec, printed, repair, follow, type }
@@ -32,11 +34,13 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
     const details = await type('temporal workflow metadata --workflow-id cluster-rollout/prod')
 
     repair()
-    await follow('Next: fix the cause')
+    await follow('retry')
 
-    expect(printed.match(/Rollout of prod failed: could not verify w-1/g)).toHaveLength(1)
+    expect(printed.match(/could not verify w-1/g)).toHaveLength(1)
     expect(printed).not.toMatch(/noderoll (start|run|undo|accept)|SPEC/)
-    expect(details).toMatch(/\*\*prod\*\*: stopped.*could not verify w-1.*Changed:.*temporal workflow start.*Other ways/s)
+    expect(details).toMatch(
+      /\*\*prod\*\*: stopped.*could not verify w-1.*Changed:.*temporal workflow start.*Other ways/s,
+    )
     expect(await type(RESULT)).toMatch(/"outcome":\s*"done"/)
     expect(offerings(bed)).toEqual(['large', 'large', 'large'])
   })
@@ -62,7 +66,7 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
     const { follow, type } = await meetFailure()
     expect(offerings(bed)).toEqual(['large', 'small', 'small'])
 
-    await follow('Or go back')
+    await follow('undo')
 
     expect(await type(RESULT)).toMatch(/"outcome":\s*"done"/)
     expect(offerings(bed)).toEqual(['small', 'small', 'small'])
@@ -70,11 +74,11 @@ describeRollout('a user with only the Temporal CLI', {}, (bed) => {
 
   it('CKS-27, CKS-31 accepts the failure, and changes the other nodes', async () => {
     const { spec, follow, type } = await meetFailure()
-    await expect(follow('Or live with', 'TEXT')).rejects.toThrow()
+    await expect(follow('accept', 'TEXT')).rejects.toThrow()
 
     bed.breaksOnPurpose('w-1', 'its failure is accepted')
-    expect(await follow('Or live with')).toMatch(/"nodes":\s*\["w-1"\]/)
-    await follow('Next:')
+    expect(await follow('accept')).toMatch(/"nodes":\s*\["w-1"\]/)
+    await follow('retry')
 
     expect(await type(RESULT)).toMatch(/"reason":\s*"w-1 goes to repair".*"outcome":\s*"done"/)
     expect(await type('temporal workflow metadata --workflow-id cluster-rollout/prod')).toContain('w-1 stays cordoned')

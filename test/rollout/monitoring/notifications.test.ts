@@ -40,7 +40,7 @@ describeRollout('notifications', {}, (bed) => {
     expect((await bed.client.workflow.getHandle(WORKFLOW_ID).describe()).memo).toEqual({ change })
     const data = {
       cluster: 'prod',
-      lines: expect.arrayContaining([expect.stringMatching(/^1 node done in /), '1 node: 1 changed']),
+      lines: expect.arrayContaining([expect.stringMatching(/^It took /), '1 node: 1 changed']),
       account: { total: 1, changed: 1 },
     }
     expect(callsOf('done')[0]).toMatchObject({ id, isSigned: true, body: { data } })
