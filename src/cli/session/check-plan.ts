@@ -61,7 +61,6 @@ async function warnOfFaults(request: RolloutRequest, options: PlanCheckOptions, 
     return null
   })
   if (plan === null || plan.refusals.length > 0) return
-  if (plan.change === undefined) return sayUnchecked(OLDER_WORKER)
   const faults = faultText(printableIn(plan), options)
   if (faults === '') return
   output.note(faults)

@@ -51,7 +51,7 @@ describe('noderoll watch, if Temporal returns errors', () => {
 
     const { code, stdout, stderr } = await watching.ended
     expect(code).toBe(4)
-    expect(stderr).toMatch(/^noderoll: Temporal denied access \(.+\); .*check the namespace, TEMPORAL_API_KEY/m)
+    expect(stderr).toMatch(/^noderoll: Temporal denied access \(.+\); .*check the namespace, TEMPORAL_API_KEY/)
     expect(stdout).not.toContain('failed')
   })
 
