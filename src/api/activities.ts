@@ -282,7 +282,7 @@ export interface ReleaseInput extends InCluster {
   /** The settings that the provider has refused in this rollout. */
   readonly refused?: readonly RefusedSetting[]
   /** Only after a failure: what the workflow knows for its account. */
-  readonly stop?: Pick<LastStop, 'failed' | 'remedies'> & { readonly outages?: Outages | undefined }
+  readonly stop?: Pick<LastStop, 'failed' | 'remedies' | 'aim'> & { readonly outages?: Outages | undefined }
   /** What the failed hosts of a task have reported after `apply`. */
   readonly applied?: readonly ChangedHost[]
   /** Ids of the new machines that have passed the verification. */

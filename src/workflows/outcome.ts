@@ -8,11 +8,11 @@ import type { PoolCounts, Skip } from '../core/model/batch.js'
 import type { ChangedHost } from '../core/model/changed-host.js'
 import { skippedIn } from '../core/model/progress.js'
 import { isRolled, type RolloutSpec } from '../core/model/spec.js'
-import { type OutageSums, outagesOf } from '../core/outages/outage-sums.js'
+import { outagesOf } from '../core/outages/outage-sums.js'
 import { nextSteps } from '../core/remedies/again.js'
 import { causesOf, sayCause } from '../core/remedies/causes.js'
 import { UNDO } from '../core/remedies/for-changes.js'
-import { stopOf } from '../core/remedies/stop.js'
+import { sayAim, stopOf } from '../core/remedies/stop.js'
 import { waysOut } from '../core/remedies/ways-out.js'
 import { bounded, counted, sayNames } from '../core/text/lists.js'
 import { startingCommand } from './starter.js'
@@ -79,11 +79,16 @@ export function lastErrorOf(
 }
 
 export function stopSoFar(
-  failures: readonly BatchFailure[],
-  sums: OutageSums | undefined,
+  ending: Ending,
+  { outages, description }: RolloutState['display'],
 ): NonNullable<ReleaseInput['stop']> {
-  const remedies = safestFirst(failures.flatMap((one) => one.remedies ?? []))
-  return { failed: bounded(failures.map(failedNode)), remedies, outages: sums && outagesOf(sums) }
+  const failures = ending.kind === 'failed' ? ending.failures : []
+  return {
+    failed: bounded(failures.map(failedNode)),
+    remedies: safestFirst(failures.flatMap((one) => one.remedies ?? [])),
+    outages: outages && outagesOf(outages),
+    aim: sayAim(description),
+  }
 }
 
 function saySkips(skips: readonly Skip[], count: number): string {

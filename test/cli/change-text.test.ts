@@ -14,7 +14,7 @@ const status = (changes: Partial<ClusterStatus> = {}): ClusterStatus => ({
 
 describe('the printed open change', () => {
   it('follows the state in the status, with its failure first and the three ways on', () => {
-    expect(statusText(status()).split('\n')).toEqual([
+    expect(statusText(status({ openChanges: [{ ...FAILED_CHANGE, hasFailedPods: true }] })).split('\n')).toEqual([
       'prod: a rollout failed; the cluster needs attention',
       '',
       'open change of pool worker, since 2026-01-02 03:00:00Z',
@@ -60,6 +60,17 @@ describe('the printed open change', () => {
     const openChanges: OpenChange[] = [OPEN_CHANGE, { ...OPEN_CHANGE, kind: 'reboot' }]
 
     expect(statusText(status({ openChanges })).match(/still open: 2 more nodes/g)).toHaveLength(2)
+  })
+
+  it('says what is down now after an acceptance, and advises no other acceptance', () => {
+    const applications = { outages: { count: 0, unplanned: 0, workloads: [] }, down: ['Deployment shop/db'] }
+    const lastStop = { at: FAILURE.at, checkedAt: FAILURE.at, failed: [{ node: 'w-1', reason: 'why' }], applications }
+    const openChanges = [{ ...OPEN_CHANGE, accepted: [ACCEPTANCE] }]
+
+    const text = statusText(status({ lastError: ACCEPTANCE.failure, lastStop, openChanges }))
+
+    expect(text).toMatch(/Down now: shop\/db.*accepted.*start the rollout again, to finish/s)
+    expect(text).not.toContain('last error')
   })
 
   it('does not repeat the last error', () => {

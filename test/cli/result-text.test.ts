@@ -87,7 +87,9 @@ describe('the printed result of a rollout', () => {
   })
 
   it('shows two ways on, and leads to the others', () => {
-    const text = failureText(result({ failed, openChanges: [FAILED_CHANGE] }), { command: ['noderoll', 'run'] })
+    const text = failureText(result({ failed, openChanges: [{ ...FAILED_CHANGE, hasFailedPods: true }] }), {
+      command: ['noderoll', 'run'],
+    })
 
     expect(text.match(/noderoll \w+/g)).toEqual(['noderoll undo', 'noderoll run', 'noderoll status'])
   })

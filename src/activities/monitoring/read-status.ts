@@ -1,4 +1,5 @@
 import { accountOf } from '../../core/account/account-of.js'
+import { nodesSoFar } from '../../core/account/so-far.js'
 import { showChanges } from '../../core/change/view.js'
 import { byName, compareNames } from '../../core/cluster/order.js'
 import { sayFinding } from '../../core/findings/finding.js'
@@ -8,6 +9,7 @@ import { isOutOfDate, nameOf } from '../../core/model/member.js'
 import type { ClusterState } from '../../core/model/record.js'
 import { poolScope } from '../../core/pools/pool-scope.js'
 import { waysOnOf } from '../../core/remedies/again.js'
+import { changesOfStop } from '../../core/remedies/last-stop.js'
 import { releaseDecisions } from '../../core/safety/release.js'
 import { bounded, MOST_NAMES } from '../../core/text/lists.js'
 import { type ClusterFacts, readFacts, reportPools, whyNotHealthy } from '../cluster/facts.js'
@@ -30,6 +32,8 @@ export const readStatus = defineStep<'readStatus'>(
     const marked = releaseDecisions(facts.nodes.toSorted(byName), facts.machines)
     const hidden = facts.hiddenChanges.filter(({ failure }) => failure !== null)
     const { openChanges } = showChanges([...hidden, ...facts.changes], facts.members)
+    const { lastStop } = await readLastStop(step, facts.record.value)
+    const stopped = lastStop ? changesOfStop(lastStop, facts.changes) : facts.changes
     const end = (page + 1) * MOST_NAMES
     const onPage = <T>(list: readonly T[]) => list.slice(page * MOST_NAMES, end)
     return {
@@ -40,7 +44,7 @@ export const readStatus = defineStep<'readStatus'>(
       ...(signOfLife && { signOfLife }),
       ...(state && { holderState: state }),
       lastError,
-      ...(await readLastStop(step, facts.record.value)),
+      ...(lastStop && { lastStop }),
       capacity,
       pools: pools.map((pool) => ({ ...pool, outOfDateNodes: onPage(pool.outOfDateNodes) })),
       ...(facts.nodes.some(({ isAvoided }) => isAvoided) && { avoidedNodes: bounded(avoidedAmong(facts.nodes)) }),
@@ -52,7 +56,7 @@ export const readStatus = defineStep<'readStatus'>(
       failed: onPage(marked).flatMap(({ node: { name, marks } }) =>
         marks.failure ? { node: name, reason: marks.failure.reason } : [],
       ),
-      account: accountOf(facts, null),
+      account: { ...accountOf(facts, null), ...(stopped.length > 0 && { soFar: nodesSoFar(facts.members, stopped) }) },
       scope: poolScope(facts, []),
       ...(openChanges && { openChanges }),
       ...(openChanges && holder === null && { remedies: waysOnOf(target.cluster, openChanges) }),

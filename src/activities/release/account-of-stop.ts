@@ -5,27 +5,35 @@ import { type Change, failureIdOf, union } from '../../core/model/change.js'
 import type { LastStop } from '../../core/model/last-stop.js'
 import type { PooledMachine } from '../../core/model/member.js'
 import type { ClusterRecord } from '../../core/model/record.js'
+import { sayHarm } from '../../core/outages/application-lines.js'
 import { outagesOf, withAccidents, withNews } from '../../core/outages/outage-sums.js'
+import { bounded } from '../../core/text/lists.js'
 
 const MOST_OUTAGES = 20
 
-/** Joins what the workflow knows of its failure with what the final cleanup has found. */
+/** Joins what the workflow knows of its failure with what the final cleanup has found. A harmless cancel has no account. */
 export function accountOfStop(
   { stop, rollout }: ReleaseInput,
   { changes = [] }: ClusterRecord,
+  worked: readonly Change[],
   members: readonly PooledMachine[],
   { outages: news, aftermath = {} }: Pick<Concluded, 'outages' | 'aftermath'>,
 ): LastStop | undefined {
   if (stop === undefined) return undefined
-  const { failed, remedies, outages } = stop
+  const { failed, remedies, outages, aim } = stop
   const earlier = news && outages && { ...news, isPartial: outages.isPartial === true, workloads: outages.workloads }
   const sums = news && withAccidents(withNews(earlier, news, []), aftermath, true)
   const own = changes.filter(({ failure }) => failure?.id === failureIdOf(rollout))
   const changedNodes = changedNodesOf(own, members)
+  const applications = sums && { outages: outagesOf(sums), ...aftermath }
+  const hasHarm = worked.some(({ failure }) => failure !== null) || (applications && sayHarm(applications) !== null)
+  if (failed.length === 0 && !hasHarm) return undefined
   return {
     at: new Date().toISOString(),
     failed,
-    ...(sums && { applications: { outages: outagesOf(sums), ...aftermath } }),
+    changes: bounded(worked.map(({ pool, kind }) => ({ pool, kind }))),
+    ...(aim && { aim }),
+    ...(applications && { applications }),
     ...(changedNodes.length > 0 && { changedNodes }),
     ...(remedies?.length && { remedies }),
   }

@@ -106,7 +106,7 @@ export const release = defineStep<'release', 'needsLease'>(
       if (now.rollout !== null) verdict = concluded.verdict
       const outcome =
         now.rollout === null ? input.outcome && { ...input.outcome, clearLastError: false } : concluded.outcome
-      const stop = accountOfStop(input, concluded.record, facts.members, applications)
+      const stop = accountOfStop(input, concluded.record, runningChanges(facts), facts.members, applications)
       return {
         ...withLastStop(ended(concluded.record, outcome), stop),
         ...bootstrapToStore(facts.machines, now.bootstrap),

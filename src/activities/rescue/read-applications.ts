@@ -37,11 +37,13 @@ export async function readApplications(step: Step, input: ReleaseInput, facts: C
       const outages = await readOutages({ ...step, attempt }, applications.cursor)
       const earlierOutages = bounded(union(runningChanges(facts).flatMap((change) => change.outages ?? [])))
       const earlier = earlierOutages.length > 0 && { earlierOutages }
-      if (outcome?.clearLastError) return { outages, ...(earlier && { aftermath: earlier }) }
-      const changed = changedFactsOf(facts, applications, applications.changes)
-      const failures = await readFailures({ ...step, attempt }, applications, facts, changed, failureIdOf(rollout))
+      const [changed, isDone] = [changedFactsOf(facts, applications, applications.changes), outcome?.clearLastError]
+      const failures = isDone
+        ? {}
+        : await readFailures({ ...step, attempt }, applications, facts, changed, failureIdOf(rollout))
       const pods = await step.connections.cluster.allPods('recent', attempt.signal)
-      const now = stateNow(pods.outages().spans, failures.down ?? [], changed.baseline)
+      const now = stateNow(pods.outages().spans, failures.down ?? [], earlierOutages, changed.baseline)
+      if (isDone) return { outages, aftermath: { ...(now.down && { down: now.down }), ...earlier } }
       const doubtedNodes = bounded(doubtedAmong(facts.nodes, pods))
       return {
         outages,

@@ -53,7 +53,7 @@ export function brokenWorkloads(harmed: readonly Judged[], seconds: number, occa
   const remedies: Remedy[] = [
     ...(sealed.length > 0 ? [unseal(sealed)] : []),
     ...(withoutRoom.length > 0 ? [makeRoom(withoutRoom)] : []),
-    { kind: 'repair', text: 'find the cause with kubectl describe pod or kubectl get events, and fix it' },
+    { kind: 'repair', text: 'fix what kubectl describe pod shows' },
     ...(mayBeSlow ? [{ kind: 'wait' as const, text, spec: { workloads: { timeout } } }] : []),
     ...skipRemedies(harmed),
   ]

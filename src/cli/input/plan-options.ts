@@ -13,7 +13,10 @@ export interface PlanViewOptions {
 export const verboseOption = (): Option => new Option('--verbose', 'Show the whole plan, with its notes and nodes')
 
 export const strictOption = (): Option =>
-  new Option('--strict', 'Exit with 7 if the plan expects a failure, or leaves out a node because of its Ansible group')
+  new Option(
+    '--strict',
+    'Exit with 7 if the plan expects a failure, finds a failed check turned off, or leaves out a node because of its Ansible group',
+  )
 
 export function exitCodeOfPlan(
   { refusals, predictedFailures = [], findings = [] }: PlanReport,

@@ -6,6 +6,7 @@ import { ANY_NODEROLL_USER, type Reader } from '../../core/findings/reader.js'
 import { joinedSummary } from '../../core/findings/summaries.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
 import { sayMoment } from '../../core/model/hold.js'
+import { FAILED_CHECK_OFF } from '../../core/offer/silenced-checks.js'
 import { storedStop } from '../../core/remedies/again.js'
 import { repeats } from '../../core/remedies/causes.js'
 import { hasFailure, isBeside, remediesOfChanges, shownWays } from '../../core/remedies/ways-out.js'
@@ -45,7 +46,10 @@ export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_
   const findingOf = (text: string): Finding => byText.get(text) ?? note(text, 'cluster', text)
   const said = (some: readonly Finding[]): string[] => findingLines(some, knownSpec, verbose)
   const listed = (texts: readonly string[]): string[] => said(texts.map(findingOf))
-  const outages = harmsOf(findingsOf(plan), 'outages')
+  // After a stop, the screen must keep the state in sight. So it names no workload twice, and only counts its notes.
+  const isBrief = !verbose && plan.lastStop !== undefined
+  const failing = isBrief ? findings.flatMap(({ fails, subject }) => (fails === 'workload' ? subject : [])) : []
+  const outages = harmsOf(findingsOf(plan), 'outages').filter(({ subject }) => !failing.includes(subject))
   const notes = notesOf(plan, verbose)
   return paragraphs(
     itemLines(
@@ -63,7 +67,9 @@ export function planText(report: PlanReport, { verbose = false, knownSpec = ANY_
     itemLines(styleText('yellow', 'Data'), '-', said(harmsOf(findingsOf(plan), 'data'))),
     itemLines(styleText('yellow', outageTitle(outages)), '-', said(outages)),
     itemLines(styleText('yellow', 'Attention'), '-', listed(attentionOf(plan, verbose))),
-    itemLines('Notes', '-', verbose ? notes : capped(notes, FEW_NOTES, (count) => `and ${count} more`)),
+    isBrief
+      ? [notes.length > 0 && `${counted(notes.length, 'note')} (--verbose)`]
+      : itemLines('Notes', '-', verbose ? notes : capped(notes, FEW_NOTES, (count) => `and ${count} more`)),
     verbose && plan.change !== undefined ? orderLines(plan) : [],
     verbose ? poolLines(plan.pools, account) : [],
     permissionLines(report, missingPermissions, verbose),
@@ -79,6 +85,7 @@ export function faultText(plan: PlanReport, { verbose = false, knownSpec = ANY_N
   return paragraphs(
     itemLines('UNKNOWN INVENTORY GROUP', '!', findings.filter(({ code }) => code === UNKNOWN_GROUP).map(sayFinding)),
     itemLines('EXPECTED TO FAIL', '!', findingLines(failures, knownSpec, verbose)),
+    itemLines('Attention', '!', findings.filter(({ code }) => code === FAILED_CHECK_OFF).map(sayFinding)),
   ).join('\n')
 }
 
@@ -119,9 +126,9 @@ function simplyContinues({ change, refusals, onlyStores }: PlanReport, open: Ope
 /** An undo takes over the open change, so it neither finishes that change nor waits for a repair. */
 function openChangeLines(plan: PlanReport, verbose: boolean, reader: Reader): string[] {
   const { cluster, openChanges = [], change, lastStop } = plan
-  if (openChanges.every((open) => !verbose && simplyContinues(plan, open))) return []
-  const view = { reader, verbose, columns: terminalWidth() }
   const stop = lastStop && storedStop({ cluster, lastStop, openChanges })
+  if (!stop?.down?.length && openChanges.every((open) => !verbose && simplyContinues(plan, open))) return []
+  const view = { reader, verbose, columns: terminalWidth() }
   // A predicted failure already gives the reason.
   const isPredicted = !verbose && (plan.predictedFailures?.length ?? 0) > 0
   const isOfStop = ({ failure }: OpenChange): boolean =>

@@ -7,6 +7,7 @@ import { sayState } from '../../core/monitoring/cluster-state.js'
 import { sayCourse, stopOfCancel } from '../../core/monitoring/end-story.js'
 import { sayCordoned, saySkips } from '../../core/monitoring/shared-reasons.js'
 import { sayTestedNodes } from '../../core/offer/tested-nodes.js'
+import { sayHarm } from '../../core/outages/application-lines.js'
 import { nextSteps, waysOnOf } from '../../core/remedies/again.js'
 import { repeats } from '../../core/remedies/causes.js'
 import { stopOf } from '../../core/remedies/stop.js'
@@ -35,11 +36,12 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
     const stop = stopOfCancel({ ...result, reason: result.lastError ?? undefined })
     return paragraphs(notes, stopScreen(`${cluster}: cancelled`, stop, { reader, columns: terminalWidth() })).join('\n')
   }
+  const course = sayCourse(result.seconds, result.applications)
   return paragraphs(
     [
       headline(result),
       changeLine(result.change),
-      sayCourse(result.seconds, result.applications) || false,
+      course !== '' && (isHarmed(result) ? styleText('red', course) : course),
       ...accountLines(result.account, ({ why }) => !result.skipped.some((skip) => repeats(skip.why, why))),
       result.added !== undefined && `new nodes: ${sayNames(result.added.names, MOST_NEW_NODES, result.added.count)}`,
       result.testPod !== undefined && sayTestedNodes(result.testPod),
@@ -53,6 +55,10 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
     ),
     remedyLines(safestWays(waysOnOf(cluster, open, result.change), result), reader),
   ).join('\n')
+}
+
+function isHarmed({ applications }: RolloutResult): boolean {
+  return applications !== undefined && sayHarm(applications) !== null
 }
 
 const MOST_NEW_NODES = 20
@@ -95,9 +101,10 @@ function headline(result: RolloutResult): string {
   const back = undone === undefined ? sayTotal(result) : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
   const but = butLostPods(result.lostPods)
-  const color = state === 'Alert' || but !== '' ? 'yellow' : 'green'
+  const isWhole = but === '' && !isHarmed(result)
+  const color = state === 'Alert' || !isWhole ? 'yellow' : 'green'
   // The stored state is about the nodes. An application can be down on healthy ones.
   const shown = state === 'Running' && hasFailure(result.openChanges ?? []) ? 'Alert' : state
-  const omitsState = shown === null || (shown === 'Running' && but !== '')
+  const omitsState = shown === null || (shown === 'Running' && !isWhole)
   return styleText(color, `${cluster}: ${what}${but}${omitsState ? '' : `; the cluster ${sayState(shown)}`}`)
 }

@@ -8,10 +8,12 @@ import { sayAvoided } from '../../core/marks/avoid.js'
 import type { Skip } from '../../core/model/batch.js'
 import { sayMoment } from '../../core/model/hold.js'
 import { parseHolder, shortRunId } from '../../core/model/holder.js'
+import type { LastStop } from '../../core/model/last-stop.js'
 import { HOST_OFFERING } from '../../core/model/machine.js'
 import { sayState } from '../../core/monitoring/cluster-state.js'
 import { storedStop } from '../../core/remedies/again.js'
 import { causesOf, repeats, sayCause } from '../../core/remedies/causes.js'
+import { changesOfStop } from '../../core/remedies/last-stop.js'
 import { failureIn, isFailure } from '../../core/remedies/older-sentences.js'
 import { hasFailure } from '../../core/remedies/ways-out.js'
 import { counted } from '../../core/text/lists.js'
@@ -22,7 +24,7 @@ import { paragraphs, terminalWidth } from './layout.js'
 import { signLines } from './lock-text.js'
 import { changeLine, headline, lastErrorLine, poolLines, waitLines } from './progress-text.js'
 import { scopeLines } from './scope-text.js'
-import { logLines, stopScreen } from './stop-text.js'
+import { logLines, type StopView, stopHead, stopScreen } from './stop-text.js'
 
 /** A reason of the account names all its nodes if it has no more than these. */
 const ALL_NAMED = 6
@@ -40,32 +42,30 @@ export function statusText(status: ClusterStatus & HolderNow, reader?: Reader, v
   const isSaid = (message: string): boolean => repeats(lastError ?? '', message)
   const isAccepted = openChanges.some(({ accepted = [] }) => accepted.some(({ failure }) => isSaid(failure)))
   const needsRepair = lastError !== null && isFailure(lastError) && !isAccepted
-  const lastStop = needsRepair ? status.lastStop : undefined
+  const lastStop = holder === null ? status.lastStop : undefined
   const faults = [
     ...markedLines(status, errors).map((line) => styleText('yellow', line)),
     ...status.problems.map((problem) => styleText('red', `problem: ${problem}`)),
   ]
   const head = lastStop
-    ? stopScreen(`${cluster}: stopped at ${sayMoment(Date.parse(lastStop.at))}`, storedStop({ ...status, lastStop }), {
-        reader,
-        verbose,
-        columns: terminalWidth(),
-      })
+    ? stopLinesOf({ ...status, lastStop }, isAccepted, { reader, verbose, columns: terminalWidth() })
     : [
         `${styleText('bold', cluster)}: ${sayNow(status)}`,
         lastError !== null && lastErrorLine(lastError),
         ...(holder === null ? [] : holderLines(holder, status)),
       ]
   const log = logLines(lastStop?.applications?.failedPods)
+  const hasWays = holder === null && (!lastStop || isAccepted)
+  const ways = hasWays ? (needsRepair ? waysOnAfterStop : waysOn)(cluster, openChanges, reader) : []
   if (lastStop && !verbose) {
-    const others = changes.filter(({ failure }) => failure && !isSaid(failure.message))
-    return paragraphs(head, log, changeLines(others, reader), faults).join('\n')
+    const others = changes.filter((one) => isAccepted || !changesOfStop(lastStop, changes).includes(one))
+    return paragraphs(head, log, changeLines(others, reader, isSaid), ways, faults).join('\n')
   }
   return paragraphs(
     head,
     log,
     changeLines(changes, reader, isSaid),
-    holder !== null || lastStop ? [] : (needsRepair ? waysOnAfterStop : waysOn)(cluster, openChanges, reader),
+    ways,
     // A second count would take a changed node that has failed for one that is out of date.
     nodeLines(lastStop ? undefined : status.account, status),
     poolLines(status.pools, status.account),
@@ -80,6 +80,13 @@ export function statusText(status: ClusterStatus & HolderNow, reader?: Reader, v
       ...faults,
     ],
   ).join('\n')
+}
+
+/** An acceptance has outdated the ways out of the stop. */
+function stopLinesOf(status: ClusterStatus & { lastStop: LastStop }, isAccepted: boolean, view: StopView): string[] {
+  const { failed, at } = status.lastStop
+  const title = `${status.cluster}: ${failed.length > 0 ? 'stopped' : 'cancelled'} at ${sayMoment(Date.parse(at))}`
+  return (isAccepted ? stopHead : stopScreen)(title, storedStop(status), view)
 }
 
 /** The stored state is from the end of the last rollout. Nodes can have failed since then. */

@@ -2,6 +2,7 @@ import type { PlanReport } from '../../api/activities.js'
 import { NoderollError } from '../../client/noderoll-error.js'
 import { isRunning, rolloutWorkflowId } from '../../client/running-rollouts.js'
 import { alreadyRunning, callTemporal } from '../../client/temporal-error.js'
+import { FAILED_CHECK_OFF } from '../../core/offer/silenced-checks.js'
 import { printableIn } from '../../core/text/printable.js'
 import type { RolloutRequest } from '../../spec/schema.js'
 import { agrees } from '../input/agree.js'
@@ -28,7 +29,9 @@ export function showPlan(plan: PlanReport, options: PlanViewOptions, output: Out
   output.event({ kind: 'plan', plan }, (event) => planText(event.plan, options))
   output.hasShownPlan(plan)
   const code = exitCodeOfPlan(plan, options)
-  const fault = plan.predictedFailures?.length ? 'expects a failure' : 'leaves out an unknown inventory group'
+  const isCheckOff = plan.findings?.some(({ code }) => code === FAILED_CHECK_OFF)
+  const warned = isCheckOff ? 'warns of a failed check that is turned off' : 'leaves out an unknown inventory group'
+  const fault = plan.predictedFailures?.length ? 'expects a failure' : warned
   if (code === EXIT.predictedFailure)
     output.note(`noderoll: the rollout did not start, because the plan ${fault} (--strict). Nothing was changed`)
   return code

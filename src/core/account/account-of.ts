@@ -48,7 +48,7 @@ export function accountOf(facts: AccountFacts, asked: AccountedJob | null): Node
   const count = (group: Standing['group']): number => all.filter((one) => one.group === group).length
   const missed = all.filter((one) => 'why' in one && !one.isExempt).map(({ name }) => name)
   const changes = changesOfJob(facts, asked)
-  const isUnfinished = changes.length > 0 && (asked === null || asked.hasStopped === true)
+  const isUnfinished = changes.length > 0 && asked?.hasStopped === true
   return {
     total: all.length,
     changed: count('changed'),

@@ -1,4 +1,5 @@
 import { isLeft, reachedBy } from '../cluster/reach.js'
+import { blamesChange } from '../model/applications.js'
 import { type Acceptance, type Change, type ChangeFailure, type ChangeKind, hasWayBack } from '../model/change.js'
 import { type Member, nameOf } from '../model/member.js'
 import { brokenNodes } from '../safety/health.js'
@@ -29,6 +30,8 @@ export interface OpenChange {
   readonly canUndo: boolean
   /** `noderoll accept` needs the id. */
   readonly failure?: Pick<ChangeFailure, 'id' | 'type' | 'message' | 'at' | 'hosts' | 'unlistedHosts'>
+  /** Set if pods have failed on its nodes. Missing for older noderoll versions. */
+  readonly hasFailedPods?: true
   readonly accepted?: readonly Acceptance[]
   /** The command that continues it. The operator fills in `SPEC`. Missing if it is unknown. */
   readonly command?: readonly string[]
@@ -57,6 +60,7 @@ function shown(change: Change, members: readonly Member[]): OpenChange {
     ...(failure && { failure: shownFailure(failure) }),
     ...(accepted.failures.length > 0 && { accepted: accepted.failures }),
     ...commandToContinue(change),
+    ...(change.failedPods?.some(blamesChange) && { hasFailedPods: true }),
   }
 }
 

@@ -1,5 +1,6 @@
 import type { Remedy } from '../findings/remedy.js'
 import type { Applications } from './applications.js'
+import type { Change } from './change.js'
 
 /** The failure of a step. One that concerns the whole rollout has the cluster as its node. */
 export interface NodeFailure {
@@ -18,12 +19,15 @@ export interface ChangedNode {
   readonly morePackages?: number | undefined
 }
 
-/** The account of the last failed rollout. The ConfigMap keeps it as long as that rollout's `lastError`. */
+/** The account of the last failed rollout, or of a cancelled one that has left harm. The ConfigMap keeps it as long as that rollout's `lastError`. */
 export interface LastStop {
   readonly at: string
   /** Set if noderoll has read the failed workloads again. `down` and `runsAgain` are then from this time. */
   readonly checkedAt?: string | undefined
   readonly failed: readonly NodeFailure[]
+  /** The open changes on which the rollout has worked, and its aim in words. Version 0.11.0 omits both. */
+  readonly changes?: readonly Pick<Change, 'pool' | 'kind'>[] | undefined
+  readonly aim?: string | undefined
   readonly applications?: Applications | undefined
   readonly changedNodes?: readonly ChangedNode[] | undefined
   /** The ways out that the failed steps have named. */

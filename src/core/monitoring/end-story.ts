@@ -1,7 +1,7 @@
 import { sayAccount, sayAccountReason } from '../account/say.js'
 import type { TestedNodes } from '../model/test-pod.js'
 import { sayTestedNodes } from '../offer/tested-nodes.js'
-import { applicationLines } from '../outages/application-lines.js'
+import { applicationLines, sayHarm } from '../outages/application-lines.js'
 import { waysOnOf } from '../remedies/again.js'
 import { type Ended, type Stop, stopOf } from '../remedies/stop.js'
 import { sayTimeSpan } from '../time/time-span.js'
@@ -22,8 +22,10 @@ export function goodEnd(
   return { down: null, now, parts: [], details, remedies: applications?.remedies ?? [] }
 }
 
-/** An older worker reports no time. Empty if nothing is known. */
+/** What is still down comes first. An older worker reports no time. Empty if nothing is known. */
 export function sayCourse(seconds: number | undefined, applications: Ended['applications']): string {
   const took = seconds === undefined ? [] : [`It took ${sayTimeSpan(seconds)}`]
-  return [...took, ...applicationLines(applications)].map((sentence) => `${sentence}.`).join(' ')
+  const lines = applicationLines(applications)
+  const isHarmed = applications !== undefined && sayHarm(applications) !== null
+  return (isHarmed ? [...lines, ...took] : [...took, ...lines]).map((sentence) => `${sentence}.`).join(' ')
 }

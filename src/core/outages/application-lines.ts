@@ -81,19 +81,22 @@ function sayOutage(outage: WorkloadOutage, outages: Outages): string {
   return `${withoutKind(outage.workload)} (${sayDownTime(outage, outages)})`
 }
 
-/** Names the outages of the change, except those of the failed pods. */
-export function outageLines({ outages, failedPods = [], earlierOutages = [], down = [] }: Applications): string[] {
+/** Names the outages of the change that have ended, except those of the failed pods. */
+export function outageLines(applications: Applications): string[] {
+  const { outages, failedPods = [], earlierOutages = [] } = applications
   const { count, unplanned, isPartial, workloads } = outages
-  const say = (one: WorkloadOutage): string => sayOutage(one, outages)
-  const isTold = (id: WorkloadId): boolean => failedPods.some(({ workload }) => workload === id)
+  const told = [...stillDown(applications), ...failedPods.map(({ workload }) => workload)]
+  const sayUntold = (title: string, some: readonly WorkloadOutage[], all: number): string | false => {
+    const untold = some.filter(({ workload }) => !told.includes(workload)).map((one) => sayOutage(one, outages))
+    return untold.length > 0 && `${title}: ${sayNames(untold, 3, all - some.length + untold.length)}`
+  }
   const surprises = workloads.filter(({ isPlanned }) => isPlanned === false)
-  const untold = surprises.filter(({ workload }) => !isTold(workload)).map(say)
   const planned = workloads.filter(({ isPlanned }) => isPlanned !== false)
   const title = planned.every(({ isPlanned }) => isPlanned) ? 'Down as planned' : 'Down for a time'
-  const earlier = earlierOutages.filter((id) => !down.includes(id)).map(withoutKind)
+  const earlier = earlierOutages.filter((id) => !told.includes(id)).map(withoutKind)
   return [
-    untold.length > 0 && `Down unexpectedly: ${sayNames(untold, 5, unplanned - surprises.length + untold.length)}`,
-    planned.length > 0 && `${title}: ${sayNames(planned.map(say), 3, count - unplanned)}`,
+    sayUntold('Down unexpectedly', surprises, unplanned),
+    sayUntold(title, planned, count - unplanned),
     earlier.length > 0 && `Down in earlier attempts: ${sayNames(earlier, 3)}`,
     isPartial === true &&
       `There may be ${count > 0 ? 'more' : 'unseen'} outages, because noderoll has not watched all the time`,

@@ -13,10 +13,12 @@ import type { DownSpan } from './outage-log.js'
 export function stateNow(
   spans: readonly DownSpan[],
   failed: readonly WorkloadId[],
+  earlierOutages: readonly WorkloadId[],
   baseline: Baseline | null,
 ): Pick<Aftermath, 'down' | 'others'> {
   const open = spans.flatMap(({ id, isOpen }) => (isOpen ? id : []))
-  const lost = open.filter((id) => workingAtBaseline(id, baseline) > 0)
+  // An acceptance makes an outage a part of the baseline.
+  const lost = open.filter((id) => workingAtBaseline(id, baseline) > 0 || earlierOutages.includes(id))
   const down = union(failed, lost)
   const others = open.every((id) => down.includes(id)) ? 'up' : 'downBefore'
   return { ...(down.length > 0 && { down: bounded(down) }), others }

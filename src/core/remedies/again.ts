@@ -5,6 +5,7 @@ import type { ChangeDescription } from '../model/description.js'
 import type { LastStop } from '../model/last-stop.js'
 import type { JobSpec } from '../model/spec.js'
 import { accessEntryOf } from '../model/task.js'
+import { changesOfStop } from './last-stop.js'
 import { withWorkflows } from './older-sentences.js'
 import { type Stop, stopOf } from './stop.js'
 import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
@@ -16,6 +17,7 @@ const REBOOTS = { always: '--reboot', ifRequired: '--reboot-if-required', replac
 interface Stored {
   readonly cluster: string
   readonly lastStop: LastStop
+  readonly lastError?: string | null
   readonly openChanges?: readonly OpenChange[] | undefined
   readonly account?: NodeAccount | undefined
   readonly avoidedNodes?: readonly string[] | undefined
@@ -80,13 +82,22 @@ export function nextSteps(
 }
 
 /** Returns the stored account of the last stop, with the nodes and the ways on of today. */
-export function storedStop({ cluster, lastStop, openChanges = [], account, avoidedNodes }: Stored): Stop {
+export function storedStop({
+  cluster,
+  lastStop,
+  lastError,
+  openChanges: all = [],
+  account,
+  avoidedNodes,
+}: Stored): Stop {
+  const openChanges = changesOfStop(lastStop, all)
   const stopped = { cluster, state: 'Alert', openChanges, failed: lastStop.failed.map(({ type = '' }) => ({ type })) }
   const { applications, checkedAt } = lastStop
   return stopOf({
     ...lastStop,
     cluster,
     account,
+    reason: lastStop.failed.length === 0 ? (lastError ?? undefined) : undefined,
     applications: applications && { ...applications, ...(avoidedNodes && { avoidedNodes }) },
     openChanges,
     remedies: nextSteps({ ...stopped, remedies: waysOut(stopped, lastStop.remedies) }, sharedCommand(openChanges)),

@@ -1,7 +1,7 @@
 // The stored account of a stop, for `status` and the next plan.
 
 import type { Applications, FailedPod } from '../model/applications.js'
-import { union } from '../model/change.js'
+import { type Change, union } from '../model/change.js'
 import type { LastStop } from '../model/last-stop.js'
 import { keyOf } from '../model/machine-key.js'
 import { type PodRecord, podName } from '../model/pods.js'
@@ -17,7 +17,8 @@ const LONGEST_REASON = 2_000
 export function withLastStop(record: ClusterRecord, stop: LastStop | undefined): ClusterRecord {
   if (stop === undefined || record.lastError === null)
     return record.lastStop && lastStopOf(record) === undefined ? { ...record, lastStop: null } : record
-  const harm = stop.applications ? [sayHarm(stop.applications) ?? [], failedPodLines(stop.applications)].flat() : []
+  const found = stop.failed.length > 0 && stop.applications
+  const harm = found ? [sayHarm(found, 'at the stop') ?? [], failedPodLines(found)].flat() : []
   const lastError = [record.lastError, ...harm].join('. ')
   const failed = stop.failed
     .slice(0, MOST_ENTRIES)
@@ -32,6 +33,16 @@ export function lastStopOf({ lastStop, lastError }: ClusterRecord): LastStop | u
   return errorKey === keyOf(lastError) ? stop : undefined
 }
 
+/** Returns the open changes on which the stopped rollout has worked. An older account does not name them. */
+export function changesOfStop<C extends Pick<Change, 'pool' | 'kind'> & { readonly failure?: unknown }>(
+  { changes: named }: LastStop,
+  all: readonly C[],
+): readonly C[] {
+  if (named !== undefined)
+    return all.filter(({ pool, kind }) => named.some((one) => one.pool === pool && one.kind === kind))
+  return all.some(({ failure }) => failure) ? all.filter(({ failure }) => failure) : all
+}
+
 export function workloadsIn(applications: Applications): WorkloadId[] {
   return union(stillDown(applications), applications.failedPods?.map(({ workload }) => workload) ?? [])
 }
@@ -42,7 +53,7 @@ export function withStateNow(
   now: ReadonlyMap<WorkloadId, Replicas>,
   pods: readonly PodRecord[],
 ): Applications {
-  const { outages, remedies, down: _, ...rest } = applications
+  const { outages, remedies, others, doubtedNodes } = applications
   const isWhole = (id: WorkloadId): boolean => (now.get(id)?.ready ?? 0) >= (now.get(id)?.wanted ?? 1)
   const failedPods = applications.failedPods?.map((failed): FailedPod => {
     if (now.get(failed.workload)?.wanted === 0) return { ...failed, runsAgain: false, since: 'removed' }
@@ -57,11 +68,12 @@ export function withStateNow(
   const hasLasted = outages.workloads.some(({ isStillDown }) => isStillDown)
   const workloads = outages.workloads.map((one) => ({ ...one, isStillDown: down.includes(one.workload) }))
   return {
-    ...rest,
     outages: { ...outages, workloads, ...(hasLasted && { isPartial: true }) },
     ...(failedPods && { failedPods }),
     ...(down.length > 0 && { down }),
     ...(remedies && needsRescue && { remedies }),
+    ...(others && { others }),
+    ...(doubtedNodes && { doubtedNodes }),
   }
 }
 

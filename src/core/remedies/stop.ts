@@ -45,7 +45,8 @@ export interface Ended {
   readonly applications?: Applications | undefined
   readonly changedNodes?: readonly ChangedNode[] | undefined
   readonly change?: ChangeDescription | undefined
-  /** For a caller that leaves out `change`. */
+  /** These two are for a caller without `change`. */
+  readonly aim?: string | undefined
   readonly isUndo?: boolean
   readonly openChanges?: readonly OpenChange[] | undefined
   readonly remedies?: readonly Remedy[] | undefined
@@ -104,7 +105,7 @@ function stateOf({ applications, failed = [], age }: Ended): Pick<Stop, 'down' |
   const [down, harm] = [stillDown(applications), sayHarm(applications, age === 'stored' ? 'then' : 'now')]
   if (harm !== null) return { down: down.length > 0 ? down : null, now: `${harm}.` }
   if (doubtedNodes.length > 0) return unknown(`The Ready pods on ${sayNames(doubtedNodes, 3)} may not work.`)
-  if (age === 'checked') return unknown('The affected workloads are up now.')
+  if (age === 'checked') return unknown('The affected pods are Ready now.')
   if (others === undefined) return unknown('noderoll could not check what is down.')
   // A gate can see errors that no probe sees.
   if (failed.some(({ type }) => type === 'GateFailed')) return unknown('The pods are Ready, but may not work.')
@@ -137,10 +138,13 @@ function saySome({ names, count }: SomeNodes): string {
   return sayNames(names, undefined, count)
 }
 
-/** Only the hosts know what a task has changed. */
-function sayWhatChanged({ changedNodes = [], change }: Ended, named: readonly string[]): string {
+/** Empty for a task, because only the hosts know what it has changed. */
+export function sayAim(change: ChangeDescription | undefined): string {
+  return change && !change.task ? sayValues(change) : ''
+}
+
+function sayWhatChanged({ changedNodes = [], change, aim = sayAim(change) }: Ended, named: readonly string[]): string {
   const [first] = changedNodes
-  const aim = change && !change.task ? sayValues(change) : ''
   if (aim !== '' || first === undefined) return aim && ` (${aim})`
   const alike = changedNodes.filter((one) => sayChanges(one) === sayChanges(first)).map(({ name }) => name)
   const where = named.every((name) => alike.includes(name)) ? '' : `on ${first.name}: `

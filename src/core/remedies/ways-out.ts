@@ -17,9 +17,8 @@ export interface Stopped {
   readonly openChanges?: readonly OpenChange[]
 }
 
-/** The failure types of checks that have found damage. */
-export const OF_CHECKS: readonly string[] = ['VerifyFailed', 'WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
-
+/** These checks find damage on the changed nodes. */
+const OF_CHANGED_NODES = ['VerifyFailed', 'SoakFailed', 'GateFailed']
 const AGAIN = 'start the same rollout again'
 const RELEASE: Remedy = {
   kind: 'release',
@@ -28,15 +27,15 @@ const RELEASE: Remedy = {
   workflow: { type: 'releaseCluster' },
 }
 
-const FINISH_UNDO = 'fix the cause, then finish the undo'
 const LABELS = new Map([
+  [UNDO.text, 'Go back'],
   [`fix the cause, then ${AGAIN}`, 'After a repair'],
   ['start the rollout again, to finish the change', 'Continue'],
 ])
 
 /** The usual ways on need only a word or two in front of their command. */
-export function shortLabel({ kind, text }: Remedy): string | undefined {
-  return kind === 'undo' && text !== FINISH_UNDO ? 'Go back' : LABELS.get(text)
+export function shortLabel({ text }: Remedy): string | undefined {
+  return LABELS.get(text)
 }
 
 /** Returns the remedies of a failed rollout. `ofSteps` are those that its failed steps have named. */
@@ -48,7 +47,8 @@ export function waysOut(stopped: Stopped, ofSteps: readonly Remedy[] = []): Reme
   )
   if (state === null) return [RELEASE, ...others]
   // The same spec would repeat the change that this rollout has begun to undo.
-  if (ofSteps.includes(UNDO)) return [{ ...UNDO, text: FINISH_UNDO }, ...others.filter((one) => one !== UNDO)]
+  if (ofSteps.includes(UNDO))
+    return [{ ...UNDO, text: 'fix the cause, then finish the undo' }, ...others.filter((one) => one !== UNDO)]
   const [first, ...later] = safestFirst(ofSteps)
   if (first?.kind !== 'repair' && first?.kind !== 'wait')
     return safestFirst([{ ...usualRemedy(stopped), workflow: SAME_ROLLOUT }, ...ofSteps, ...others])
@@ -78,7 +78,9 @@ export function safestWays(
   },
 ): Remedy[] {
   const failures = [...failed, ...openChanges.flatMap(({ failure }) => failure ?? [])]
-  const hasHarmed = applications?.failedPods !== undefined || failures.some(({ type = '' }) => OF_CHECKS.includes(type))
+  // A workload can also fail for its own reasons. An undo would then only restart the nodes again.
+  const hasFailedPods = applications?.failedPods !== undefined || openChanges.some((one) => one.hasFailedPods)
+  const hasHarmed = hasFailedPods || failures.some(({ type = '' }) => OF_CHANGED_NODES.includes(type))
   const back = remedies.filter(({ kind, isWayBack }) => kind === 'release' || kind === 'undo' || isWayBack)
   return rescueFirst(applications, union(hasHarmed ? back : [], remedies))
 }

@@ -1,12 +1,14 @@
+import type { FailureType } from '../../api/failures.js'
 import { failureIdOf } from '../../core/model/change.js'
 import { reasonOf } from '../../core/remedies/causes.js'
-import { OF_CHECKS } from '../../core/remedies/ways-out.js'
 import { currentStage } from '../../core/steering/stages.js'
 import type { BatchFailure } from '../outcome.js'
 import type { Rollout } from '../rollout.js'
 import { openGates } from '../steering/gates.js'
 
 const LONGEST_MESSAGE = 1_000
+/** A check has found damage. */
+const OF_CHECKS: readonly FailureType[] = ['VerifyFailed', 'WorkloadsUnhealthy', 'SoakFailed', 'GateFailed']
 /** The change of a machine had begun. */
 const AFTER_ACT: readonly BatchFailure['outcome'][] = [
   'failed',

@@ -84,7 +84,7 @@ async function cleanUp(
     asked,
     change,
     refused,
-    ...(ending.kind === 'failed' && { stop: stopSoFar(ending.failures, display.outages) }),
+    ...(ending.kind !== 'done' && { stop: stopSoFar(ending, display) }),
     ...(applied.length > 0 && { applied }),
     ...applications,
     startupTaints: limits.startupTaints ?? [],

@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { resultText } from '../../../src/cli/output/result-text.js'
+import { statusText } from '../../../src/cli/output/status-text.js'
 import { play } from '../case.js'
+import { Player } from '../player.js'
 import type { End } from '../story.js'
 
 const DB = { name: 'db', kind: 'StatefulSet', on: ['w-2'], volume: 'ReadWriteOnce' } as const
@@ -91,6 +94,38 @@ describe('the account of a stop', () => {
       outcome: 'done',
       applications: { earlierOutages: ['StatefulSet default/db'] },
     })
+  })
+
+  it('says that an accepted workload is still down when a retry is done', async () => {
+    const apps = [{ ...DB, pinnedTo: 'w-2' }, WEB]
+
+    const [, retry] = await play({ apps, bad: BAD, runs: [{}, { follows: 'accept' }] })
+
+    expect(retry?.result).toMatchObject({ outcome: 'done', applications: { down: ['StatefulSet default/db'] } })
+    expect(retry?.result && resultText(retry.result)).not.toContain('healthy')
+  })
+
+  it.each([
+    ['a crash', BAD, ['StatefulSet default/db']],
+    ['a good change', undefined, undefined],
+  ])('is kept for the status after the cancel of %s, if something is down', async (_, bad, down) => {
+    const apps = [{ ...DB, on: undefined, pinnedTo: 'w-1' }, WEB]
+    const life = [{ what: 'cancel', after: 'w-1 returns', at: 40 }] as const
+
+    const [end] = await play({ apps, bad, life, runs: [{ looksAfter: true }] })
+
+    expect([end?.type, end?.statusAfter?.lastStop?.applications?.down]).toEqual(['cancelled', down])
+  })
+
+  it('names the same nodes in the status, beside the open change of another pool', async () => {
+    const apps = [{ ...DB, on: undefined, pinnedTo: 'w-3' }, WEB]
+    const runs = [{ spec: { only: ['pool-1'], limit: 1 } }, { spec: { only: ['pool-2'] }, looksAfter: true }] as const
+
+    // The judge takes all pools for one change.
+    const end = (await new Player().play({ apps, bad: BAD, pools: [2, 1], runs })).ends.at(-1)
+
+    expect(end?.statusAfter?.account?.soFar).toEqual(end?.result?.account?.soFar)
+    expect(end?.statusAfter && statusText(end.statusAfter)).toContain('pool pool-1')
   })
 
   it('tells old damage from its own', async () => {

@@ -4,7 +4,7 @@ import type { PlanReport } from '../../../src/api/activities.js'
 import { exitCodeOfPlan } from '../../../src/cli/input/plan-options.js'
 import { foldLines } from '../../../src/cli/output/layout.js'
 import { planQuestion } from '../../../src/cli/output/plan-summary.js'
-import { planText } from '../../../src/cli/output/plan-text.js'
+import { faultText, planText } from '../../../src/cli/output/plan-text.js'
 import { EVICT, missingPermission } from '../../../src/core/access/permissions.js'
 import { ONLY_STORED } from '../../../src/core/choice/plan.js'
 import { sayChange } from '../../../src/core/description/say.js'
@@ -594,4 +594,16 @@ it.each([true, false])('shows a long grace period only if verbose is on: %s', (v
   const plan = { ...EMPTY_PLAN, ...listsOf([note('longGracePeriod', 'shop/db-1', 'db-1 may need longer')]) }
 
   expect(screen(plan, verbose).includes('db-1 may need longer')).toBe(verbose)
+})
+
+it('counts a failed check that is turned off among the faults that start shows', () => {
+  const finding = {
+    level: 'warning',
+    code: 'failedCheckTurnedOff',
+    subject: 'verify.mayLose',
+    reason: 'it is off',
+    remedy: null,
+  } as const
+
+  expect(faultText({ ...planFor(RESIZE), findings: [finding] }, {})).toContain('it is off')
 })

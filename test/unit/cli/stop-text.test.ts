@@ -69,7 +69,7 @@ it.each([
 
 it.each([
   ['VerifyFailed', ['undo', 'repair', 'relax']],
-  ['WorkloadsUnhealthy', ['undo', 'repair', 'relax']],
+  ['WorkloadsUnhealthy', ['repair', 'undo', 'relax']],
   ['DrainBlocked', ['repair', 'undo', 'relax']],
 ])('sorts the ways out of %s', (type, kinds) => {
   const retry = { kind: 'repair', text: 'retry', command: ['noderoll', 'run'], workflow: SAME_ROLLOUT } as const

@@ -37,6 +37,8 @@ export const LAST_STOP: z.ZodType<StoredStop> = z.object({
   failed: z.array(
     z.object({ node: z.string(), reason: z.string(), outcome: z.string().optional(), type: z.string().optional() }),
   ),
+  changes: z.array(z.object({ pool: z.string(), kind: z.enum(['settings', 'reboot', 'replace', 'task']) })).optional(),
+  aim: z.string().optional(),
   applications: APPLICATIONS.optional(),
   changedNodes: z.array(CHANGED_NODE).optional(),
   remedies: REMEDIES.optional(),
