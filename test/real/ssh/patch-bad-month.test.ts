@@ -45,7 +45,7 @@ describeRollout('a bad month of patching', { judgesItself: true }, (bed) => {
     ])
 
     expect(await paste(`${commandAfter('old packages on w-1', stop)} openssl`)).toMatchObject({ code: 0 })
-    const refusal = await paste(commandAfter('Next:', stop))
+    const refusal = await paste(commandAfter('After a repair', stop))
 
     expect(refusal.text).toMatch(/w-1 went back from openssl 3.* task.exclude: \[openssl\]/s)
     const printed = `${stop.text}${refusal.text}`.replaceAll(first.address, '10.0.0.11')
@@ -75,7 +75,7 @@ describeRollout('a bad month of patching', { judgesItself: true }, (bed) => {
 
     const stop = await paste('noderoll run')
     await paste(commandAfter('old packages on w-1', stop))
-    const refusal = await paste(commandAfter('Next:', stop))
+    const refusal = await paste(commandAfter('After a repair', stop))
     const end = await paste(commandAfter('task.exclude', refusal))
 
     expect(end).toMatchObject({ code: 0, text: expect.stringContaining('does not count for the alert') })
@@ -102,7 +102,7 @@ describeRollout('a bad month of patching', { judgesItself: true }, (bed) => {
 
     const stop = await paste('noderoll run')
     await paste(commandAfter('old packages on w-1', stop))
-    const refusal = await paste(commandAfter('Next:', stop))
+    const refusal = await paste(commandAfter('After a repair', stop))
     const end = await paste(commandAfter('task.exclude', refusal))
 
     expect([stop.text, end.code]).toEqual([expect.stringContaining('shop/payments crashed on w-1'), 0])

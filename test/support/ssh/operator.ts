@@ -21,7 +21,7 @@ export async function operatorOf(spec: object, hosts: SimulatedHosts): Promise<(
 
 /** Returns the first command that has a line of its own after these words. */
 export function commandAfter(words: string, { text }: Pasted): string {
-  const command = /(?<=^ +)(ssh|noderoll) .*/m.exec(text.split(words)[1] ?? '')?.[0]
+  const command = /(?<=^:? +)(ssh|noderoll) .*/m.exec(text.split(words)[1] ?? '')?.[0]
   if (command === undefined) throw new Error(`there is no command after "${words}" in:\n${text}`)
   return command
 }
