@@ -8,10 +8,11 @@ import { waitUntil } from '../support/wait.js'
 
 const README = await readFile(new URL('../../README.md', import.meta.url), 'utf8')
 const TEMPORAL = "Run it with Temporal's CLI, SDK and Web UI"
+const SECOND_SIZE = { pools: { worker: { offering: /`offering: (\w+)`/.exec(README)?.[1] } } }
 const QUICK = { verify: { settle: 0 }, workloads: { timeout: '20s' } }
 const PODS = '/api/v1/namespaces/default/pods'
 
-it('CKS-27 the README leads through a resize with a failure, with noderoll and then with Temporal', async () => {
+it('the README leads through a check, a resize, a stop and an undo', async () => {
   const user = await openNewcomer()
   for (const line of commandsOf('See what a drain would break')) await type(user, line)
 
@@ -20,8 +21,15 @@ it('CKS-27 the README leads through a resize with a failure, with noderoll and t
 
   await stopAndGoBack(user)
   expect(await sizesInService(user)).toEqual(['Standard_D4s_v5', 'Standard_D4s_v5'])
+})
+
+it("CKS-27 the README leads through a cancel, a failure and a retry with Temporal's tools", async () => {
+  const user = await openNewcomer()
+  await type(user, 'noderoll init')
+  await edit(user, { ...SECOND_SIZE, ...QUICK })
 
   await resizeWithTemporal(user)
+
   expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D8s_v5'])
 })
 
@@ -43,8 +51,7 @@ async function resize(user: Newcomer): Promise<void> {
 async function stopAndGoBack(user: Newcomer): Promise<void> {
   const [run = '', undo = '', ...others] = commandsOf('See it stop').filter((line) => !line.startsWith('kubectl'))
   expect(others).toEqual([])
-  const [, offering] = /`offering: (\w+)`/.exec(README) ?? []
-  await edit(user, { pools: { worker: { offering } } })
+  await edit(user, SECOND_SIZE)
 
   await addBarePod(user, 'w-2', 'Always')
   expect(await failureOf(user, `${run} --yes`)).toMatch(/default\/debug.*noderoll\s+undo/s)
@@ -76,7 +83,7 @@ async function resizeWithTemporal(user: Newcomer): Promise<void> {
   await addBarePod(user, 'w-2', 'Always')
   await user.save('start.mjs', textOf(TEMPORAL, 'js'))
   expect(await failureOf(user, program)).toContain('default/debug')
-  expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D4s_v5'])
+  expect(await sizesInService(user)).toEqual(['Standard_D8s_v5', 'Standard_D2s_v5'])
 
   await deleteBarePod(user)
   expect(await type(user, program)).toBe('done\n')
