@@ -84,6 +84,18 @@ describe('the printed result of a rollout', () => {
 
     expect(text).toContain('The same spec repeats the change')
     expect(text).not.toContain('undo')
+    expect(text).toMatch(/^Undone: +w-1/m)
+  })
+
+  it('names the machines that a stopped replacement has deleted', () => {
+    const [some, none] = [
+      { count: 1, names: ['w-7'] },
+      { count: 0, names: [] },
+    ]
+    const soFar = { changed: some, begun: none, notYet: none, off: none, cordoned: none }
+    const account = { total: 1, changed: 1, current: 0, outOfDate: 0, notChecked: 0, reasons: [], soFar }
+
+    expect(failureText(result({ failed, account, deleted: { count: 1, names: ['w-1'] } }))).toContain('Deleted: w-1')
   })
 
   it('shows two ways on, and leads to the others', () => {

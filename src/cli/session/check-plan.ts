@@ -79,7 +79,10 @@ async function planOf(request: RolloutRequest, options: PlanCheckOptions, sessio
   const asked = { what: `rollout of ${request.cluster}`, workflowId }
   const isBusy = () => client.withDeadline(Date.now() + DESCRIBE_MS, () => isRunning(client, workflowId))
   if (await callTemporal(asked, isBusy)) throw alreadyRunning(asked)
-  return noderoll.planRollout(request, strict ? {} : { withinMs: WARNING_WITHIN_MS })
+  const plan = await noderoll.planRollout(request, strict ? {} : { withinMs: WARNING_WITHIN_MS })
+  // The end repeats the edits of the spec that this plan asks for, although its warnings were not shown.
+  session.output.hasShownPlan({ ...plan, warnings: [] })
+  return plan
 }
 
 function isRefusal(error: unknown): boolean {

@@ -89,7 +89,7 @@ const LIFECYCLE: { readonly [Field in keyof Required<Change>]: Rules<Change[Fiel
     newRound: () => false,
   },
   hasHarmed: joined((own, other) => own.hasHarmed ?? other.hasHarmed),
-  outages: { ...KEPT, newAim: () => undefined, newRound: () => undefined },
+  outages: { ...KEPT, newRound: () => undefined },
   hooks: {
     ...joined((own, other) => [...other.hooks, ...own.hooks]),
     // A hook that has refused the old settings has nothing more to hear about them.

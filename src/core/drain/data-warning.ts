@@ -8,5 +8,8 @@ export function mayHoldData({ claims, controller }: PodRecord): boolean {
 
 /** For a remedy that lets more pods with data stop at once. */
 export function withDataWarning(remedy: Remedy): Remedy {
-  return remedy.kind === 'relax' ? { ...remedy, risk: `${remedy.risk}, and data can be lost` } : remedy
+  const { kind, text, risk } = remedy
+  if (kind !== 'relax' || risk === undefined) return remedy
+  const worse = `${risk}, and data can be lost`
+  return { ...remedy, text: text.replace(risk, () => worse), risk: worse }
 }

@@ -41,9 +41,9 @@ export interface Remedy {
   readonly isWayBack?: true
 }
 
-/** The only way to make a remedy of these kinds, so that none lacks its risk. */
+/** The only way to make a remedy of these kinds, so that none lacks its risk. Older programs show only `text`. */
 export function risky(kind: 'relax' | 'accept', remedy: Omit<Remedy, 'kind'> & { readonly risk: string }): Remedy {
-  return { kind, ...remedy }
+  return { kind, ...remedy, text: `${remedy.text} (risk: ${remedy.risk})` }
 }
 
 export const SAME_ROLLOUT: WorkflowCall = { type: 'clusterRollout' }
@@ -56,12 +56,8 @@ export function safestFirst(remedies: readonly Remedy[]): Remedy[] {
   return KINDS.flatMap((kind) => distinct.filter((one) => one.kind === kind).slice(0, MOST_OF_A_KIND))
 }
 
-function textWithRisk({ text, risk }: Remedy): string {
-  return risk === undefined ? text : `${text} (risk: ${risk})`
-}
-
 function sayRemedy(remedy: Remedy): string {
-  return [textWithRisk(remedy), ...commandsOf(remedy, ANY_NODEROLL_USER)].join(': ')
+  return [remedy.text, ...commandsOf(remedy, ANY_NODEROLL_USER)].join(': ')
 }
 
 /** For a message of one line. */
@@ -77,7 +73,7 @@ export function sayRemediesTo(reader: Reader, remedies: readonly Remedy[]): stri
   const parts = remedies.map((remedy, index) => {
     const commands = commandsOf(remedy, reader).map((one) => `\n  ${one}`)
     const next = index === remedies.length - 1 ? '' : commands.length > 0 ? '\nOr ' : '. Or '
-    return `${textWithRisk(remedy)}${commands.length > 0 ? ':' : ''}${commands.join('')}${next}`
+    return `${remedy.text}${commands.length > 0 ? ':' : ''}${commands.join('')}${next}`
   })
   return parts.join('').replace(/^./, (first) => first.toUpperCase())
 }
@@ -86,7 +82,7 @@ export function sayRemediesTo(reader: Reader, remedies: readonly Remedy[]): stri
 export function adviceOf(remedies: readonly Remedy[], reader: Reader): { text: string; commands: string[] }[] {
   return remedies.map((remedy, index) => {
     const commands = commandsOf(remedy, reader)
-    const text = `${index === 0 ? 'Next:' : 'Or'} ${textWithRisk(remedy)}`
+    const text = `${index === 0 ? 'Next:' : 'Or'} ${remedy.text}`
     return { text: commands.length === 0 ? text : `${text}:`, commands }
   })
 }

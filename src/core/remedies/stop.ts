@@ -41,7 +41,8 @@ export interface Ended {
   readonly reason?: string | undefined
   readonly account?: NodeAccount | undefined
   readonly done?: SomeNodes
-  readonly undone?: unknown
+  readonly undone?: SomeNodes | undefined
+  readonly deleted?: SomeNodes | undefined
   readonly applications?: Applications | undefined
   readonly changedNodes?: readonly ChangedNode[] | undefined
   readonly change?: ChangeDescription | undefined
@@ -55,26 +56,25 @@ export interface Ended {
 }
 
 export function stopOf(ended: Ended): Stop {
-  const { cluster, failed = [], reason, applications, account, done, age, remedies = [] } = ended
+  const { cluster, failed = [], reason, applications, account, age, remedies = [] } = ended
   const ofPods = applications ? failedPodLines(applications) : []
   const isRepeated = ({ type = '' }: NodeFailure): boolean => ofPods.length > 0 && OF_PODS.includes(type)
   const causes = causesOf(
     failed.filter((one) => !isRepeated(one)),
     cluster,
   )
-  // The nodes of the account show most of their state. An older worker, or a failed cleanup, has no account.
-  const isStateDetail = account?.soFar !== undefined || age !== undefined
+  // The nodes of the account show most of their state. A plan shows no nodes, and needs no state.
+  const isStateDetail = account === undefined ? age !== undefined : account.soFar !== undefined
   const reasons = causes.map((one) => sayCause(isStateDetail ? { ...one, state: undefined } : one))
   const all = [reason ?? [], ofPods.slice(0, 1), reasons, ofPods.slice(1)].flat().map(asSentence)
   const [why, further] = [all.slice(0, MOST_REASONS), all.slice(MOST_REASONS)]
-  const ofThisRun = done && done.count > 0 ? [`${saySome(done)} (in this rollout).`] : []
   // A stored account lacks most outages.
   const outages = applications && age === undefined ? outageLines(applications) : []
   return {
     ...stateOf(ended),
     parts: [
       { label: 'Why', lines: further.length > 0 ? [...why, `And ${counted(further.length, 'more failure')}.`] : why },
-      ...(account?.soFar ? nodeParts(account.soFar, ended) : [{ label: 'Done', lines: ofThisRun }]),
+      ...(account?.soFar ? nodeParts(account.soFar, ended) : ofThisRollout(ended)),
       { label: 'Outages', lines: outages.length > 0 ? [outages.map(asSentence).join(' ')] : [] },
     ].filter(({ lines }) => lines.length > 0),
     details: [
@@ -124,6 +124,7 @@ function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended:
   const nodes = [changed.count > 0 && saySome(changed), begun.count > 0 && `${saySome(begun)} in part`]
   const sentences = [
     `${nodes.filter(Boolean).join('; ') || 'no node'}${values}.`,
+    ended.deleted && `Deleted: ${saySome(ended.deleted)}.`,
     off.count > 0 && `Off: ${saySome(off)}.`,
     cordoned.count > 0 && `Cordoned: ${saySome(cordoned)}.`,
     avoided.length > 0 && `New pods avoid ${sayNames(avoided, 3)}.`,
@@ -132,6 +133,12 @@ function nodeParts({ changed, begun, notYet, off, cordoned }: NodesSoFar, ended:
     { label: isUndo ? 'Undone' : 'Changed', lines: [sentences.filter(Boolean).join(' ')] },
     { label: 'Not yet', lines: notYet.count > 0 ? [saySome(notYet)] : [] },
   ]
+}
+
+/** An undo has closed the change, or the account is missing, as with an older worker or a failed cleanup. */
+function ofThisRollout({ done, undone }: Ended): Stop['parts'] {
+  const nodes = undone ?? done
+  return nodes?.count ? [{ label: undone ? 'Undone' : 'Done', lines: [`${saySome(nodes)} (in this rollout).`] }] : []
 }
 
 function saySome({ names, count }: SomeNodes): string {

@@ -46,7 +46,7 @@ describeRollout('the single replicas of a drain', {}, (bed) => {
     const end = await bed.roll({ ...SPEC, drain: { timeout: '8s', startFirst: [{ matchLabels: { app: 'moving' } }] } })
 
     expect(outcomeOf(end)).toBe('DrainBlocked')
-    expect(/has left no pod Ready of (.*)/.exec(sayEnd(end))?.[1]).toBe('Deployment default/mail')
+    expect(/has left no pod Ready of (.*?)\.?$/m.exec(sayEnd(end))?.[1]).toBe('Deployment default/mail')
   })
 
   it('stop nothing if they have finished, and only a finalizer keeps them', async () => {
