@@ -72,4 +72,12 @@ export const CHANGED_AFTER: Partial<Record<Release, Differences>> = {
         ? value.filter(({ pool }) => pool === 'control')
         : value,
   },
+  f5479211: {
+    codes: ['fasterLimit'],
+    // One warning has all that CloudStack's new nodes lack.
+    comparable: (_key, value) =>
+      Array.isArray(value)
+        ? value.filter((one) => !String(Object(one).reason ?? one).startsWith('CloudStack still creates'))
+        : value,
+  },
 }

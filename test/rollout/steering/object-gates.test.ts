@@ -77,7 +77,7 @@ describeRollout('gates on objects', { keepsWorker: true }, (bed) => {
 
     const end = await roll({ stages: [{ nodes: 1, soak: '1h' }], onSoakFailure: 'undo' })
 
-    expect(sayEnd(end)).toMatch(/^SoakFailed.*gate storage is false for 1 of 1 nodes: w-1/)
+    expect(sayEnd(end)).toMatch(/^SoakFailed.*gate storage is false for 1 of 1 nodes: w-1/s)
     expect(offerings(bed)).toEqual(['small', 'small'])
   })
 
@@ -87,7 +87,7 @@ describeRollout('gates on objects', { keepsWorker: true }, (bed) => {
 
     const end = await roll({ stages: [{ nodes: 1, soak: '1h' }], onSoakFailure: 'undo', checkInterval: '8h' })
 
-    expect(sayEnd(end)).toMatch(/^SoakFailed.*gate storage is false.*for 24 h/)
+    expect(sayEnd(end)).toMatch(/^SoakFailed.*gate storage is false.*for 24 h/s)
     expect(offerings(bed)).toEqual(['small', 'small'])
   })
 
@@ -139,7 +139,7 @@ describeRollout('gates on objects', { keepsWorker: true }, (bed) => {
     const first = await roll({ checkInterval: '8h' })
     const retry = await roll({ gates: [{ ...GATE, expect: 'true' }], checkInterval: '8h' })
 
-    expect(sayEnd(first)).toMatch(/^GateFailed.*is false.*cordoned: w-2.*for 24 h/)
+    expect(sayEnd(first)).toMatch(/^GateFailed.*is false.*cordoned: w-2.*for 24 h/s)
     expect([outcomeOf(retry), stopped(bed)]).toEqual(['GateFailed', ['w-1']])
 
     const request = { spec: bed.target(), id: leftOpenBy(retry)[0]?.failure?.id, by: 'ada', reason: 'a test volume' }

@@ -36,7 +36,7 @@ export function describeCutOffNodes(way: Way): void {
 
       // The old files of a host return, and with them its node.
       for (const _attempt of way === 'services' ? [1] : [1, 2]) {
-        expect(sayEnd(await roll())).toMatch(/^VerifyFailed.*cannot reach the API's Service/)
+        expect(sayEnd(await roll())).toMatch(/^VerifyFailed.*cannot reach the API's Service/s)
         expect(await pool.takenDown()).toHaveLength(way === 'replace' ? 0 : 1)
         expect(await cordonedOf(bed)).toEqual(way === 'services' ? [] : [bad.name])
       }
