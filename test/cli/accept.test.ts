@@ -30,7 +30,7 @@ describeRollout('noderoll accept without a standing worker', {}, (bed) => {
     const [command = '', id = ''] = /noderoll accept prod (\w+) --reason TEXT/.exec(status.stdout) ?? []
     expect(failed.code, failed.stderr).toBe(1)
     expect(status.stdout).toContain(`failure ${id} (WorkloadsUnhealthy)`)
-    expect(failed.stderr).toContain('noderoll status --file spec.json --verbose')
+    expect(failed.stderr).toMatch(/noderoll status .*--verbose/)
 
     const pasted = await commands.run([...command.split(' ').slice(1), '--local'])
     expect(pasted).toMatchObject({ code: 2, stderr: expect.stringContaining('TEXT is a placeholder') })

@@ -73,7 +73,9 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
 
     expect(await screen.ended).toBe(5)
     expect(await lastRunId()).toBe(before)
-    expect(await commands.screen(['start', file], { CI: 'true' }).ended).toBe(0)
+    // The rollout can fail before the command has seen it begin.
+    expect(await commands.screen(['start', file], { CI: 'true' }).ended).toBeOneOf([0, 1])
+    expect(await lastRunId()).not.toBe(before)
     expect(await end()).toMatchObject({ kind: 'failed' })
   })
 
@@ -170,7 +172,7 @@ describeRollout('noderoll start', { proxy: true }, (bed) => {
     const isWaiting = () => starting.stderr.includes('waiting for the rollout of prod to begin')
     await waitUntil(isWaiting, { for: 'the start', timeoutMs: 90_000 })
     expect(starting.stderr).toContain('without a check of the plan')
-    expect(await runningTypes()).toEqual(['clusterRollout'])
+    expect((await runningTypes()).filter((type) => type !== 'sendNotification')).toEqual(['clusterRollout'])
 
     starting.signal('SIGINT')
 

@@ -98,7 +98,7 @@ export function sayPart({ label, lines }: Stop['parts'][number]): string {
   return `${label}: ${lines.join(' ')}`
 }
 
-function stateOf({ applications, failed = [], age }: Ended): Pick<Stop, 'down' | 'now'> {
+function stateOf({ applications, failed = [], undone, age }: Ended): Pick<Stop, 'down' | 'now'> {
   const unknown = (now: string): Pick<Stop, 'down' | 'now'> => ({ down: null, now })
   if (applications === undefined) return unknown('')
   const { others, doubtedNodes = [] } = applications
@@ -108,7 +108,9 @@ function stateOf({ applications, failed = [], age }: Ended): Pick<Stop, 'down' |
   if (age === 'checked') return unknown('The affected pods are Ready now.')
   if (others === undefined) return unknown('noderoll could not check what is down.')
   // A gate can see errors that no probe sees.
-  if (failed.some(({ type }) => type === 'GateFailed')) return unknown('The pods are Ready, but may not work.')
+  const mayBeOfGate = ({ type }: NodeFailure): boolean =>
+    type === 'GateFailed' || (type === 'SoakFailed' && undone === undefined && !applications.failedPods)
+  if (failed.some(mayBeOfGate)) return unknown('The pods are Ready, but may not work.')
   const nothing = others === 'up' ? 'Nothing' : 'Nothing new'
   return { down, now: age === 'stored' ? `${nothing} was down then.` : `${nothing} is down now.` }
 }

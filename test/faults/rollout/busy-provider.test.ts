@@ -141,7 +141,7 @@ describeRollout('a rollout whose provider is busy', { keepsWorker: true }, (bed)
         message: expect.stringMatching(
           new RegExp(
             `the provider did not accept the request to stop w-1 within machineTimeout: .*${words.source}.*` +
-              'The machine was not changed.*start the rollout again[^]*\nState: noderoll returned w-1 to its previous state',
+              'The machine was not changed.*[^]*start the same rollout again[^]*\nState: noderoll returned w-1 to its previous state',
           ),
         ),
         result: { done: { count: 0 }, leftCordoned: [], state: 'Running' },

@@ -218,7 +218,7 @@ describeRollout('a rollout in which a machine operation fails', { keepsWorker: t
     expect(await failureMark('w-1')).toMatchObject({
       step: 'start',
       reason: expect.stringMatching(
-        /no room for large here and now; the machine runs again with the old settings, but its node did not pass the checks: could not verify w-1: .* within 2 s \(verify.timeout\): .*not ready/,
+        /no room for large here and now; the machine runs again with the old settings, but its node did not pass the checks: could not verify w-1: after 2 s \(verify.timeout\), .*not ready/,
       ),
       machine: 'running, offering small, root disk 50 GiB',
     })

@@ -47,7 +47,7 @@ describeRollout('a rollout whose API server is unreachable', {}, (bed) => {
       kind: 'failed',
       type: 'VerifyFailed',
       message: expect.stringMatching(
-        /could not verify w-1: .* within 2 s \(verify.timeout\): .*connection refused[\s\S]*\nState: noderoll could not write the annotation noderoll.io\/failure/,
+        /could not verify w-1: after 2 s \(verify.timeout\), .*connection refused[\s\S]*\nState: noderoll could not write the annotation noderoll.io\/failure/,
       ),
       result: { failed: [{ node: 'w-1', step: 'verify' }], state: 'Running' },
     })

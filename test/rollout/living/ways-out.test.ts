@@ -29,6 +29,6 @@ describeRollout('the ways out', BED, (bed) => {
 
     expect(await ops.run({ ...REBOOT, nodes: ['w-3'] })).toBe('DrainRefused')
 
-    expect(remediesOf(ops.last).map(({ kind }) => kind)).toEqual(['repair'])
+    expect(remediesOf(ops.last).map(({ kind }) => kind)).toEqual(['repair', 'relax'])
   })
 })

@@ -100,7 +100,7 @@ describeRollout('a new instance that is not verified', { keepsWorker: true }, (b
 
     const retry = await azure.roll({ ...only('blue'), ...IMPATIENT })
 
-    expect(sayEnd(retry)).toMatch(/^VerifyFailed: .*example.com\/bad/)
+    expect(sayEnd(retry)).toMatch(/^VerifyFailed: .*example.com\/bad/s)
 
     await patchNode(bed, 'blue000001', { spec: { taints: [] } })
 

@@ -65,7 +65,7 @@ describeRollout('a reboot after an unfinished one', { keepsWorker: true }, (bed)
 
     const end = await bed.roll(REBOOT)
 
-    expect(sayEnd(end)).toContain('2 nodes: 1 changed, 1 out of date')
+    expect(end).toMatchObject({ result: { account: { total: 2, changed: 1, outOfDate: 1 } } })
   })
 
   it('replaces no instance twice although a reboot ran in between', async () => {

@@ -41,7 +41,7 @@ describeRollout('what a replacement offers', { keepsWorker: true }, (bed) => {
     expect(await stops(surge(count))).toEqual([
       expect.stringMatching(/search.*workers000000.*example.com\/role=search/),
     ])
-    expect(sayEnd(await azure.roll({ ...surge(count), ...SHORT }))).toMatch(/^PreflightFailed.*example.com\/role/)
+    expect(sayEnd(await azure.roll({ ...surge(count), ...SHORT }))).toMatch(/^PreflightFailed.*example.com\/role/s)
     expect(deleted()).not.toContain('workers/0')
     expect(await serving(bed.kube.api, 'search')).toMatchObject([{ metadata: { uid: pod?.metadata.uid } }])
   })
@@ -60,7 +60,7 @@ describeRollout('what a replacement offers', { keepsWorker: true }, (bed) => {
 
     for (const _attempt of [1, 2])
       expect(sayEnd(await azure.roll({ ...surge(1), ...SHORT }))).toMatch(
-        /^VerifyFailed.*lacks the label example.com\/role=search, which Deployment default\/search needs/,
+        /^VerifyFailed.*lacks the label example.com\/role=search, which Deployment default\/search needs/s,
       )
     expect(deleted()).toEqual([])
   })
@@ -82,7 +82,7 @@ describeRollout('what a replacement offers', { keepsWorker: true }, (bed) => {
     const request = { spec: { cluster, kubernetes, machines }, id, by: 'ops', reason: 'it needs no GPU' }
     await bed.endOf(await bed.startType('acceptFailure', request))
 
-    expect(sayEnd(await azure.roll(spec))).toMatch(/^VerifyFailed.*workers000003.*0 of nvidia.com\/gpu/)
+    expect(sayEnd(await azure.roll(spec))).toMatch(/^VerifyFailed.*workers000003.*0 of nvidia.com\/gpu/s)
     expect((await bed.nodes()).filter(isCordoned).map(({ metadata }) => metadata.name)).toEqual(['workers000003'])
     expect(deleted()).toHaveLength(1)
   })
@@ -90,7 +90,7 @@ describeRollout('what a replacement offers', { keepsWorker: true }, (bed) => {
   it.each([1, 0])('B52 includes the GPUs of the old nodes, with maxSurge %i', async (count) => {
     await startWithGpus()
 
-    expect(sayEnd(await azure.roll({ ...surge(count), ...SHORT }))).toMatch(/^VerifyFailed.*0 of nvidia.com\/gpu/)
+    expect(sayEnd(await azure.roll({ ...surge(count), ...SHORT }))).toMatch(/^VerifyFailed.*0 of nvidia.com\/gpu/s)
     expect(deleted()).toHaveLength(1 - count)
   })
 

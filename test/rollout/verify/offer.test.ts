@@ -58,7 +58,7 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     const late = sayEnd(await bed.roll({ ...spec, nodes: ['w-1'] }))
     expect([late, await usableGpus()]).toEqual([expect.stringMatching(/^done(?!.*nvidia)/s), 2])
 
-    expect(sayEnd(await bed.roll({ ...spec, ...SHORT }))).toMatch(/^VerifyFailed.*w-2.*0 of nvidia.com\/gpu/)
+    expect(sayEnd(await bed.roll({ ...spec, ...SHORT }))).toMatch(/^VerifyFailed.*w-2.*0 of nvidia.com\/gpu/s)
     expect(await cordoned()).toEqual(['w-2'])
   })
 
@@ -67,7 +67,7 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     afterBoot(NONE, (machine) => machine === 'w-2' && bed.cluster.kubelets.script(machine, ONE))
 
     for (const _attempt of [1, 2])
-      expect(sayEnd(await bed.roll({ ...REBOOT, ...SHORT }))).toMatch(/^VerifyFailed.*w-1.*0 of nvidia.com\/gpu/)
+      expect(sayEnd(await bed.roll({ ...REBOOT, ...SHORT }))).toMatch(/^VerifyFailed.*w-1.*0 of nvidia.com\/gpu/s)
     expect([stopped(bed), await cordoned()]).toEqual([['w-1'], ['w-1']])
 
     bed.cluster.kubelets.script('w-1', ONE)
@@ -100,7 +100,7 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
 
     const ends = [await bed.roll(spec), await bed.roll(spec)] as const
 
-    for (const end of ends) expect(sayEnd(end)).toMatch(/^SoakFailed.*w-1 has lost nvidia.com\/gpu/)
+    for (const end of ends) expect(sayEnd(end)).toMatch(/^SoakFailed.*w-1 has lost nvidia.com\/gpu/s)
     expect(stopped(bed)).toEqual(['w-1'])
 
     const request = { spec: bed.target(), id: leftOpenBy(ends[1])[0]?.failure?.id, by: 'ops', reason: 'no card' }
@@ -134,7 +134,7 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     const spec = { pools: { control: {} }, reboot: true, workloads: { timeout: 2 } }
 
     for (const _attempt of [1, 2])
-      expect(sayEnd(await bed.roll(spec))).toMatch(/^VerifyFailed.*c-2 has lost kube-system\/kube-controller-manager/)
+      expect(sayEnd(await bed.roll(spec))).toMatch(/^VerifyFailed.*c-2 has lost kube-system\/kube-controller-manager/s)
     const verify = { settle: 0, mayLose: [`kube-system/${manager}`] }
     expect(outcomeOf(await bed.roll({ ...spec, verify }))).toBe('done')
   })
@@ -171,7 +171,7 @@ describeRollout('what a node offers after its restart', { keepsWorker: true }, (
     const retry = await bed.roll(spec)
 
     expect(released.givenBack).toEqual([])
-    expect(sayEnd(retry)).toMatch(/^VerifyFailed.*static pod kube-system\/kube-controller-manager no longer runs/)
+    expect(sayEnd(retry)).toMatch(/^VerifyFailed.*static pod kube-system\/kube-controller-manager no longer runs/s)
     expect([await managers(), await cordoned()]).toEqual([2, ['c-2']])
   })
 

@@ -62,6 +62,7 @@ it.each([
   ['it could not read the pods', { outages: UP.outages }, 'DrainBlocked', null],
   ['a failed node has Ready pods', { ...UP, doubtedNodes: ['w-1'] }, 'VerifyFailed', null],
   ['a gate has failed', UP, 'GateFailed', null],
+  ['a soak has failed without a failed pod', UP, 'SoakFailed', null],
   ['a pod still fails', { ...UP, failedPods }, 'WorkloadsUnhealthy', null],
 ])('knows whether nothing is down if %s', (_, applications, type, down) => {
   expect(stopOf({ cluster: 'prod', applications, failed: [{ node: 'w-1', reason: 'why', type }] }).down).toEqual(down)
