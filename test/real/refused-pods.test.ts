@@ -60,7 +60,7 @@ describeRollout('a Deployment whose new pods an admission policy denies', BED, (
 
     await ops.run({ ...RESIZE, nodes: ['w-1'], drain: { timeout: '12s', startFirst: 'auto' } })
 
-    expect(ops.said).toMatch(new RegExp(`^DrainBlocked.*${DENIAL}`))
+    expect(ops.said).toMatch(new RegExp(`^DrainBlocked.*${DENIAL}`, 's'))
     expect((await serving(ops.api, 'web')).map(({ metadata }) => metadata.uid)).toEqual([pod?.metadata.uid])
   })
 })

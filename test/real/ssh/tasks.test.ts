@@ -99,7 +99,7 @@ describeRollout("a user's own task", { keepsWorker: true }, (bed) => {
     const task = await start({ apply: 'touch /etc/wanted; exit 3' })
 
     expect(await task.roll()).toMatchObject(
-      failed('MachineFailed', /exit code 3\. Its output is in \S+ on w-1.*state of its machine: running\n/s),
+      failed('MachineFailed', /exit code 3\. Its output is in \S+ on w-1.*state of its machine: running\.$/ms),
     )
     expect(await task.roll({ nodes: ['w-2'] })).toMatchObject(failed('SettingsRefused', /include w-1/))
     expect(await task.roll({ task: undefined })).toMatchObject(failed('SettingsRefused', /run that task again/))

@@ -77,7 +77,7 @@ describeRollout('a soak that has not passed', { keepsWorker: true }, (bed) => {
 
     const end = await rollSkipping(bed, azure.spec({ pools: { worker: { maxSurge: 1, maxUnavailable: 1 } }, ...rules }))
 
-    expect(sayEnd(end)).toMatch(new RegExp(`^SoakFailed: .*${SPARE}`))
+    expect(sayEnd(end)).toMatch(new RegExp(`^SoakFailed: .*${SPARE}`, 's'))
     expect(azure.deletions()).toHaveLength(1)
   })
 
