@@ -315,7 +315,8 @@ rollout: true
     expect(plan).toMatchObject({ code: 0, stderr: `noderoll: reading cluster ${cluster}\n` })
     expect(plan.stdout).toContain('pool worker: the spec asks for offering small → large on 2 machines')
     expect(start).toMatchObject({ code: 0, stderr: '' })
-    expect(asked).toEqual([['worker', 'control'], ['worker']])
+    // The command start asks for a plan, and so does its rollout.
+    expect(asked).toEqual([['worker', 'control'], ['worker'], ['worker']])
   })
 
   it('plan exits with 3 if a rollout with this spec would be refused', async () => {
