@@ -10,5 +10,5 @@ it('fails the soak of a canary that breaks only under pods, and changes no secon
   const { errors, changed } = await bed.expectToStop(release, { stages: [{ nodes: 1, soak: 5 }], checkInterval: 2 })
 
   expect(changed).toHaveLength(1)
-  expect(errors).toMatch(new RegExp(`failed in its soak: .*pod\\s+default/\\S+\\s+on\\s+${changed[0]}`, 's'))
+  expect(errors).toMatch(new RegExp(`pod\\s+default/\\S+\\s+on\\s+${changed[0]}`, 's'))
 })

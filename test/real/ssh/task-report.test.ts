@@ -53,7 +53,7 @@ describeRollout('the morning after a task', {}, (bed) => {
     expect(broken?.packages).toContainEqual({ name: 'openssl', from: '1', to: '2 (half-configured)' })
 
     await second.run('rm /etc/full')
-    const [, advice = ''] = /^ +noderoll (run .*)$/m.exec(status.stdout) ?? []
+    const [, advice = ''] = / {2}noderoll (run .*)$/m.exec(status.stdout) ?? []
     expect(advice).toBe(`run --file prod.yaml --task patch ${REPORTS.join(' ')}`)
     expect(await morning.run([...advice.split(' '), '--yes'])).toMatchObject({ code: 0 })
 
