@@ -3,7 +3,7 @@ import { startsFirst } from '../../core/drain/start-first.js'
 import type { Finding } from '../../core/findings/finding.js'
 import { earlierFailuresInPlan } from '../../core/forecast/earlier-failures.js'
 import type { PodRecord } from '../../core/model/pods.js'
-import { silencedChecks } from '../../core/offer/silenced-checks.js'
+import { silencedChecks } from '../../core/safety/silenced-checks.js'
 import { isServing } from '../../core/workloads/pod-health.js'
 import type { PlanInput } from './check-input.js'
 

@@ -1,7 +1,7 @@
 import { Option } from 'commander'
 import type { PlanReport } from '../../api/activities.js'
 import { UNKNOWN_GROUP } from '../../core/hosts/inventory.js'
-import { FAILED_CHECK_OFF } from '../../core/offer/silenced-checks.js'
+import { FAILED_CHECK_OFF } from '../../core/safety/silenced-checks.js'
 import { EXIT, type ExitCode } from '../output/exit-codes.js'
 
 /** The options of each command that shows a plan. */

@@ -1,3 +1,5 @@
+import type { NodesSoFar, SomeNodes } from '../model/nodes-so-far.js'
+
 /** Each node of a cluster is in one of four groups, so their counts add up to `total`. */
 export interface NodeAccount {
   /** All Nodes, and the machines of pools that have no Node, such as those of an external etcd. */
@@ -18,25 +20,6 @@ export interface NodeAccount {
   readonly missed?: SomeNodes
   /** Set while a change is unfinished, except in a plan. Missing for older noderoll versions. */
   readonly soFar?: NodesSoFar
-}
-
-/** With the first 20 names. */
-export interface SomeNodes {
-  readonly count: number
-  readonly names: readonly string[]
-}
-
-/** Where all attempts at a change have left the machines. The first three lists have no node in common. */
-export interface NodesSoFar {
-  /** These machines have the change, even if their checks have failed. After an undo, they are as before. */
-  readonly changed: SomeNodes
-  /** noderoll has acted on these machines, but they lack a part of the change, or that is unknown. */
-  readonly begun: SomeNodes
-  readonly notYet: SomeNodes
-  /** The changed or begun machines that do not run. */
-  readonly off: SomeNodes
-  /** The nodes that noderoll has left cordoned. */
-  readonly cordoned: SomeNodes
 }
 
 /** A job is complete if each node is changed, current, or left out by a person. Without a count, that is unknown. */

@@ -3,8 +3,8 @@ import { isLeft, isOutOfService, reachOf } from '../cluster/reach.js'
 import type { Change } from '../model/change.js'
 import { isMarked } from '../model/marks.js'
 import type { Member } from '../model/member.js'
+import type { NodesSoFar, SomeNodes } from '../model/nodes-so-far.js'
 import { isBegun, progressOf } from '../model/task-progress.js'
-import type { NodesSoFar, SomeNodes } from './account.js'
 import { type Subject, subjectsOf } from './subjects.js'
 
 const MOST_NAMES = 20

@@ -1,9 +1,14 @@
-import type { Action, ChangeDescription, ChangedValue, Irreversible, PoolAction } from '../model/description.js'
+import {
+  type Action,
+  type ChangeDescription,
+  type Irreversible,
+  type PoolAction,
+  sayValue,
+} from '../model/description.js'
 import { counted, sayNames } from '../text/lists.js'
 import { mergedValues } from './values.js'
 
 const VALUES_IN_A_LINE = 2
-const OLD_VALUES = 3
 
 const IRREVERSIBLE: Readonly<Record<Irreversible, string>> = {
   disks: 'The old VMs and their disks are deleted.',
@@ -23,12 +28,8 @@ const REBOOTS = {
 
 /** Returns, for example, `replace 6 of 9 nodes: image 13.0.1 → 13.0.2`. */
 export function sayChange(change: ChangeDescription): string {
-  return [sayAction(change), sayValues(change)].filter(Boolean).join(': ')
-}
-
-/** Returns, for example, `image 13.0.1 → 13.0.2`. Empty if no value changes. */
-export function sayValues({ actions }: ChangeDescription): string {
-  return sayNames(mergedValues(actions.flatMap(({ values }) => values)).map(sayValue), VALUES_IN_A_LINE)
+  const values = mergedValues(change.actions.flatMap((action) => action.values)).map(sayValue)
+  return values.length === 0 ? sayAction(change) : `${sayAction(change)}: ${sayNames(values, VALUES_IN_A_LINE)}`
 }
 
 /** Returns, for example, `replace 6 of 9 nodes`. With `nodes`, it is `replace 6 nodes`. */
@@ -74,12 +75,6 @@ export function sayTotals(change: ChangeDescription): string[] {
 export function sayIrreversible({ irreversible }: ChangeDescription): string[] {
   // A newer worker can report a kind that this version does not know.
   return irreversible.map((kind) => IRREVERSIBLE[kind] ?? `${kind}.`)
-}
-
-function sayValue({ what, from, to }: ChangedValue): string {
-  if (to === null) return what
-  const old = from.length > OLD_VALUES ? [...from.slice(0, OLD_VALUES), '…'] : from
-  return [what, old.join('/'), '→', to].filter((word) => word !== '').join(' ')
 }
 
 function verbOf({ kind }: Action, { task }: ChangeDescription): string {

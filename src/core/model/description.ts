@@ -1,6 +1,6 @@
 import type { Task } from './task.js'
 
-/** What a rollout does, as data for all outputs (ADR 39). Only `say.ts` makes sentences of it. */
+/** What a rollout does, as data for all outputs (ADR 39). `say.ts` makes sentences of it. */
 export interface ChangeDescription {
   /** How many nodes change. A host with several roles counts once. */
   readonly nodes: number
@@ -63,3 +63,11 @@ export type Irreversible =
   | 'controlPlane'
   | 'kubernetes'
   | 'task'
+
+const OLD_VALUES = 3
+
+export function sayValue({ what, from, to }: ChangedValue): string {
+  if (to === null) return what
+  const old = from.length > OLD_VALUES ? [...from.slice(0, OLD_VALUES), '…'] : from
+  return [what, old.join('/'), '→', to].filter((word) => word !== '').join(' ')
+}

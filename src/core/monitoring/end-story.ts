@@ -1,3 +1,4 @@
+import type { NodeAccount } from '../account/account.js'
 import { sayAccount, sayAccountReason } from '../account/say.js'
 import type { TestedNodes } from '../model/test-pod.js'
 import { sayTestedNodes } from '../offer/tested-nodes.js'
@@ -13,7 +14,12 @@ export function stopOfCancel(ended: Ended): Stop {
 
 /** Says how long a rollout that is done has taken, what was down, and where the nodes stand. */
 export function goodEnd(
-  { applications, account, testPod, reason }: Ended & { readonly testPod?: TestedNodes },
+  {
+    applications,
+    account,
+    testPod,
+    reason,
+  }: Ended & { readonly account?: NodeAccount | undefined; readonly testPod?: TestedNodes },
   seconds: number,
 ): Stop {
   const now = sayCourse(seconds, applications)

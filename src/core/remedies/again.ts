@@ -1,4 +1,3 @@
-import type { NodeAccount } from '../account/account.js'
 import type { OpenChange } from '../change/view.js'
 import type { Remedy } from '../findings/remedy.js'
 import type { ChangeDescription } from '../model/description.js'
@@ -7,7 +6,7 @@ import type { JobSpec } from '../model/spec.js'
 import { accessEntryOf } from '../model/task.js'
 import { changesOfStop } from './last-stop.js'
 import { withWorkflows } from './older-sentences.js'
-import { type Stop, stopOf } from './stop.js'
+import { type Ended, type Stop, stopOf } from './stop.js'
 import { isBeside, remediesOfChanges, type Stopped, waysOut } from './ways-out.js'
 
 const LONGEST_COMMAND = 1_000
@@ -19,7 +18,7 @@ interface Stored {
   readonly lastStop: LastStop
   readonly lastError?: string | null
   readonly openChanges?: readonly OpenChange[] | undefined
-  readonly account?: NodeAccount | undefined
+  readonly account?: Ended['account']
   readonly avoidedNodes?: readonly string[] | undefined
 }
 

@@ -1,15 +1,14 @@
 // The one account of a stop: what is down now, why it stopped, which nodes have changed, and what to do.
 // Each output only lays it out.
 
-import type { NodeAccount, NodesSoFar, SomeNodes } from '../account/account.js'
 import type { OpenChange } from '../change/view.js'
-import { sayValues } from '../description/say.js'
 import type { Reader } from '../findings/reader.js'
 import { type Remedy, remedyLines } from '../findings/remedy.js'
 import type { Applications } from '../model/applications.js'
 import { union } from '../model/change.js'
-import type { ChangeDescription } from '../model/description.js'
+import { type ChangeDescription, sayValue } from '../model/description.js'
 import type { ChangedNode, NodeFailure } from '../model/last-stop.js'
+import type { NodesSoFar, SomeNodes } from '../model/nodes-so-far.js'
 import type { WorkloadId } from '../model/workload-state.js'
 import { failedPodLines, outageLines, sayHarm, stillDown } from '../outages/application-lines.js'
 import { counted, sayNames } from '../text/lists.js'
@@ -39,7 +38,7 @@ export interface Ended {
   readonly failed?: readonly NodeFailure[] | undefined
   /** Why it stopped, if no step has failed. */
   readonly reason?: string | undefined
-  readonly account?: NodeAccount | undefined
+  readonly account?: { readonly soFar?: NodesSoFar | undefined } | undefined
   readonly done?: SomeNodes
   readonly undone?: SomeNodes | undefined
   readonly deleted?: SomeNodes | undefined
@@ -94,7 +93,7 @@ export function stopLines({ now, parts, details, remedies }: Stop, reader: Reade
   return [now, ...parts.map(sayPart), ...ways, ...details].filter((line) => line !== '')
 }
 
-export function sayPart({ label, lines }: Stop['parts'][number]): string {
+function sayPart({ label, lines }: Stop['parts'][number]): string {
   return `${label}: ${lines.join(' ')}`
 }
 
@@ -149,7 +148,8 @@ function saySome({ names, count }: SomeNodes): string {
 
 /** Empty for a task, because only the hosts know what it has changed. */
 export function sayAim(change: ChangeDescription | undefined): string {
-  return change && !change.task ? sayValues(change) : ''
+  const values = change && !change.task ? change.actions.flatMap((action) => action.values) : []
+  return sayNames(union(values.map(sayValue)), 2)
 }
 
 function sayWhatChanged({ changedNodes = [], change, aim = sayAim(change) }: Ended, named: readonly string[]): string {

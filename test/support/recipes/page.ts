@@ -28,6 +28,7 @@ export function readPage(name: string, heading?: string): Page {
   }
 }
 
+/** @public for reproductions */
 export function blocksOf(page: string): Block[] {
   return [...page.matchAll(/^```(\w+)\n(.*?)^```$/gms)].map(([, language = '', text = '']) => ({ language, text }))
 }

@@ -11,8 +11,9 @@ const textsOf = (language: string, page: string, heading?: string) =>
     .blocks.filter((block) => block.language === language)
     .map(({ text }) => text)
 
-it('the README and the guide show the check of the home cluster', () => {
+it('the README and two guides show the check of the home cluster', () => {
   expectPrinted(planIn('home-check'), textsOf('text', '../../README', 'See what a drain would break')[0])
+  expectPrinted(planIn('home-check'), textsOf('text', '../drain')[0])
   expect(textsOf('text', '../check')[0]).toBe(planIn('home-check'))
 })
 
@@ -20,10 +21,6 @@ it('"Getting started" shows both plans, and the remedies that the demo applies',
   expectPrinted(planIn('home-plan-read-only'), textsOf('text', '../getting-started', 'Try a read-only plan')[0])
   expect(textsOf('text', '../getting-started', 'Read the plan')).toEqual([planIn('home-plan')])
   expect(textsOf('sh', '../getting-started', 'Act on the plan')[0]).toContain(REMEDIES.join('\n'))
-})
-
-it('the page on drains begins with the check of the home cluster', () => {
-  expectPrinted(planIn('home-check'), textsOf('text', '../drain')[0])
 })
 
 it.each([

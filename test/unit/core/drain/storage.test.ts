@@ -76,9 +76,7 @@ it.each<[string, Partial<PodRecord>, number, boolean]>([
     mayAdd,
     mayAdd,
   ])
-  expect(remedies.find(({ command }) => command)?.text).toContain(
-    'in Helm or Git if it is managed there',
-  )
+  expect(remedies.find(({ command }) => command)?.text).toContain('in Helm or Git if it is managed there')
 })
 
 it.each([

@@ -17,8 +17,7 @@ const BEFORE: Offer = {
 const GROWN: Partial<Machine> = { cpu: 4, memoryMiB: 8192 }
 
 describe('the check that pods can run on a Ready node', () => {
-  const isNew = (taint: string) =>
-    `the taint ${taint} prevents new pods; remove the taint`
+  const isNew = (taint: string) => `the taint ${taint} prevents new pods; remove the taint`
 
   it.each<[string, Partial<NodeRecord>, Offer | undefined, string[]]>([
     ['a new taint', { taints: [GPU, AGENT] }, BEFORE, [isNew(AGENT)]],

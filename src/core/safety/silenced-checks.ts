@@ -1,8 +1,8 @@
 import { type Finding, warning } from '../findings/finding.js'
 import { type Change, union } from '../model/change.js'
 import { POD_CHECKS } from '../model/test-pod.js'
+import { demandedChecks } from '../offer/pod-checks.js'
 import { failedChecksIn } from '../remedies/older-sentences.js'
-import { demandedChecks } from './pod-checks.js'
 
 export const FAILED_CHECK_OFF = 'failedCheckTurnedOff'
 
