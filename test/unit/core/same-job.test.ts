@@ -17,7 +17,7 @@ function printed(job: Fields, fields: Fields = {}, earlier: Fields = {}): string
   return temporalCommand({ type: 'clusterRollout', fields }, { ...USER, fields: earlier, job: jobFieldsOf(request) })
 }
 
-const secondInputOf = (command: string): Fields => JSON.parse(/'(.*)'$/.exec(command)?.[1] ?? '{}')
+const secondInputOf = (command: string): Fields => JSON.parse(/--input '(.*)'$/.exec(command)?.[1] ?? '{}')
 
 it.each(JOBS)('the printed retry repeats %j, whatever job rollout.json has', (job) => {
   const second = secondInputOf(printed(job))

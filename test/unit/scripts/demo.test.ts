@@ -10,7 +10,7 @@ it.each([...DEMOS, '--fail drain', ...PROVIDERS.map((name) => `--provider ${name
   (options) => {
     const next = sayNext(demoArguments(options.match(/\S+/g) ?? [])).match(/(?<=npm run demo -- ).*/g)
 
-    expect(next?.map((one) => demoArguments(one.split(' ')))).toHaveLength(3)
+    expect(next?.map((one) => demoArguments(one.split(' ')))).toHaveLength(options.includes('--fail') ? 1 : 3)
   },
 )
 
