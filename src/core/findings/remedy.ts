@@ -43,7 +43,17 @@ export interface Remedy {
 
 /** The only way to make a remedy of these kinds, so that none lacks its risk. Older programs show only `text`. */
 export function risky(kind: 'relax' | 'accept', remedy: Omit<Remedy, 'kind'> & { readonly risk: string }): Remedy {
-  return { kind, ...remedy, text: `${remedy.text} (risk: ${remedy.risk})` }
+  return { kind, ...remedy, text: `${remedy.text}${sayRisk(remedy)}` }
+}
+
+/** Adds words to the text of a remedy, in front of its risk. */
+export function withClause(remedy: Remedy, clause: string): Remedy {
+  const end = sayRisk(remedy)
+  return { ...remedy, text: `${remedy.text.slice(0, remedy.text.length - end.length)}, ${clause}${end}` }
+}
+
+function sayRisk({ risk }: Pick<Remedy, 'risk'>): string {
+  return risk === undefined ? '' : ` (risk: ${risk})`
 }
 
 export const SAME_ROLLOUT: WorkflowCall = { type: 'clusterRollout' }
