@@ -5,7 +5,7 @@ import { type Change, failureIdOf, union } from '../../core/model/change.js'
 import type { LastStop } from '../../core/model/last-stop.js'
 import type { PooledMachine } from '../../core/model/member.js'
 import type { ClusterRecord } from '../../core/model/record.js'
-import { sayHarm } from '../../core/outages/application-lines.js'
+import { hasHarm } from '../../core/outages/application-lines.js'
 import { outagesOf, withAccidents, withNews } from '../../core/outages/outage-sums.js'
 import { bounded } from '../../core/text/lists.js'
 
@@ -26,8 +26,8 @@ export function accountOfStop(
   const own = changes.filter(({ failure }) => failure?.id === failureIdOf(rollout))
   const changedNodes = changedNodesOf(own, members)
   const applications = sums && { outages: outagesOf(sums), ...aftermath }
-  const hasHarm = worked.some(({ failure }) => failure !== null) || (applications && sayHarm(applications) !== null)
-  if (failed.length === 0 && !hasHarm) return undefined
+  const hasFailed = failed.length > 0 || worked.some(({ failure }) => failure !== null)
+  if (!hasFailed && !hasHarm(applications)) return undefined
   return {
     at: new Date().toISOString(),
     failed,

@@ -7,7 +7,7 @@ import { sayState } from '../../core/monitoring/cluster-state.js'
 import { sayCourse, stopOfCancel } from '../../core/monitoring/end-story.js'
 import { sayCordoned, saySkips } from '../../core/monitoring/shared-reasons.js'
 import { sayTestedNodes } from '../../core/offer/tested-nodes.js'
-import { sayHarm } from '../../core/outages/application-lines.js'
+import { hasHarm } from '../../core/outages/application-lines.js'
 import { nextSteps, waysOnOf } from '../../core/remedies/again.js'
 import { repeats } from '../../core/remedies/causes.js'
 import { stopOf } from '../../core/remedies/stop.js'
@@ -41,7 +41,7 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
     [
       headline(result),
       changeLine(result.change),
-      course !== '' && (isHarmed(result) ? styleText('red', course) : course),
+      course !== '' && (hasHarm(result.applications) ? styleText('red', course) : course),
       ...accountLines(result.account, ({ why }) => !result.skipped.some((skip) => repeats(skip.why, why))),
       result.added !== undefined && `new nodes: ${sayNames(result.added.names, MOST_NEW_NODES, result.added.count)}`,
       result.testPod !== undefined && sayTestedNodes(result.testPod),
@@ -55,10 +55,6 @@ export function resultText(result: RolloutResult, reader?: Reader): string {
     ),
     remedyLines(safestWays(waysOnOf(cluster, open, result.change), result), reader),
   ).join('\n')
-}
-
-function isHarmed({ applications }: RolloutResult): boolean {
-  return applications !== undefined && sayHarm(applications) !== null
 }
 
 const MOST_NEW_NODES = 20
@@ -101,7 +97,7 @@ function headline(result: RolloutResult): string {
   const back = undone === undefined ? sayTotal(result) : `, ${undone.count} rolled back`
   const what = outcome === 'stored' ? 'settings stored' : `${outcome}, ${sayDone(result)}${back}`
   const but = butLostPods(result.lostPods)
-  const isWhole = but === '' && !isHarmed(result)
+  const isWhole = but === '' && !hasHarm(result.applications)
   const color = state === 'Alert' || !isWhole ? 'yellow' : 'green'
   // The stored state is about the nodes. An application can be down on healthy ones.
   const shown = state === 'Running' && hasFailure(result.openChanges ?? []) ? 'Alert' : state

@@ -2,7 +2,7 @@ import type { NodeAccount } from '../account/account.js'
 import { sayAccount, sayAccountReason } from '../account/say.js'
 import type { TestedNodes } from '../model/test-pod.js'
 import { sayTestedNodes } from '../offer/tested-nodes.js'
-import { applicationLines, sayHarm } from '../outages/application-lines.js'
+import { applicationLines, hasHarm } from '../outages/application-lines.js'
 import { waysOnOf } from '../remedies/again.js'
 import { type Ended, type Stop, stopOf } from '../remedies/stop.js'
 import { sayTimeSpan } from '../time/time-span.js'
@@ -32,6 +32,5 @@ export function goodEnd(
 export function sayCourse(seconds: number | undefined, applications: Ended['applications']): string {
   const took = seconds === undefined ? [] : [`It took ${sayTimeSpan(seconds)}`]
   const lines = applicationLines(applications)
-  const isHarmed = applications !== undefined && sayHarm(applications) !== null
-  return (isHarmed ? [...lines, ...took] : [...took, ...lines]).map((sentence) => `${sentence}.`).join(' ')
+  return (hasHarm(applications) ? [...lines, ...took] : [...took, ...lines]).map((sentence) => `${sentence}.`).join(' ')
 }

@@ -13,6 +13,10 @@ export function applicationLines(applications: Applications | undefined): string
   return lines.length > 0 ? lines : ['Nothing went down']
 }
 
+export function hasHarm(applications: Applications | undefined): boolean {
+  return applications !== undefined && sayHarm(applications) !== null
+}
+
 /** Names what is down, or else what still lacks pods. Returns null if neither exists. */
 export function sayHarm(applications: Applications, when = 'now'): string | null {
   const down = stillDown(applications).map(withoutKind)
